@@ -1,14 +1,16 @@
 // The port for clients in the entries of a zoo.cfg. Pure.
 
+interface ClientPort {
+  readonly port: number;
+  readonly isTls: boolean;
+}
+
 /**
  * The client port of a zoo.cfg, else its secure client port, else the port behind the semicolon of the own server
  * line, or that of all lines.
  * @param ownId of the server, where it is known
  */
-export function portOf(
-  configuration: ReadonlyMap<string, string>,
-  ownId?: string,
-): { readonly port: number; readonly isTls: boolean } | undefined {
+export function portOf(configuration: ReadonlyMap<string, string>, ownId?: string): ClientPort | undefined {
   for (const [key, isTls] of [
     ['clientPort', false],
     ['secureClientPort', true],
@@ -17,14 +19,16 @@ export function portOf(
     if (Number.isInteger(port) && port >= 1 && port <= 65_535) return { port, isTls };
   }
   const own = portOfLine(configuration.get(`server.${ownId}`));
-  const ports = new Set(
-    [...configuration].filter(([key]) => key.startsWith('server.')).map(([, line]) => portOfLine(line)),
-  );
-  const port = own ?? (ports.size === 1 ? [...ports][0] : undefined);
-  return port === undefined ? undefined : { port, isTls: false };
+  const [first, ...others] = [...configuration]
+    .filter(([key]) => key.startsWith('server.'))
+    .map(([, line]) => portOfLine(line));
+  const isCommon = others.every((other) => other?.port === first?.port && other?.isTls === first?.isTls);
+  return own ?? (isCommon ? first : undefined);
 }
 
-function portOfLine(line = ''): number | undefined {
-  const port = /;(?:.+:)?(\d{1,5})\s*$/.exec(line)?.[1];
-  return port === undefined ? undefined : Number(port);
+/** SERVER;[ADDRESS:]PORT, and from ZooKeeper 3.10 on the same again for TLS; then the first may be empty. */
+function portOfLine(line = ''): ClientPort | undefined {
+  const [, plain, secure = ''] = line.split(';');
+  const port = /(?:^|:)(\d{1,5})\s*$/.exec(plain || secure)?.[1];
+  return port === undefined ? undefined : { port: Number(port), isTls: !plain };
 }

@@ -5,10 +5,11 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import { sealRoot } from '../support/client/clients.ts';
-import { run } from '../support/process/run.ts';
+import { run, temporaryFolder } from '../support/process/run.ts';
 import { runWithSteppingClock } from '../support/process/stepping-clock.ts';
 import { makeCertificate, tlsConfiguration } from '../support/server/certificates.ts';
 import { type JvmServers, startServers, untilPrinted } from '../support/server/jvm-server.ts';
+import { freePorts } from '../support/server/zookeeper.ts';
 import { current, releases } from '../support/server/zookeeper-jars.ts';
 
 // 1,000 in an ordinary run, and a tenth of them during elections; PROBES=20000 for the long one.
@@ -37,6 +38,28 @@ describe.each(releases)('a standalone server of %s', (release) => {
     expect(exposition.stdout).toMatch(/^# HELP zk_up .*\n# TYPE zk_up gauge\nzk_up 1\n/);
     expect(exposition.stdout).toMatch(/^zk_znode_count \d+$/m);
   });
+});
+
+it('a server of 3.10 with both ports for clients in its line is asked on the plain one', async () => {
+  using folder = temporaryFolder();
+  const certificate = await makeCertificate(folder.path, 'IP:127.0.0.1');
+  const [own, spare] = await freePorts(2);
+  const line = `127.0.0.1:${own?.server}:${own?.election};127.0.0.1:${own?.client};127.0.0.1:${spare?.client}`;
+  const release = releases.find((each) => each.startsWith('3.10.')) ?? '';
+  await using ensemble = await startServers(release, [
+    {
+      ...tlsConfiguration('', certificate),
+      secureClientPortAddress: '',
+      standaloneEnabled: 'false',
+      'server.1': line,
+    },
+  ]);
+  await untilPrinted(['--ready', String(own?.client)], /^ok: /);
+  // With a flag that the script leaves to the program: it would first ask 2181, which another test may have.
+  const asked = await run('zk-ok', ['--ready', '--timeout=4000'], {
+    ZK_CONF_DIR: join(ensemble.folder, '1'),
+  });
+  expect(asked.stdout).toBe(`ok: 127.0.0.1:${own?.client} is ready, leader`);
 });
 
 describe('three servers', () => {
