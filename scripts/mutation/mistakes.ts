@@ -1,19 +1,11 @@
 // Small mistakes as people make them in TypeScript: a condition that always holds, another operator, a line that is missing.
-import { parseAst } from 'vitest/node';
+import { childrenOf, isNode, type Node, parse } from './syntax.ts';
 
 /** A part of a text, and what stands there instead. */
 export interface Mistake {
   readonly start: number;
   readonly end: number;
   readonly text: string;
-}
-
-/** Of the syntax tree, in which every node has a type and a place. */
-interface Node {
-  readonly type: string;
-  readonly start: number;
-  readonly end: number;
-  readonly [field: string]: unknown;
 }
 
 const others: Readonly<Record<string, string>> = {
@@ -55,15 +47,11 @@ const refining = new Set([
 /** What is said about a problem; the golden files have it. */
 const wording = new Set(['message', 'fix', 'reason']);
 
-function isNode(value: unknown): value is Node {
-  return typeof value === 'object' && value !== null && 'type' in value && 'start' in value;
-}
-
 function nodesIn(node: Node): readonly Node[] {
   const isType = node.type.startsWith('TS') && !isNode(node.expression);
   const isWording = node.type === 'Property' && isNode(node.key) && wording.has(String(node.key.name));
   if (isType || isWording || node.type === 'ImportDeclaration') return [];
-  return [node, ...Object.values(node).flat().filter(isNode).flatMap(nodesIn)];
+  return [node, ...childrenOf(node).flatMap(nodesIn)];
 }
 
 /** A condition that always or never holds; each part of it, when it has parts. */
@@ -78,7 +66,7 @@ function wrongConditions({ start, end, type, operator, left, right }: Node): rea
 
 function mistakesAt(node: Node, source: string): readonly Mistake[] {
   const textOf = ({ start, end }: Node) => source.slice(start, end);
-  const { type, start, end, operator, left, right, test, argument, callee } = node;
+  const { type, start, end, operator, left, right, test, argument, callee, expression } = node;
   const exchanged = (place: { start: number; end: number }, text: string) =>
     Object.hasOwn(others, text) ? [{ start: place.start, end: place.end, text: String(others[text]) }] : [];
   if (type === 'LogicalExpression' && operator === '??' && isNode(left))
@@ -95,8 +83,10 @@ function mistakesAt(node: Node, source: string): readonly Mistake[] {
   }
   if ((type === 'IfStatement' || type === 'ConditionalExpression') && isNode(test))
     return wrongConditions(test);
-  if (type === 'SpreadElement' && isNode(argument)) return [{ start, end, text: '...[]' }];
-  if (type === 'ExpressionStatement') return [{ start, end, text: ';' }];
+  if (type === 'SpreadElement' && isNode(argument))
+    return [{ start: argument.start, end: argument.end, text: '[]' }];
+  if (type === 'ExpressionStatement' && isNode(expression))
+    return [{ start: expression.start, end: expression.end, text: 'undefined' }];
   if (type === 'CallExpression' && isNode(callee) && isNode(callee.object) && isNode(callee.property)) {
     const name = textOf(callee.property);
     return refining.has(name)
@@ -111,33 +101,18 @@ function mistakesAt(node: Node, source: string): readonly Mistake[] {
   return 'regex' in node ? unbound.map((each) => ({ start, end, text: each })) : exchanged(node, text);
 }
 
-export function apply(source: string, { start, end, text }: Mistake): string {
-  return `${source.slice(0, start)}${text}${source.slice(end)}`;
-}
-
-function parse(source: string): Node | undefined {
-  try {
-    const tree: unknown = parseAst(source, { lang: 'ts' });
-    return isNode(tree) ? tree : undefined;
-  } catch {
-    return undefined;
-  }
-}
-
 /** Every mistake that is made in a source, one at a time. */
 export function mistakesIn(source: string): readonly Mistake[] {
-  const tree = parse(source);
-  const found = tree ? nodesIn(tree).flatMap((node) => mistakesAt(node, source)) : [];
+  const nodes = nodesIn(parse(source));
+  const found = nodes.flatMap((node) => mistakesAt(node, source));
   // Those of a condition are found again at its parts, with the ones that are the same mistake.
   const decided = new Set<string>();
-  for (const node of tree ? nodesIn(tree) : [])
+  for (const node of nodes)
     if (node.type === 'LogicalExpression' && node.operator !== '??')
       for (const part of [node.left, node.right].filter(isNode))
         decided.add(`${part.start} ${part.end} ${node.operator === '||'}`);
   const unique = new Map(
     found.map((mistake) => [`${mistake.start} ${mistake.end} ${mistake.text}`, mistake]),
   );
-  return [...unique]
-    .filter(([key, mistake]) => !decided.has(key) && parse(apply(source, mistake)))
-    .map(([, mistake]) => mistake);
+  return [...unique].filter(([key]) => !decided.has(key)).map(([, mistake]) => mistake);
 }

@@ -41,15 +41,16 @@ const cases: readonly ProblemCase[] = [
 ];
 const found = await Promise.all(
   cases.map(async ({ id, problems }) => {
-    const all = (await problems()).filter((problem) => problem.id === id);
-    return { id, all };
+    const result = problems();
+    const all = (await result).filter((problem) => problem.id === id);
+    return { id, problems, all, waits: result instanceof Promise };
   }),
 );
 const messages = found.flatMap(({ all }) => all);
 
-/** A text without what differs between runs: the user, temporary folders, who holds a lock. */
-function settled(text: string): string {
-  return text
+/** Without what differs between runs: the user, temporary folders, who holds a lock. */
+function textOf(problem: Problem): string {
+  return describeProblem('zk', problem)
     .replace(/ by user \d+/g, ' by user 1000')
     .replace(/[^\s']*zk-bootstrap-test-\w+/g, '/pod')
     .replace(/as process \d+,/g, 'as process 7,')
@@ -57,10 +58,16 @@ function settled(text: string): string {
 }
 
 it('every message is the one in problems.txt', async () => {
-  const texts = messages.map((problem) => settled(describeProblem('zk', problem)));
+  const texts = messages.map(textOf);
   const text = [...new Set(texts)].join('');
   const file = fileURLToPath(new URL('problems.txt', import.meta.url));
   await expect(text).toMatchFileSnapshot(file);
+});
+
+// Here a case runs inside a test, where scripts/mutation can repeat it with a mistake.
+const immediate = found.filter(({ waits }) => !waits);
+it.each(immediate)('$id has the same messages each time', async ({ id, problems, all }) => {
+  expect((await problems()).filter((problem) => problem.id === id).map(textOf)).toEqual(all.map(textOf));
 });
 
 it('every id but the reasons of zk-ok has a case that produces it', () => {

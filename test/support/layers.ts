@@ -117,7 +117,7 @@ function layerOf(file: string): Layer | undefined {
   return file.startsWith('src/') ? known.find((layer) => layer.name === name) : undefined;
 }
 
-function isPure(file: string): boolean {
+export function isPure(file: string): boolean {
   const [, , inFolder = ''] = file.split('/');
   return layerOf(file)?.pure.some((part) => part === '*' || part === basename(inFolder, '.ts')) ?? false;
 }
