@@ -123,3 +123,39 @@ describe('a volume that the operator has chosen', () => {
     expect(decideAs({ id: 2, roles: four }, [3, others], [4, others]), 'of another list').toMatchObject(wait);
   });
 });
+
+describe('a volume with data, under a list with one voter more than its last', () => {
+  const grown: Candidate = { ...data, roles: five, last: four };
+  const old = serves(1, 2, 3, 4);
+  const replaced: Candidate = { ...data, roles: { ...five, observers: [6] } };
+  const next = serves(1, 2, 3, 4, 5);
+
+  it.each<Case>([
+    ['joins a majority that serves under the last one', grown, [old, old, old, absent], { kind: 'join' }],
+    [
+      'but with two more, not while a voter runs under the last one',
+      replaced,
+      [next, next, next, runsAs('same', 1, 2, 3), absent],
+      wait,
+    ],
+    [
+      'whatever list an observer has',
+      replaced,
+      [next, next, next, absent, runsAs('same', 1, 2, 3)],
+      { kind: 'join' },
+    ],
+  ])('%s', (_what, self, states, expected) => {
+    expect(decideWith(self, ...states)).toMatchObject(expected);
+  });
+});
+
+it('a volume whose last list is not known does not join a list that is far from its own', () => {
+  expect(decideWith({ ...data, last: undefined }, serves(2, 4, 5), absent)).toMatchObject({
+    waitingFor: [{ id: 2, obstacle: 'serves-others' }],
+  });
+});
+
+it('a volume that has lost its data has no past that another could contradict', () => {
+  const lost: Candidate = { ...data, content: 'lost' };
+  expect(decideWith(lost, hasData({ last: list(2, 3) }), serves(1, 2, 3))).toMatchObject({ kind: 'join' });
+});

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import type { Candidate, PeerState } from '../../../src/bootstrap/states.ts';
+import { whyWaiting } from '../../../src/bootstrap/why-waiting.ts';
 import {
   absent,
   alone,
@@ -12,6 +13,7 @@ import {
   serves,
   servesAs,
   waits,
+  write,
 } from '../../support/process/candidates.ts';
 
 describe('the reason why it waits', () => {
@@ -50,5 +52,27 @@ describe('the reason why it waits', () => {
       kind: 'wait',
       waitingFor: [{ id: 3, ...expected }],
     });
+  });
+});
+
+describe('what would fix the wait for server 3', () => {
+  const older: Candidate = { ...data, lastWrite: write('5') };
+  const chosen: Candidate = { ...older, isChosen: true };
+
+  it.each<[string, Candidate, PeerState, string]>([
+    ['that serves with this server', data, serves(1, 2, 3), 'not-up'],
+    ['that serves without it', data, serves(2, 3), 'serves-others'],
+    ['with newer data than a chosen volume', chosen, hasData({ lastWrite: write('6') }), 'has-newer-data'],
+    ['with older data than a chosen volume', chosen, hasData({ lastWrite: write('4') }), 'waits-too'],
+    ['with newer data than another volume', older, hasData({ lastWrite: write('6') }), 'waits-too'],
+    ['that is added, and has data', { ...data, last: list(1, 2) }, hasData(), 'added-with-data'],
+    [
+      'that is added to a lost volume',
+      { ...data, content: 'lost', last: list(1, 2) },
+      hasData(),
+      'may-have-data',
+    ],
+  ])('%s', (_what, self, state, obstacle) => {
+    expect(whyWaiting(self, 3, state).obstacle).toBe(obstacle);
   });
 });

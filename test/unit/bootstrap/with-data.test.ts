@@ -238,3 +238,8 @@ describe('a volume with data and a changed list', () => {
     expect(decideWith(self, ...states)).toMatchObject(expected);
   });
 });
+
+it('a server that runs, and of whose list only the size is known, is not one of the last list', () => {
+  const unknown = { kind: 'runs', membership: { count: 3 } } as const;
+  expect(decideWith({ ...data, roles: four }, unknown, unknown, absent)).toMatchObject(wait);
+});

@@ -234,3 +234,27 @@ describe('an added voter with an empty volume', () => {
     expect(decideAs(old(1), [2, serves(1, 2, 3)], [3, serves(1, 2, 3)])).toMatchObject({ kind: 'join' });
   });
 });
+
+describe('a volume that was marked, and has seen every decision,', () => {
+  const marked: Candidate = { ...decided, seen: [2, 3] };
+
+  it.each<Case>([
+    ['starts beside servers of that first start', marked, [runsAs('new', 1, 2, 3), hasDecided(1)], start],
+    [
+      'does not vote beside a server whose list has changed',
+      marked,
+      [runsAs('changed', 1, 2, 3), hasDecided(1)],
+      wait,
+    ],
+    ['does not vote beside a server that waits with data', marked, [hasData(), hasDecided(1)], wait],
+    ['does not complete a majority while a voter is absent', marked, [runsAs('new', 1, 2, 3), absent], wait],
+  ])('%s', (_what, self, states, expected) => {
+    expect(decideWith(self, ...states)).toMatchObject(expected);
+  });
+});
+
+it('data whose last list is not known does not let an empty volume vote', () => {
+  const unknown = hasData({ id: 2, last: undefined });
+  expect(decideWith(empty, unknown, waits())).toMatchObject(wait);
+  expect(decideWith(empty, unknown, hasData({ id: 3, last: list(2, 3) }))).toMatchObject(wait);
+});

@@ -246,3 +246,18 @@ it.each([
   const found = findEnsemble(hostOf('elsewhere'), settingsOf({ ZK_SERVERS: list, ZK_MY_ID: '2' }));
   expect('myId' in found && ownHost(found)).toBe(host);
 });
+
+it('a single server without an ordinal may have any id', () => {
+  expect(ensemble(hostOf('zookeeper', false), { ZK_REPLICAS: '1', ZK_MY_ID: '7' })).toMatchObject({
+    myId: 7,
+  });
+});
+
+it.each([
+  ['pod', true],
+  ['host', false],
+])('a %s beyond the replicas is called that', (word, isPod) => {
+  expect(findEnsemble(hostOf('zk-3.zk', isPod), settingsOf(three))).toMatchObject([
+    { message: expect.stringContaining(`${word} zk-3`) },
+  ]);
+});

@@ -89,3 +89,9 @@ it.each([
   expect(isSameQuorum(voters(1, 2), other)).toBe(hasSameQuorum);
   expect(isSameList(voters(1, 2), other)).toBe(isSame);
 });
+
+it('lines that are comments are no members', () => {
+  const lines = ['server.1=a:1:2', '#server.2=b:1:2', '#weight.1=2'];
+  expect(rolesInLines(lines, 1)).toEqual(voters(1));
+  expect(hostsInLines(lines)).toEqual(['a']);
+});

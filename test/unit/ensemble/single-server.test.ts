@@ -35,3 +35,7 @@ it('leaves the other settings, and what is said about them', () => {
   ]);
   expect(settings.problems).toHaveLength(1);
 });
+
+it('a list that cannot be parsed does not leave a single server', () => {
+  expect(replicas('zookeeper', false, { ZK_SERVERS: 'a:b:c' })).toBeUndefined();
+});

@@ -61,3 +61,32 @@ describe('all members', () => {
     expect(disagreement([one, other])).toMatch(/3888 .* for the first member, .*4888 .*for member 2$/);
   });
 });
+
+it.each([
+  [
+    'with a domain',
+    three,
+    pod,
+    ['zk-0', 'zk-1', 'zk-2'].map((name) => `${name}.zk.default.svc.cluster.local`),
+  ],
+  ['without one', three, hostOf('zk-1', false), ['zk-0', 'zk-1', 'zk-2']],
+  ['of a single server without an ordinal', { ZK_REPLICAS: '1' }, machine, ['build']],
+])('the host names of all members, %s', (_what, environment, host, names) => {
+  expect(factsOfAll(factsOf(environment, host)).map(({ settings }) => settings.values.hostName)).toEqual(
+    names,
+  );
+});
+
+it.each([
+  [{}, 'host name'],
+  [{ ZK_HOST_NAME: 'build' }, 'ZK_HOST_NAME'],
+])('a name without an ordinal is an error of where it came from: %j', async (given, subject) => {
+  const facts = factsOf({ ...three, ...given }, machine);
+  expect(await problemsThrown(() => factsOfOrdinal(facts, 0))).toMatchObject([
+    { id: 'ordinal-missing', severity: 'error', subject },
+  ]);
+});
+
+it('a member that finds no ensemble disagrees with the others', () => {
+  expect(disagreement([factsOf(three, pod), factsOf(three, machine)])).toMatch(/for member 2$/);
+});

@@ -11,3 +11,7 @@ it.each([
 ])('%s', (_what, planned, existing, state, lines) => {
   expect(compareTexts('/conf/zoo.cfg', planned, existing)).toEqual({ path: '/conf/zoo.cfg', state, lines });
 });
+
+it('empty lines are not shown', () => {
+  expect(compareTexts('/conf/zoo.cfg', 'a=1\n', 'a=1\n\n').lines).toEqual([]);
+});

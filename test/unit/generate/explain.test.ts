@@ -1,8 +1,10 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { explain, explanationTable } from '../../../src/generate/explain.ts';
 import { makePlan } from '../../../src/generate/plan.ts';
 import { rows } from '../../../src/settings/table.ts';
+import { emptyVolume } from '../../../src/volume/contents.ts';
 import { factsOf, hostOf } from '../../support/process/settings.ts';
+import { data, historyOf, servers } from '../../support/process/volume.ts';
 
 const environment = {
   ZK_REPLICAS: '3',
@@ -47,4 +49,47 @@ it('the table has a line for each, with its columns aligned', () => {
   expect(lines).toHaveLength(rows.length + 1);
   const column = lines[0]?.indexOf('from') ?? 0;
   expect(lines.slice(1).map((line) => line.slice(column - 2, column))).toEqual(rows.map(() => '  '));
+});
+
+describe('a value and its source', () => {
+  const logsAlone = { ...emptyVolume, hasTransactionLogs: true, isReplayWhole: true };
+  const served = { ...emptyVolume, ...data, history: historyOf(servers(3)) };
+  const auto = { ZK_MEMBERSHIP: 'auto' };
+
+  it.each<
+    [string, Readonly<Record<string, string>>, Parameters<typeof factsOf>[2], string | null, string | null]
+  >([
+    ['ZK_QUORUM_PASSWORD', { ZK_QUORUM_PASSWORD: 'hunter2' }, {}, '[hidden]', 'ZK_QUORUM_PASSWORD'],
+    ['ZK_MIN_SESSION_TIMEOUT', { ZK_MIN_SESSION_TIMEOUT: '5000' }, {}, '5000', 'ZK_MIN_SESSION_TIMEOUT'],
+    ['ZK_SECURE_CLIENT_PORT', { ZK_TLS_DIR: '/tls' }, {}, '2281', 'default (2281 with ZK_TLS_DIR)'],
+    ['ZK_SNAPSHOT_TRUST_EMPTY', {}, {}, null, null],
+    ['ZK_SNAPSHOT_TRUST_EMPTY', {}, { volume: logsAlone }, 'true', 'the transaction logs'],
+    ['ZK_MEMBERSHIP', {}, {}, 'static', 'default'],
+    ['ZK_MEMBERSHIP', auto, {}, 'auto', 'ZK_MEMBERSHIP (the other servers, or a first start)'],
+    ['ZK_MEMBERSHIP', auto, { volume: served }, 'auto', 'ZK_MEMBERSHIP (the volume)'],
+    ['ZK_MY_ID', { ZK_MY_ID: '1' }, {}, '1', 'ZK_MY_ID'],
+    ['ZK_MY_ID', { ZK_SERVERS: 'a:1:2 0.0.0.0:1:2 c:1:2' }, {}, '2', 'the wildcard'],
+    ['ZK_DOMAIN', {}, {}, 'zk', 'the host name'],
+    ['ZK_DOMAIN', { ZK_DOMAIN: 'lan' }, {}, 'lan', 'ZK_DOMAIN'],
+    ['ZK_DOMAIN', { ZK_HOST_NAME: 'a-0' }, {}, null, null],
+    ['ZK_VERSION', {}, {}, null, null],
+    ['ZK_VERSION', { ZK_VERSION: '3.8.4' }, {}, '3.8.4', 'ZK_VERSION'],
+    ['ZK_CLASS_ARCHIVE', {}, {}, 'not used', 'default (none found)'],
+    ['ZK_CLASS_ARCHIVE', { ZK_CLASS_ARCHIVE: 'off' }, {}, 'off', 'ZK_CLASS_ARCHIVE'],
+    ['ZK_HEAP_SIZE', { ZK_HEAP_SIZE: '1G' }, {}, '1G', 'ZK_HEAP_SIZE'],
+  ])('of %s with %j (%#)', (name, given, machine, value, from) => {
+    const found = factsOf({ ZK_REPLICAS: '3', ...given }, hostOf('zk-0.zk'), machine);
+    expect(explain(found, makePlan(found).derived).find(({ setting }) => setting === name)).toMatchObject({
+      value,
+      from,
+    });
+  });
+});
+
+it.each([
+  /^ZK_CLIENT_PORT .* zoo\.cfg: clientPort$/m,
+  /^ZK_HEAP_SIZE .* java\.env: -Xmx/m,
+  /^ZK_VERSION .* -$/m,
+])('the table has where a setting is written to: %s', (line) => {
+  expect(explanationTable(explained)).toMatch(line);
 });

@@ -222,3 +222,11 @@ describe('-Dzookeeper.snapshot.trust.empty=true among the JVM flags is judged as
     expect(check(both, false)).toMatchObject([{ id: 'snapshots-missing' }]);
   });
 });
+
+it('a volume that cannot be read is not also taken for an empty one beside data', () => {
+  const machine = {
+    unreadable: [{ path: '/var/lib/zookeeper/data', code: 'EACCES' }],
+    otherFoldersWithData: [{ path: '/data' }],
+  };
+  expect(errorIds(makePlan(factsOf(three, pod, machine)).problems)).toEqual(['volume-unreadable']);
+});

@@ -46,7 +46,7 @@ function startOf(machine: Partial<Facts>, settings: Readonly<Record<string, stri
   const written = new Map(plan.volumeFiles.map(({ path, text }) => [path.replace(`${data}/`, ''), text]));
   const removed = plan.removedFiles.map((path) => path.replace(`${data}/`, ''));
   const named = /^dynamicConfigFile=.*\/(.*)$/m.exec(written.get('membership/zoo.cfg') ?? '')?.[1];
-  return { step: plan.volumeStep, written, removed, named };
+  return { step: plan.volumeStep, written, removed, named, ids: problems.map(({ id }) => id) };
 }
 
 describe('a start with members that ZooKeeper keeps', () => {
@@ -103,4 +103,38 @@ describe('a start with members that ZooKeeper keeps', () => {
       'membership/zoo.cfg.next-kept',
     ]);
   });
+});
+
+describe('an empty volume that has the members from a server that serves', () => {
+  const peers = { kind: 'told', configuration: committed } as const;
+
+  it('does not vote before it has the data, also with the mark of an earlier try', () => {
+    const { written, removed } = startOf({ peers });
+    expect(written.has('initialize')).toBe(false);
+    expect(removed).toEqual(['initialize']);
+    expect(JSON.parse(written.get('zk-bootstrap.json') ?? '').origin).toBe('joined');
+  });
+
+  it.each([2, 5])('adds its own line as an observer: zk-%i', (ordinal) => {
+    const { written, named } = startOf({ peers }, { ZK_HOST_NAME: `zk-${ordinal}.zk` });
+    const own = `server.${ordinal + 1}=zk-${ordinal}.zk:2888:3888:observer;2181`;
+    expect(written.get(`membership/${named}`)).toBe(`${lines[0]}\n${lines[1]}\n${own}\n`);
+  });
+
+  it('has the extra lines in its zoo.cfg', () => {
+    const { written } = startOf({ peers }, { ZK_EXTRA_CONFIG: 'snapCount=1000' });
+    expect(written.get('membership/zoo.cfg')).toContain('\nsnapCount=1000\n');
+  });
+});
+
+it('a pod beyond the replicas does not begin an ensemble', () => {
+  expect(startOf({ peers: { kind: 'bootstrapped' } }, { ZK_HOST_NAME: 'zk-5.zk' }).step).toBe('ask');
+});
+
+it('another address than among the members is reported, unless those are of an earlier dynamic time', () => {
+  const confFolder = { ...noConfFolder, committed: parseConfiguration('server.1=other:2888:3888;2181', 9n) };
+  expect(startOf({ volume: volumeWith({ membership: 'dynamic' }), confFolder }).ids).toEqual([
+    'member-address-differs',
+  ]);
+  expect(startOf({ volume: volumeWith({}), confFolder }).ids).toEqual([]);
 });

@@ -67,3 +67,7 @@ it('an address by which the others do not know this server is a warning', () => 
     },
   ]);
 });
+
+it('the address of this server is compared, wherever it stands in the list', () => {
+  expect(found('dynamic', three, { ZK_HOST_NAME: 'zk-1.zk' })).toEqual([]);
+});

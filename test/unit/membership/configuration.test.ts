@@ -90,3 +90,10 @@ describe('a server line', () => {
     expect(normalLine(line)).toBe(compared);
   });
 });
+
+it('comments, and a version that is no number, are not read', () => {
+  expect(parseConfiguration('#server.1=a:1:2\n#version=5\nversion=6x\n', 3n)).toEqual({
+    servers: new Map(),
+    version: 3n,
+  });
+});

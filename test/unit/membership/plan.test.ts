@@ -107,3 +107,32 @@ describe('a server that leaves', () => {
     expect(helper(committed, wanted, serves, leaver)).toBe(expected);
   });
 });
+
+it.each([
+  [
+    'adds the last missing voter at once, also to an even size',
+    voters(1),
+    voters(1, 2),
+    [2],
+    { myId: 2 },
+    '+2 -',
+  ],
+  [
+    'that is a member does not wait for servers of which none serves',
+    voters(1, 2),
+    voters(1, 2, 3),
+    [],
+    {},
+    'done',
+  ],
+  [
+    'that adds nobody does not add itself',
+    voters(1, 2),
+    voters(1, 2, 3),
+    [3],
+    { myId: 3, adds: 'none' },
+    'done',
+  ],
+] as const)('a helper %s', (_what, committed, wanted, serves, rest, expected) => {
+  expect(helper(committed, wanted, serves, rest)).toBe(expected);
+});

@@ -68,3 +68,15 @@ describe('the size of a StatefulSet', () => {
     expect(size).toEqual({ kind: 'unknown', why: expect.stringMatching(why) });
   });
 });
+
+it.each([
+  [255, true],
+  [256, false],
+])('%i replicas are the size of an ensemble: %s', (replicas, isSize) => {
+  expect(readAnswer('zk', { status: 200, body: statefulSet({ replicas }) }).kind === 'replicas').toBe(isSize);
+});
+
+it('a StatefulSet whose spec is null has no size', () => {
+  const body = JSON.stringify({ kind: 'StatefulSet', metadata: { name: 'zk' }, spec: null });
+  expect(readAnswer('zk', { status: 200, body })).toHaveProperty('why');
+});

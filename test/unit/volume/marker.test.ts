@@ -35,3 +35,7 @@ describe('the word of an operator', () => {
     expect([parseChoice(text), discardsNewer(text)]).toEqual([expected, discards]);
   });
 });
+
+it('a mark that is damaged names no list', () => {
+  expect(parseMark('bootstrap 2 of 1 2\0\0')).toEqual({ voters: undefined, seen: [] });
+});

@@ -268,3 +268,7 @@ it('logs have everything only without a snapshot, and from the first transaction
   expect(replaysFromBeginning({ ...emptyVolume, isReplayWhole: false })).toBe(false);
   expect(replaysFromBeginning({ ...emptyVolume, isReplayWhole: true, hasSnapshots: true })).toBe(false);
 });
+
+it('a volume is not left behind any more when its data is moved aside', () => {
+  expect(stateOf({ ...emptyVolume, history: historyWith({ leftBy: 2 }) }).leftBy).toBeUndefined();
+});

@@ -118,3 +118,9 @@ it.each([
     },
   ]);
 });
+
+it('logs that begin with the first transaction are replayed by a ZooKeeper of unknown version', () => {
+  expect(idsOf({}, { ...data, hasSnapshots: false, isReplayWhole: true }, null)).toEqual([
+    'snapshot-rebuilt',
+  ]);
+});

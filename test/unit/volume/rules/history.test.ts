@@ -74,6 +74,13 @@ describe('transaction logs that were there', () => {
       { newestLog: null, newestSnapshot: '200000009', logFolderMs: 5 },
       [],
     ],
+    ['were followed by another', before, { newestLog: '200000009', logFolderMs: 9 }, []],
+    [
+      'were purged after a snapshot of the same zxid',
+      before,
+      { newestLog: null, newestSnapshot: '200000001' },
+      [],
+    ],
     ['are older', before, { newestLog: '100000001' }, ['transaction-logs-older']],
     [
       'were truncated by a leader of a later epoch',

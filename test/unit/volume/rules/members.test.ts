@@ -177,3 +177,31 @@ describe('ZK_ENSEMBLE_STATE', () => {
     expect(idsOf(environment, volume)).toEqual(expected);
   });
 });
+
+it('two voters have the warnings of an ensemble', () => {
+  expect(idsOf({ ZK_REPLICAS: '2', ZK_ENSEMBLE_STATE: 'new' }, {})).toEqual(['new-counts-as-auto']);
+  expect(idsOf({ ZK_REPLICAS: '2' }, {}, '3.5.10')).toEqual(['volume-loss-unprotected']);
+});
+
+describe('a volume that was marked for a first start of three, and is to run alone,', () => {
+  it.each<[string, Environment, readonly ProblemId[]]>([
+    ['is refused', {}, ['first-start-may-have-data']],
+    ['starts if the operator states that it is new', { ZK_ENSEMBLE_STATE: 'new' }, []],
+    ['leaves the members to the other servers with dynamic membership', { ZK_MEMBERSHIP: 'dynamic' }, []],
+  ])('%s', (_what, environment, expected) => {
+    expect(idsOf({ ZK_REPLICAS: '1', ...environment }, { marker: 'bootstrap of 1 2 3\n' })).toEqual(expected);
+  });
+});
+
+it('a volume that ran alone has no addresses that could be those of another ensemble', () => {
+  expect(idsOf({}, { ...data, history: historyOf([]) })).toEqual([]);
+});
+
+it('a list whose weights would make a second majority is refused, without the advice to become dynamic', () => {
+  const history = historyOf([...servers(3), 'group.1=1:2:3', 'weight.1=5']);
+  const environment = { ZK_SERVERS: servers(3).join(' '), ZK_GROUPS: '1:2:3', ZK_WEIGHTS: '2=5' };
+  const [problem] = check(environment, { ...data, history }).problems;
+  expect(problem).toMatchObject({ id: 'members-step-too-large', subject: 'ZK_SERVERS' });
+  expect(problem?.fix).toMatch(/^keep the groups and weights/);
+  expect(problem?.fix).not.toContain('dynamic');
+});

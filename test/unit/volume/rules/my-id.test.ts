@@ -46,3 +46,7 @@ describe('myid', () => {
     expect(problems.every(({ severity }) => severity === 'warning')).toBe(true);
   });
 });
+
+it('a myid that only begins with digits is not printed either', () => {
+  expect(check({}, { ...data, myId: '2hunter\n' }).problems[0]?.message).toContain('is not a number');
+});
