@@ -233,3 +233,12 @@ describe('the wanted number of members', () => {
     expect(compareWithWanted(ok, 5, wanted, isStrict)).toEqual({ isHealthy, text });
   });
 });
+
+it('an ensemble that is down stays so, whatever number of members is wanted', () => {
+  expect(compareWithWanted({ isHealthy: false, text: 'down' }, 3, 5, false).isHealthy).toBe(false);
+});
+
+it('a leader that outweighs the others needs no simple majority of followers', () => {
+  const leader = 'leader!zk_server_state=leader,zk_quorum_size=3,zk_synced_followers=0';
+  expect(textOf(`${leader} - -`, [{ weight: 3 }], true)).toMatch(/^degraded/);
+});

@@ -178,3 +178,45 @@ it('hosts of the command line are members whose roles are unknown', () => {
     hasGroups: false,
   });
 });
+
+describe('where a member is asked', () => {
+  const both = 'clientPort=2181\nsecureClientPort=2281\n';
+
+  it.each<[text: string, options: object, member: string]>([
+    [`${both}server.1=a:1:2`, {}, 'a a:2181'],
+    [`${both}clientPortAddress=127.0.0.1\nserver.1=a:1:2`, {}, 'a a:2281 tls'],
+    [`${both}clientPortAddress=10.127.0.1\nserver.1=a:1:2`, {}, 'a a:2181'],
+    ['clientPortAddress=127.0.0.1\nserver.1=a:1:2', {}, 'a a:2181'],
+    [`${both}secureClientPortAddress=[::5]\nserver.1=a:1:2`, { isTls: true, ownId: 1 }, 'a ::5:2281 tls'],
+    ['clientPortAddress=\nserver.1=a:1:2', { ownId: 1 }, 'a undefined:2181'],
+    ['server.1=a:1:2', { isTls: true }, 'a a:2281 tls'],
+    ['server.1=a:1:2;127.0.0.1:2182', {}, 'a 127.0.0.1:2182'],
+    ['server.1=a:1:2;10.0.0.10:2182 ', {}, 'a 10.0.0.10:2182'],
+    [`${both}server.1=a:1:2;2182`, {}, 'a a:2182'],
+    [`${both}server.1=127.0.0.1:1:2;127.0.0.1:2182`, {}, '127.0.0.1 127.0.0.1:2182'],
+    ['secureClientPort=2281\nserver.1=a:1:2;2181', {}, 'a a:2281 tls'],
+    ['secureClientPort=2281\nserver.1=a:1:2;2181;2282', {}, 'a a:2282 tls'],
+    ['server.1=a.dc1:1:2\nobserver.2=x\nserver.3.old=x', {}, 'a a.dc1:2181'],
+  ])('%j with %j', (text, options, member) => {
+    expect(shown(text, options)).toEqual([member]);
+  });
+
+  it.each(['', 'server.1=a:1:2'])('is not looked up again after a refused connection: %j', (text) => {
+    expect(membersOf(text).members).toMatchObject([
+      { target: { isDefaultPort: false, isTls: false }, group: 0 },
+    ]);
+  });
+});
+
+it.each(['a b:1:2', 'a:1:2x', 'a:1:2;x', 'a:1:2;x2181', 'a:1:2;2181x', 'a:1:2;1;2;3'])(
+  'the server line %s is an error',
+  (line) => {
+    expect(membersFromConfiguration(new Map([['server.1', line]]), false, 1)).toMatchObject([
+      { id: 'invalid-value', severity: 'error', subject: 'server.1' },
+    ]);
+  },
+);
+
+it('keys that only look like those of groups make none', () => {
+  expect(membersOf(`${two}subgroup.1=1\ngroup.1.old=2`).hasGroups).toBe(false);
+});

@@ -187,3 +187,48 @@ it('the JSON has everything of the wide table', () => {
     ],
   });
 });
+
+/** As hosts of the command line are. */
+function withoutIds(states: readonly MemberState[]): readonly MemberState[] {
+  return states.map((state) => ({ ...state, member: { ...state.member, id: undefined, name: undefined } }));
+}
+
+it('the JSON of a server that is down has every field', () => {
+  const states = withoutIds(memberStates('-'));
+  const poll = { states, before: undefined, leader: undefined };
+  const report = ensembleReport({
+    poll,
+    health: judgeEnsemble(states, true),
+    isHealthy: false,
+    text: '',
+    hasGroups: true,
+    attempts: 1,
+  });
+  expect(JSON.parse(JSON.stringify(report))).toStrictEqual(report);
+  expect(report).toMatchObject({
+    neededOf: 'groups',
+    servers: [{ server: 'zk-0:2181', id: null, synced: false }],
+  });
+});
+
+it('the columns of --wide and of --watch do not come with each other', () => {
+  expect(ensembleTable(pollOf('leader'), true, false)).not.toContain('requests/s');
+  expect(ensembleTable(pollOf('leader'), false, true)).not.toContain('epoch');
+});
+
+it('a server is compared with itself: by its id, or else by its place', () => {
+  const before = memberStates('leader follower');
+  expect(changeLines({ states: before.toReversed(), before, leader: undefined })).toEqual([]);
+  expect(changeLines({ states: withoutIds(before), before: withoutIds(before), leader: undefined })).toEqual(
+    [],
+  );
+});
+
+it.each([
+  ['no time has passed', 'follower', 'follower', 0],
+  ['the server was down', '-', 'follower', 1],
+  ['it is down', 'follower', '-', 1],
+])('there is no rate if %s', (_what, before, now, seconds) => {
+  const states = later(memberStates(now), seconds, 10);
+  expect(rateText({ states, before: memberStates(before), leader: undefined })).toBe('');
+});

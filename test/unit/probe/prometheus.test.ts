@@ -77,3 +77,10 @@ it.each([
   'This ZooKeeper instance is not currently serving requests\n',
   'zk_version\t3.4\nbroken',
 ])('%j is no reply to mntr', (answer) => expect(expositionText(answer)).toBeUndefined());
+
+it('leaves out what Prometheus could not parse, and escapes the version', () => {
+  const text = expositionText('zk_version\t3"\\\nzk_a-zk_b\t1\nzk_c\tv1\nzk_a_total_ms\t1\n');
+  expect(text).toContain(String.raw`zk_info{version="3\"\\"} 1`);
+  expect(text).toContain('# TYPE zk_a_total_ms gauge');
+  expect(text).not.toMatch(/zk_[bc]/);
+});

@@ -56,3 +56,7 @@ describe('a hierarchical quorum', () => {
     expect(failures(voters)).toBe(expected);
   });
 });
+
+it('the groups that are lost soonest count, wherever they stand', () => {
+  expect(failures('1:1* 1:1* 1:1* 2:1* 3:1*')).toBe(2);
+});

@@ -118,3 +118,33 @@ describe('a server that gives no reply', () => {
     expect(judge(asked('alive'), { kind: 'tls-failed', code }).text).toMatch(text);
   });
 });
+
+it('a reply to mntr is no reply to srvr', () => {
+  expect(judge(asked('ready'), answer('zk_version\t3.9.5\nzk_server_state\tfollower\n')).reason).toBe(
+    'unexpected',
+  );
+});
+
+it.each([
+  ['zk_server_state\tleader\nzk_followers\t4\nzk_synced_followers\t1', 'a quorum of 5 servers needs 2'],
+  ['zk_server_state\tlooking', 'zk_server_state is "looking"'],
+])('a server before 3.6 is not in sync with %j', (entries, why) => {
+  expect(judge(asked('synced'), answer(`zk_version\t3.5.10\n${entries}\n`))).toMatchObject({
+    reason: 'not-synced',
+    text: expect.stringContaining(why),
+  });
+});
+
+it.each([
+  '> ruok is not executed because it is not in the whitelist.\n',
+  'ruok is not executed because it is not in the whitelist.\n>',
+  '> This ZooKeeper instance is not currently serving requests\n',
+])('a program that quotes ZooKeeper is not ZooKeeper: %j', (text) => {
+  expect(judge(asked('alive'), answer(text)).reason).toBe('unexpected');
+});
+
+it('a connection that is reset in the handshake is not about the CA', () => {
+  expect(judge(asked('alive'), { kind: 'tls-failed', code: 'ECONNRESET' }).text).toMatch(
+    /may not expect TLS$/,
+  );
+});
