@@ -227,3 +227,14 @@ describe('the note says what differs', () => {
     expect(chooseClassArchive(situationOf('aot-cache', difference)).problem?.message).toContain(words);
   });
 });
+
+it.each(['-Xshare', '-XX:+UseZGC', '-cp', '-javaagent'])(
+  '%s in the value of a property excludes nothing',
+  (word) => {
+    expect(choose('aot-cache', withFlags(`-Dnote=${word}`))).toBe(cache);
+  },
+);
+
+it('a heap that cannot be found excludes nothing', () => {
+  expect(choose('aot-cache', withFlags('-Xmxlarge'))).toBe(cache);
+});

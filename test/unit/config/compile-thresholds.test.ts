@@ -38,3 +38,7 @@ describe('not beside a flag of the operator', () => {
     expect(compileThresholds(java(25), given('-Xmx1g', own))).toEqual([]);
   });
 });
+
+it('a flag of compilers in the value of a property does not count', () => {
+  expect(compileThresholds(java(17), given('-Dnote=-Xint'))).toEqual([flag]);
+});

@@ -218,3 +218,30 @@ it('of a hundred unknown keys and more, none is compared with those that there a
   const plugIn = Array.from({ length: 100 }, (_, index) => `org.example.key${index}=1`);
   expect(sort([...plugIn, 'snapCont=9'].join('\n')).problems.at(-1)?.id).toBe('unknown-key');
 });
+
+it.each([
+  'plugin.server.1',
+  'plugin.group',
+  'plugin.weight',
+  'plugin.quorum.auth.x',
+  'quorum.cnxn.threads.size.of.a.plugin.here',
+  'plugin.authProvider.sasl',
+  'authProvider.sasl2',
+  'plugin.enforce.auth.x',
+  'sessionRequireClientSASLAuth.of.a.plugin.here',
+  'plugin.superUser',
+  'superUser.second',
+])('%s only contains a key that a setting writes', (key) => {
+  const logins = {
+    ZK_QUORUM_PASSWORD: 'a',
+    ZK_SASL_USERS: 'a:b',
+    ZK_REQUIRE_AUTH: 'sasl',
+    ZK_SUPER_USER: 'sasl:a',
+  };
+  expect(sort(`${key}=1`, '3.11.0', logins).lines).toEqual([[key, '1']]);
+});
+
+it('a misspelt key behind a hundred known ones gets its suggestion', () => {
+  const known = Array.from({ length: 100 }, (_, index) => `authProvider.${index}=a\n`).join('');
+  expect(sort(`${known}snapCont=1`).problems).toMatchObject([{ fix: expect.stringContaining('snapCount') }]);
+});

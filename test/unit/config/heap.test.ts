@@ -1,6 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { findHeap, heapSize } from '../../../src/config/heap.ts';
 import { givenJvmFlags, type JvmEnvironment } from '../../../src/config/jvm-flags.ts';
+import { makePlan } from '../../../src/generate/plan.ts';
+import { factsOfImage } from '../../support/process/dialects.ts';
 import { settingsOf } from '../../support/process/settings.ts';
 
 const mebibyte = 1024 ** 2;
@@ -115,4 +117,22 @@ describe('the heap of the server', () => {
       subject: 'ZK_HEAP_SIZE',
     });
   });
+});
+
+it('an initial heap that is no size is an error', () => {
+  expect(findHeap(settingsOf({}), [{ flag: '-Xmslarge', from: 'JVMFLAGS' }], undefined)).toMatchObject({
+    severity: 'error',
+  });
+});
+
+it.each([
+  ['within the limit', {}, 2048, '1024m'],
+  ['at the limit', {}, 1024, '1024m'],
+  ['over the limit, behind a flag that counts', { JVMFLAGS: '-Xmx256m -Xms256m' }, 512, '256m'],
+])("another image's heap %s is not replaced", (_what, given, limit, text) => {
+  const { plan, problems } = makePlan(
+    factsOfImage({ ZOO_HEAP_SIZE: '1024', ...given }, {}, { memoryLimitBytes: limit * mebibyte }),
+  );
+  expect(plan?.heap.max.text).toBe(text);
+  expect(problems.map(({ id }) => id)).not.toContain('image-heap-exceeds-limit');
 });

@@ -89,3 +89,9 @@ it.each([
       snapshotTrustEmpty: { spelling: '-Dzookeeper.snapshot.trust.empty in JVMFLAGS', text: 'true' },
     });
 });
+
+it('the flag that trusts an empty snapshot leaves the problems of the settings', () => {
+  const settings = settingsOf({ ZK_TICK_TIME: 'x' });
+  const flags = [{ flag: '-Dzookeeper.snapshot.trust.empty=true', from: 'JVMFLAGS' }];
+  expect(withSnapshotTrust(settings, flags).problems).toBe(settings.problems);
+});

@@ -129,3 +129,16 @@ describe('the superuser', () => {
     expect([...linesOf({ ZK_SUPER_USER: text })]).toEqual([[key, value]]);
   });
 });
+
+it('another key that is true does not demand FIPS mode', () => {
+  expect(linesOf({ ...quorum, ZK_EXTRA_CONFIG: 'audit.enable=true' }).get('fips-mode')).toBe('false');
+});
+
+it.each([{ ZK_QUORUM_PASSWORD: 'secret' }, { ZK_SASL_USERS: 'app:secret' }])(
+  '%j alone gives the JVM the file of the logins',
+  (given) => {
+    expect(loginFlags(settingsOf(given).values)).toEqual([
+      '-Djava.security.auth.login.config=/opt/zookeeper/conf/jaas.conf',
+    ]);
+  },
+);

@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import { dialects } from '../../../src/dialects/index.ts';
 import { translated } from '../../support/process/dialects.ts';
 
 const official = 'server.1=zoo1:2888:3888;2181 server.2=zoo2:2888:3888;2181';
@@ -85,4 +86,36 @@ describe('variables that only one image has, of two images', () => {
       expect.objectContaining({ id: 'foreign-variables-ignored', subject: 'ALLOW_ANONYMOUS_LOGIN' }),
     );
   });
+});
+
+it.each(dialects)(
+  '$name is shown by every variable that no other image has, except those that its scripts leave to others',
+  (dialect) => {
+    const ofOthers =
+      /^(?:KAFKA_|ZOOCFG|ZK_SERVER_HEAP|ZOO_(?:LOG4J_PROP|CLIENT_PORT|METRICS_PROVIDER|HC_TIMEOUT))/;
+    const own = Object.keys(dialect.variables).filter(
+      (name) =>
+        !ofOthers.test(name) && dialects.every((other) => other === dialect || !(name in other.variables)),
+    );
+    expect(own.filter((name) => translated({ [name]: '7' }).translation.dialect !== dialect.name)).toEqual(
+      [],
+    );
+  },
+);
+
+it.each([
+  { ZOO_STANDALONE_ENABLED: 'true', ZOO_ADMINSERVER_ENABLED: 'true' },
+  { ZOO_SERVERS: 'server.1=a:1:2 b:1:2' },
+  { ZOO_MY_ID_FILE: '/run/id' },
+  { ZOOKEEPER_SERVER_ID_FILE: '/run/id' },
+  { SSL_CERT_FILE: '/run/ca' },
+  { ZOO_CFG_: 'a' },
+  { ZOO_MY_ID: undefined },
+])('%j shows no image', (environment) => {
+  expect(translated(environment).translation.dialect).toBeUndefined();
+});
+
+it('a file for the dialect that cannot be read is one problem', () => {
+  const { settings } = translated({}, { files: { ZK_DIALECT_FILE: { path: '/run/a', code: 'ENOENT' } } });
+  expect(settings.problems).toMatchObject([{ subject: 'ZK_DIALECT_FILE' }]);
 });

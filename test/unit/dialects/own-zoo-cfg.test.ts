@@ -246,3 +246,109 @@ describe('what is wrong with a line is said once, with the line that would be ri
     expect(found.map((problem) => problem.fix)).toEqual([expect.stringContaining(fix)]);
   });
 });
+
+describe('the subjects of the errors of a file', () => {
+  const [first, second] = ['server.1 in /conf/zoo.cfg', 'server.2 in /conf/zoo.cfg'];
+
+  it.each<[lines: string, environment: Readonly<Record<string, string>>, subjects: readonly string[]]>([
+    ['admin.enableServer=false\ndb.autocreate=false', {}, []],
+    ['server.1=[fd00::1]:1:2', {}, []],
+    ['a/b=1\nc=d\\ne', {}, []],
+    ['tickTime=1500', { ZK_TICK_TIME: '01500', ZK_ENSEMBLE_STATE: 'new' }, []],
+    ['server.1=a:1:2::1', {}, [first]],
+    ['server.1=a:1:2;b:1:2', {}, [first]],
+    ['initLimit=5\nsyncLimit=2\nserver.1=a\nserver.2=b', {}, [second, first]],
+    ['', { ZOO_HEAP_SIZE: 'large' }, ['ZOO_HEAP_SIZE']],
+    ['tickTime\\ =x', {}, ['tickTime in /conf/zoo.cfg']],
+  ])('with %j beside %j', (lines, environment, subjects) => {
+    const errors = planned(`${single}${lines}`, environment).problems.filter(
+      ({ severity }) => severity === 'error',
+    );
+    expect(errors.map(({ subject }) => subject)).toEqual(subjects);
+  });
+});
+
+it("ZooKeeper's bookkeeping, and other keys than members in its dynamic file, are no settings", () => {
+  const dynamic = {
+    path: '/conf/members',
+    entries: [
+      ['tickTime', '9'],
+      ['server.1', 'box:1:2'],
+    ],
+  } as const;
+  const { values } = planned(
+    `${single}version=5\ndb.autocreate=false\nobserver.reconnectDelayMs=1`,
+    {},
+    { dynamic },
+  );
+  expect(values).toMatchObject({
+    tickTime: 3000,
+    adminPort: 8080,
+    extraConfig: [['observer.reconnectDelayMs', '1']],
+  });
+});
+
+it('ZK_SNAPSHOT_TRUST_EMPTY reaches the server as a flag', () => {
+  const { plan } = planned(single, { ZK_SNAPSHOT_TRUST_EMPTY: 'true' });
+  expect(plan?.environment.SERVER_JVMFLAGS).toContain('-Dzookeeper.snapshot.trust.empty=true');
+});
+
+it('each value is spelt as where it is from', () => {
+  const text = `${single}snapCount=9\nfastleader.maxNotificationInterval=500`;
+  const environment = {
+    ZOO_HEAP_SIZE: '512',
+    ZOO_LOG_LEVEL: 'WARN',
+    JVMFLAGS: '-Dzookeeper.admin.serverPort=8081',
+  };
+  expect(planned(text, environment, { volume: ofOfficial })).toMatchObject({
+    origins: {
+      extraConfig: { spelling: '/conf/zoo.cfg' },
+      maxNotificationInterval: { source: 'file', text: '500' },
+      members: { source: 'default', spelling: '/conf/zoo.cfg' },
+      adminPort: { spelling: '-Dzookeeper.admin.serverPort in JVMFLAGS' },
+      negativeNameTtl: { spelling: 'ZK_NEGATIVE_NAME_TTL' },
+      logLevel: { source: 'default' },
+    },
+    otherNames: { myId: 'ZOO_SERVER_ID', tickTime: 'tickTime in /conf/zoo.cfg', members: '/conf/zoo.cfg' },
+  });
+});
+
+it.each<[Readonly<Record<string, string>>, string]>([
+  [{ ZOO_SERVER_ID: '1', JMXPORT: '9999' }, 'autocreate=false'],
+  [{ ZOO_LOG_LEVEL: 'WARN' }, 'beside it ZOO_LOG_LEVEL has no effect'],
+  [{ ZOO_TICK_TIME: '1000', JMXPORT: '9999' }, 'beside it ZOO_TICK_TIME has no effect'],
+])('the note beside %j ends with "%s"', (environment, end) => {
+  const note = planned(single, environment).problems.find(({ id }) => id === 'zoo-cfg-adopted');
+  expect(note?.message.slice(-end.length)).toBe(end);
+});
+
+it("Bitnami's heap goes before that of JVMFLAGS beside a file too", () => {
+  expect(planned(single, { ZOO_HEAP_SIZE: '512', JVMFLAGS: '-Xmx1g' }).plan?.heap.max.text).toBe('512m');
+});
+
+it('files of settings that cannot be read contradict the file, unless they are of folders', () => {
+  const missing = { path: '/run/a', code: 'ENOENT' };
+  const { problems } = planned(
+    single,
+    {},
+    { files: { ZK_TICK_TIME_FILE: missing, ZK_DATA_DIR_FILE: missing } },
+  );
+  expect(problems.filter(({ severity }) => severity === 'error')).toMatchObject([
+    { message: expect.stringContaining('ZK_TICK_TIME_FILE') },
+  ]);
+});
+
+it('a second port for clients is accepted where the version is not known', () => {
+  const text = `${three.replaceAll(';2181', ';2181;2281')}\nssl.keyStore.location=/a`;
+  expect(errorIds(makePlan(factsOfFile({}, text, { volume: ofOfficial })).problems)).toEqual([]);
+});
+
+it('the fix of a wrong value before a comment is not that value', () => {
+  expect(planned(`${single}tickTime=x # ms`).problems[0]?.fix).toContain('tickTime=2000');
+});
+
+it('the refusal beside a dialect that is given names that setting', () => {
+  expect(planned(single, { ZK_DIALECT: 'confluent' }).problems).toMatchObject([
+    { id: 'existing-zoo-cfg', message: expect.stringContaining('because of ZK_DIALECT') },
+  ]);
+});

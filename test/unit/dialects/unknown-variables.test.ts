@@ -57,3 +57,9 @@ describe('no problem is reported for', () => {
     expect(unknownVariables(environment)).toEqual([]);
   });
 });
+
+it('a name is judged by its beginning and its end', () => {
+  expect(unknownVariables({ KAFKA_ZOOKEEPER_CONNECT: 'a', ZK_SERVICE_HOSTS: undefined })).toMatchObject([
+    { subject: 'ZK_SERVICE_HOSTS' },
+  ]);
+});

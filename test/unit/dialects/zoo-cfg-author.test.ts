@@ -51,3 +51,23 @@ describe("ZooKeeper's sample, which packages install as zoo.cfg", () => {
     expect(isNobodys(text)).toBe(expected);
   });
 });
+
+it('a file with the header below its first line is that of an operator', () => {
+  expect(isGenerated(`# Ours\n${renderZooCfg([])}`)).toBe(false);
+});
+
+it.each(['clientPort', 'maxClientCnxns', 'dataLogDir'])(
+  'a file without comments is that of an operator if it lacks %s',
+  (key) => {
+    const written = makePlan(factsOf({ ZK_REPLICAS: '1' }, hostOf('zk-0'))).plan?.files[0]?.text ?? '';
+    const again = `${written.replace(/^#.*\n/gm, '')}note=#1\n`;
+    expect(isNobodys(again)).toBe(true);
+    expect(isNobodys(again.replace(`${key}=`, 'other='))).toBe(false);
+  },
+);
+
+it("ZooKeeper's sample is that with blanks behind its values too", () => {
+  expect(
+    isNobodys('tickTime=2000 \ninitLimit=10\nsyncLimit=5\nclientPort\\ =2181\ndataDir=/tmp/zookeeper'),
+  ).toBe(true);
+});

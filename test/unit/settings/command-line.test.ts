@@ -227,3 +227,23 @@ describe('it answers', () => {
     expect(answer).toMatch(completions);
   });
 });
+
+it('a value of blanks is none', async () => {
+  expect(await problemsOf('--dir', ' ')).toMatchObject([{ subject: '--dir' }]);
+});
+
+it('two hyphens are refused by a program that takes no words', async () => {
+  expect(await problemsOf('--')).toMatchObject([{ subject: '--' }]);
+});
+
+it('a hyphen is a word, and two hyphens allow no more words than the program takes', async () => {
+  const withWord = { ...program, words: ['FILE'] };
+  expect(await readCommandLine(['-'], withWord)).toMatchObject({ words: ['-'] });
+  await expect(readCommandLine(['a', '--', 'b'], withWord)).rejects.toMatchObject({
+    problems: [{ subject: 'b' }],
+  });
+});
+
+it('a switch that is given twice has one value', async () => {
+  expect((await read('--strict', '--strict')).flags).toEqual({ strict: ['true'] });
+});

@@ -253,3 +253,11 @@ describe('what a kind expects has its bounds', () => {
     expect(kind.expected).toMatch(words);
   });
 });
+
+it('a line of blanks among users is none', () => {
+  expect(parse(userList, 'a:b\n \n')).toEqual([{ name: 'a', password: 'b' }]);
+});
+
+it('a heap without a unit is in bytes', () => {
+  expect(parse(heap, String(gibibyte))).toMatchObject({ bytes: gibibyte });
+});

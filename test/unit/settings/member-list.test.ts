@@ -123,3 +123,11 @@ it.each([
 ])('%s is written before a port as %s', (host, text) => {
   expect(hostInAddress(host)).toBe(text);
 });
+
+it.each([
+  ['a:1:65535,', true],
+  ['server.2=a:1:2::2', true],
+  ['a:1:2;2181;65536', false],
+])('%s is a member list: %s', (text, ok) => {
+  expect(parseMemberList(text).ok).toBe(ok);
+});

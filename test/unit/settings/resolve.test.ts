@@ -3,6 +3,7 @@ import type { Given } from '../../../src/settings/given.ts';
 import { resolve } from '../../../src/settings/resolve.ts';
 import { exampleOf, flagOf, flagsOf, variablesOf } from '../../../src/settings/row.ts';
 import { rows, type SettingName, table } from '../../../src/settings/table.ts';
+import { translated } from '../../support/process/dialects.ts';
 import { settingsOf } from '../../support/process/settings.ts';
 
 function given({
@@ -363,4 +364,37 @@ describe('an extra line with the key of a setting', () => {
   ])('%s', (_what, line, environment, tickTime) => {
     expect(extra(line, environment).values.tickTime).toBe(tickTime);
   });
+});
+
+it.each(['ZK_TLS_PASSPHRASE', 'ZK_QUORUM_PASSWORD', 'ZK_QUORUM_OTHER_USERS', 'ZK_SASL_USERS'])(
+  'a value of %s that is refused is not printed',
+  (subject) => {
+    const { problems } = settingsOf({ [subject]: 'hunter2${' });
+    expect(problems).toMatchObject([{ subject }]);
+    expect(JSON.stringify(problems)).not.toContain('hunter2');
+  },
+);
+
+describe('extra lines that cannot be read are not hidden by others', () => {
+  const files = { ZK_EXTRA_CONFIG_FILE: { path: '/run/a', code: 'ENOENT' } };
+
+  it.each<[string, ...Parameters<typeof translated>]>([
+    ['ZK_EXTRA_CONFIG_FILE', {}, { files, flags: { set: ['a=b'] } }],
+    ['ZK_EXTRA_CONFIG_FILE', { ZOO_CFG_EXTRA: 'a=b' }, { files }],
+    ['ZOO_CFG_EXTRA', { ZOO_CFG_EXTRA: 'a', ZK_EXTRA_CONFIG: 'a=b' }, {}],
+  ])('%s with %j', (subject, ...args) => {
+    expect(translated(...args).settings.problems).toMatchObject([{ subject }]);
+  });
+});
+
+it.each([
+  ['tickTime=1000\ntickTime=1500', { tickTime: 1500 }],
+  ['tickTime=x', { tickTime: 2000 }],
+  ['db.autocreate=new', { ensembleState: 'auto', strict: false }],
+])('the extra lines %j give %j', (lines, values) => {
+  expect(settingsOf({ ZK_EXTRA_CONFIG: lines })).toMatchObject({ values, problems: [] });
+});
+
+it('an address inside a value is no service link', () => {
+  expect(settingsOf({ ZK_JVM_FLAGS: '-Dlog=tcp://a' }).values.jvmFlags).toEqual(['-Dlog=tcp://a']);
 });

@@ -16,3 +16,7 @@ it.each([
   expect(assignment(spelling, text)).toBe(given);
   expect(removal(spelling)).toBe(taken);
 });
+
+it('a quote in a value is written as a shell reads it', () => {
+  expect(assignment('A', "b'c")).toBe(String.raw`A='b'\''c'`);
+});

@@ -20,3 +20,11 @@ it.each([
 it('nothing among no names', () => {
   expect(nearest('set', [])).toBeUndefined();
 });
+
+it.each([
+  ['TICK', ['tick'], 'tick'],
+  ['tick', ['TICK'], 'TICK'],
+  ['tick', ['tock', 'tack'], 'tock'],
+])('%s among %j is %s', (name, candidates, expected) => {
+  expect(nearest(name, candidates)).toBe(expected);
+});

@@ -42,3 +42,26 @@ it.each([
 ])('%s=%s is %s: only what ends the server is refused', (key, value, severity) => {
   expect(checkValue(`${key} in /conf/zoo.cfg`, [key, value], '3.9.4')?.severity).toBe(severity);
 });
+
+it.each([
+  ['syncEnabled', 'true', false],
+  ['audit.enable', 'true', true],
+  ['forceSync', 'yes', true],
+  ['cnxTimeout', '10', false],
+  ['snapCount', '10', true],
+  ['snapshotSizeFactor', '0.5', true],
+  ['electionAlg', '3', false],
+  ['peerType', 'observer', false],
+])('%s=%s is wrong with anything before or behind the value', (key, value, isIgnored) => {
+  for (const version of ['3.5.10', '3.9.4'])
+    for (const text of [`"${value}`, `${value} # so`])
+      expect(wrongValue(key, text, version)).toMatchObject({ isIgnored });
+});
+
+it.each([
+  ['off', 'false'],
+  ['off # not on', 'false'],
+  ['not off', 'true'],
+])('the fix for the boolean %s is %s', (value, instead) => {
+  expect(wrongValue('syncEnabled', value, undefined)?.instead).toBe(instead);
+});

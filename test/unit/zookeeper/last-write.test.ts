@@ -28,3 +28,7 @@ it.each([
 ])('%j from another server is %j', (value, expected) => {
   expect(parseLastWrite(value)).toEqual(expected);
 });
+
+it('a zxid that is a number is none', () => {
+  expect(parseLastWrite({ zxid: 10 })).toBeUndefined();
+});

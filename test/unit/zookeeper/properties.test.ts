@@ -106,3 +106,11 @@ describe('a text is read as Properties.load reads it', () => {
     expect(readProperties(text)).toEqual(entries);
   });
 });
+
+it('a continued line is no comment, and an empty one ends the entry', () => {
+  expect(readProperties('a=1\\\n#2\nb=3\\\n\nc=4')).toEqual([
+    ['a', '1#2'],
+    ['b', '3'],
+    ['c', '4'],
+  ]);
+});

@@ -90,3 +90,9 @@ describe('mntr', () => {
     'zk_server_state\tleader\n',
   ])('%j is none', (text) => expect(readMonitor(text)).toBeUndefined());
 });
+
+it('a reply with other bytes around it is none', () => {
+  expect(readServerFacts(`${stats('leader')}Proposal`)).toBeUndefined();
+  expect(readMonitor('HTTP/1.1 200\nzk_version\t3.9.4\n')).toBeUndefined();
+  expect(readTransactionId('-0x1')).toBeUndefined();
+});

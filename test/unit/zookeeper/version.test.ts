@@ -26,3 +26,9 @@ describe('versionFromJarNames', () => {
     expect(versionFromJarNames(names)).toBe(version);
   });
 });
+
+it('the jar of a library, or a copy of an old one, is not that of ZooKeeper', () => {
+  expect(
+    versionFromJarNames(['camel-zookeeper-3.4.0.jar', 'zookeeper-3.5.0.jar.old', 'zookeeper-3.9.4.jar']),
+  ).toBe('3.9.4');
+});

@@ -1,6 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
-import { renderJavaEnv } from '../../../../src/config/files/java-env.ts';
+import { javaVariables, renderJavaEnv } from '../../../../src/config/files/java-env.ts';
 import { findHeap, type ServerHeap } from '../../../../src/config/heap.ts';
 import { givenJvmFlags, type JvmEnvironment } from '../../../../src/config/jvm-flags.ts';
 import { settingsOf } from '../../../support/process/settings.ts';
@@ -137,5 +137,30 @@ describe('on the command line of the server, as zkServer.sh puts it together, th
     ],
   ])('%s', (_what, environment, jvm, max, initial) => {
     expect([last('-Xmx', environment, jvm), last('-Xms', environment, jvm)]).toEqual([max, initial]);
+  });
+});
+
+describe('the variables that stand for java.env', () => {
+  const two = { voters: [1, 2], startedAs: undefined };
+  const variablesWith = (given: JvmEnvironment) =>
+    javaVariables({ dataDir: '/data', logDir: '/logs' }, heap, [], two, given);
+
+  it('keep the flags and the class path of the operator, behind their own', () => {
+    expect(variablesWith({ SERVER_JVMFLAGS: '-Da=b', CLASSPATH: '/plugin.jar' })).toMatchObject({
+      SERVER_JVMFLAGS: '-Xmx512m -Xms512m -Da=b',
+      CLASSPATH: `${variablesWith({}).CLASSPATH}:/plugin.jar`,
+    });
+  });
+
+  it('have the same two voters in the class path as the file', () => {
+    expect(renderJavaEnv('/logs', heap, [], two)).toContain(`CLASSPATH="${variablesWith({}).CLASSPATH}`);
+  });
+
+  it.each([
+    [{}, 'true'],
+    [{ JMXPORT: '9999' }, undefined],
+    [{ JMXDISABLE: 'false' }, undefined],
+  ])('with %j set JMXDISABLE to %s', (given, expected) => {
+    expect(variablesWith(given).JMXDISABLE).toBe(expected);
   });
 });

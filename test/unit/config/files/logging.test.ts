@@ -31,3 +31,10 @@ describe('the level', () => {
 it('logs to the console alone', () => {
   for (const { text } of logConfiguration('INFO', 'text', undefined)) expect(text).not.toMatch(/file/i);
 });
+
+it.each([
+  ['json', true],
+  ['text', false],
+] as const)('a line of Logback in the format %s is an object: %s', (format, isObject) => {
+  expect(logConfiguration('INFO', format, '3.9.4')[0]?.text.includes('<pattern>{')).toBe(isObject);
+});

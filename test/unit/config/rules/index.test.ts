@@ -240,3 +240,29 @@ it.each([
 ])('a message has a value %s', (_what, given, words) => {
   expect(rulesFind(given)[0]?.message).toContain(`ZK_SYNC_LIMIT=11 is more than ${words}`);
 });
+
+it.each([
+  ['true', []],
+  ['false', ['dynamic-with-super-user']],
+])('dynamic membership where digest logins are enabled=%s: %j', (value, ids) => {
+  const given = {
+    ZK_MEMBERSHIP: 'dynamic',
+    ZK_EXTRA_CONFIG: `DigestAuthenticationProvider.enabled=${value}`,
+  };
+  expect(rulesFind(given).map(({ id }) => id)).toEqual(ids);
+});
+
+it.each([
+  ['names that the operator has turned off', { ZK_QUORUM_TLS_DIR: '/tls', ZK_QUORUM_TLS_NAMES: 'ignore' }],
+  ['the default of a port that is refused', { ZK_CLIENT_PORT: 'x', ZK_ADMIN_PORT: '2181' }],
+])('no rule reports %s', (_what, given) => {
+  expect(rulesFind(given)).toEqual([]);
+});
+
+it.each([
+  ['zk-0:2181:3888', 'the server port in ZK_SERVERS'],
+  ['zk-0:2888:2181', 'the election port in ZK_SERVERS'],
+  ['zk-0:2888:3888;2181;2281', 'ZK_SECURE_CLIENT_PORT is not set'],
+])('the wrong port of %s is named', (own, words) => {
+  expect(rulesFind({ ZK_SERVERS: `${own} b:1:2 c:1:2` })[0]?.message).toContain(words);
+});

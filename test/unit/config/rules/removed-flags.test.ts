@@ -61,3 +61,18 @@ it('OpenJ9 ignores the names that it does not recognize, and refuses what its cl
   const flags = ['-XX:+UseConcMarkSweepGC', '-XX:+PrintGCDateStamps', '-Djava.security.manager'];
   expect(refusedBy(25, flags, true)).toEqual(['-Djava.security.manager']);
 });
+
+it.each([
+  '-d64',
+  '-Xconcgc',
+  '-Xfuture',
+  '-Xbootclasspath:',
+  '-Djava.security.manager',
+  '-XX:+UseConcMarkSweepGC',
+])('%s is refused, but not in the value of a property', (flag) => {
+  expect(refusedBy(25, [flag, `-Dnote=${flag}`])).toEqual([flag]);
+});
+
+it('a flag that only begins as a removed one is left to the JVM', () => {
+  expect(refusedBy(25, ['-d640', '-Xconcgcs', '-Xfutures'])).toEqual([]);
+});

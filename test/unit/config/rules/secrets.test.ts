@@ -17,3 +17,14 @@ it.each([
 ])('%s is no secret', (_what, given) => {
   expect(rulesFind(given, { version: '3.9.5' })).toEqual([]);
 });
+
+it.each(['ssl.keyStore.passwordPath', 'metricsProvider.ssl.keyStore.password'])(
+  '%s is no password that could be in a file',
+  (key) => {
+    expect(rulesFind({ ZK_EXTRA_CONFIG: `${key}=/run/a` }, { version: '3.9.4' })).toEqual([]);
+  },
+);
+
+it('a ZooKeeper of unknown version may not read a password from a file', () => {
+  expect(rulesFind({ ZK_EXTRA_CONFIG: 'ssl.keyStore.password=a' })).toEqual([]);
+});

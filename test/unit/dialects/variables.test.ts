@@ -1,0 +1,97 @@
+import { expect, it } from 'vitest';
+import { translated } from '../../support/process/dialects.ts';
+
+type Texts = Readonly<Record<string, string>>;
+
+const settingsOf = (dialect: string, given: Texts) => translated({ ZK_DIALECT: dialect, ...given }).settings;
+
+it.each<[string, Texts, object]>([
+  ['official', {}, { confDir: '/conf', logDir: '/logs', adminPort: 8080, myId: 1 }],
+  ['official', { ZOO_LOG4J_PROP: 'WARN,CONSOLE' }, { logLevel: 'WARN' }],
+  ['official', { ZOO_CFG_EXTRA: 'a=b\\:c' }, { extraConfig: [['a', 'b:c']] }],
+  ['official', { ZOO_4LW_COMMANDS_WHITELIST: '*' }, { commandWhitelist: '*' }],
+  ['official', { ZOO_CFG_EXTRA: 'clientPortAddress=stat' }, { clientPortAddress: 'stat' }],
+  [
+    'bitnami',
+    {},
+    {
+      confDir: '/opt/bitnami/zookeeper/conf',
+      logDir: '/opt/bitnami/zookeeper/logs',
+      dataDir: '/bitnami/zookeeper/data',
+      user: { uid: 1001, gid: 0 },
+      adminPort: 8080,
+    },
+  ],
+  ['bitnami', { ZOO_LISTEN_ALLIPS_ENABLED: '01' }, { quorumListenOnAllIPs: false }],
+  ['bitnami', { ZOO_ENABLE_PROMETHEUS_METRICS: 'yes' }, { metricsPort: 7000 }],
+  ['bitnami', { ZOO_SERVERS: 'alone' }, { members: [{ host: 'box' }] }],
+  [
+    'bitnami',
+    {
+      ZOO_CFG_metricsProvider_httpPort: '1',
+      ZOO_ENABLE_PROMETHEUS_METRICS: 'yes',
+      ZOO_PROMETHEUS_METRICS_PORT_NUMBER: '2',
+    },
+    { metricsPort: 2 },
+  ],
+  ['confluent', { ZOOKEEPER_GROUPS: '1:2; 3' }, { groups: [[1, 2], [3]] }],
+  [
+    'confluent',
+    { KAFKA_HEAP_OPTS: '-Xmx1G -Xmx2G -Xms2G -Da=-Xmx3G -Db=-Xms2G' },
+    { heapSize: { text: '2G' }, jvmFlags: ['-Da=-Xmx3G', '-Db=-Xms2G'] },
+  ],
+  ['confluent', { KAFKA_HEAP_OPTS: '-Xmx50%' }, { jvmFlags: ['-Xmx50%'] }],
+])('%s with %j gives %j', (dialect, given, values) => {
+  expect(settingsOf(dialect, given)).toMatchObject({ values, problems: [] });
+});
+
+it.each<[Texts, string]>([
+  [{ ALLOW_EMPTY_PASSWORD: 'yes' }, 'adminPort'],
+  [{ ZOO_ENABLE_PROMETHEUS_METRICS: 'no' }, 'metricsPort'],
+])('bitnami with %j opens no %s', (given, name) => {
+  expect(settingsOf('bitnami', given).values).not.toHaveProperty(name);
+});
+
+it.each([
+  ['official', 'ZOO_CFG_EXTRA', '#a=b', 'words of key=value'],
+  ['official', 'ZOO_CFG_EXTRA', 'server.1=a', 'members separated by blanks'],
+  ['official', 'ZOO_CFG_EXTRA', 'group.1=x', ''],
+  ['official', 'ZOO_CFG_EXTRA', 'weight.1=x', ''],
+  ['official', 'ZOO_STANDALONE_ENABLED', 'yes', 'true or false'],
+  ['official', 'ZOO_4LW_COMMANDS_WHITELIST', 'everything', ''],
+  ['bitnami', 'ZOO_SERVERS', 'a:1:2::1x,b:1:2::2', 'members separated by commas'],
+  ['bitnami', 'ZOO_SERVERS', 'a,b', 'members separated by commas'],
+  ['confluent', 'ZOOKEEPER_SERVERS', 'a b:1:2;c:1:2', 'members separated by semicolons'],
+  ['confluent', 'ZOOKEEPER_GROUPS', '1 2', 'groups separated by semicolons'],
+  ['confluent', 'ZOOKEEPER_WEIGHTS', '1 2=1', 'the weights of the ids'],
+])('%s refuses %s=%s in its own terms', (dialect, subject, text, expected) => {
+  expect(settingsOf(dialect, { [subject]: text }).problems).toMatchObject([
+    { subject, message: expect.stringContaining(`expected ${expected}`) },
+  ]);
+});
+
+it.each<[Texts, object]>([
+  [{ ZOOKEEPER_CLIENT_PORT: '2181' }, { JVMFLAGS: undefined }],
+  [{ ZOO_MY_ID: '1', JVMFLAGS: '-Xmx1g' }, {}],
+  [{ ZOO_HEAP_SIZE: '512', JVMFLAGS: '-Xms1g -Da=b' }, { JVMFLAGS: '-Da=b' }],
+])('with %j zkServer.sh gets %j', (given, expected) => {
+  expect(translated(given).translation.serverEnvironment).toStrictEqual(expected);
+});
+
+it.each([
+  ['bitnami', { code: 'ENOENT' }],
+  ['official', { text: '1000' }],
+])('%s takes the variable beside the file %j', (dialect, file) => {
+  const files = { ZOO_TICK_TIME_FILE: { path: '/run/a', ...file } };
+  expect(translated({ ZK_DIALECT: dialect, ZOO_TICK_TIME: '1500' }, { files }).settings.values.tickTime).toBe(
+    1500,
+  );
+});
+
+it('the origins name the image, and what has shown it', () => {
+  expect(translated({ ZOO_ADMINSERVER_ENABLED: 'TRUE' }).settings.origins).toMatchObject({
+    dialect: { text: 'official', spelling: 'ZOO_ADMINSERVER_ENABLED' },
+    adminPort: { spelling: 'ZOO_ADMINSERVER_ENABLED' },
+    tickTime: { source: 'default', image: 'official' },
+  });
+});

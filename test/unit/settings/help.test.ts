@@ -1,0 +1,38 @@
+import { expect, it } from 'vitest';
+import { readCommandLine } from '../../../src/settings/command-line.ts';
+import { completing, type Program } from '../../../src/settings/program.ts';
+
+const program: Program = {
+  name: 'zk-example',
+  usage: 'zk-example [flags]',
+  options: { color: { about: 'A word', value: 'COLOR', complete: async () => ['blue'] } },
+  takesSettings: false,
+  epilogue: '',
+};
+
+async function answerTo(argv: readonly string[], changes: Partial<Program> = {}): Promise<string> {
+  const line = await readCommandLine(argv, { ...program, ...changes });
+  return 'answer' in line ? line.answer : '';
+}
+
+it('the help has units, defaults and other spellings, and no flag for a secret', async () => {
+  const help = (await answerTo(['--help'], { takesSettings: true })).replace(/\s+/g, ' ');
+  for (const part of ['(ms) [ZK_TICK_TIME, default 2000]', '[ZK_DOMAIN]', '--servers', '--set One line'])
+    expect(help).toContain(part);
+  expect(help).not.toMatch(/--quorum-password|undefined|choices/);
+});
+
+it('the help of a program without settings has none', async () => {
+  expect(await answerTo(['--help'])).not.toContain('--tick-time');
+});
+
+it.each<[readonly string[], Partial<Program>, readonly string[]]>([
+  [[''], { words: ['WORD'], completeWords: ['stop'] }, ['stop']],
+  [['--color', ''], { completeWords: ['stop'] }, ['blue']],
+  [['--color', 'blue', ''], { words: ['WORD'] }, []],
+  [['--c'], { words: ['WORD'], completeWords: ['stop'] }, []],
+  [['--log-format', ''], { takesSettings: true }, ['text', 'json']],
+])('completion of %j for %j offers, beside flags, %j', async (words, changes, offered) => {
+  const answer = await answerTo([completing, program.name, ...words], changes);
+  expect(answer.match(/^\w+/gm) ?? []).toEqual(offered);
+});
