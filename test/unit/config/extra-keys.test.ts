@@ -245,3 +245,10 @@ it('a misspelt key behind a hundred known ones gets its suggestion', () => {
   const known = Array.from({ length: 100 }, (_, index) => `authProvider.${index}=a\n`).join('');
   expect(sort(`${known}snapCont=1`).problems).toMatchObject([{ fix: expect.stringContaining('snapCount') }]);
 });
+
+it.each([
+  ['admin.enableServer=1', {}],
+  ['admin.serverPort=x', { ZK_ADMIN_PORT: '8080' }],
+])('the fix for %s names what the setting takes', (line, given) => {
+  expect(sort(line, '3.9.4', given).problems[0]?.fix).toContain('set ZK_ADMIN_PORT to a port');
+});

@@ -1,4 +1,5 @@
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
+import { identify } from '../../../src/dialects/identify.ts';
 import { factsOfFile, translated } from '../../support/process/dialects.ts';
 import { errorIds } from '../../support/process/settings.ts';
 
@@ -48,5 +49,32 @@ it.each<[string, Readonly<Record<string, string>>, object]>([
     values,
     origins: { clientPort: { spelling: expect.stringMatching(/^Z/) } },
     problems: [],
+  });
+});
+
+describe('without a host name', () => {
+  const settingsOf = (...values: readonly string[]) => {
+    const members = values.map((value, index) => ({
+      key: `server.${index + 1}`,
+      value,
+      from: `LINE_${index + 1}`,
+    }));
+    return identify({ title: 'some', list: 'LIST' }, members, new Map(), {
+      hostName: undefined,
+      volume: undefined,
+    }).settings;
+  };
+
+  it('a single server is localhost', () => {
+    expect(settingsOf().get('members')?.text).toBe('server.1=localhost:2888:3888');
+  });
+
+  it('the port is from all lines, unless one is known to be the own', () => {
+    expect(settingsOf('a:1:2;3', 'b:1:2;3').get('clientPort')?.spelling).toBe('LINE_1 and LINE_2');
+    const own = Object.fromEntries(settingsOf('a:1:2;3', '0.0.0.0:1:2;b:3'));
+    expect(own).toMatchObject({
+      clientPort: { spelling: 'LINE_2' },
+      clientPortAddress: { spelling: 'LINE_2' },
+    });
   });
 });

@@ -352,3 +352,7 @@ it('the refusal beside a dialect that is given names that setting', () => {
     { id: 'existing-zoo-cfg', message: expect.stringContaining('because of ZK_DIALECT') },
   ]);
 });
+
+it('the folder of the transaction logs counts beside a data folder that is refused', () => {
+  expect(planned('dataDir=data\ndataLogDir=/log\nclientPort=2181').values.dataLogDir).toBe('/log');
+});

@@ -95,3 +95,10 @@ it('the origins name the image, and what has shown it', () => {
     tickTime: { source: 'default', image: 'official' },
   });
 });
+
+it("a line about db.autocreate is left to the check of extra lines, and is no ensemble's state", () => {
+  expect(settingsOf('official', { ZOO_CFG_EXTRA: 'db.autocreate=true' })).toMatchObject({
+    values: { extraConfig: [['db.autocreate', 'true']] },
+    problems: [],
+  });
+});

@@ -1,5 +1,6 @@
 import { expect, it } from 'vitest';
 import { withSingleServer } from '../../../src/ensemble/single-server.ts';
+import { resolve } from '../../../src/settings/resolve.ts';
 import { hostOf, settingsOf } from '../../support/process/settings.ts';
 
 const replicas = (name: string, isPod: boolean, texts: Readonly<Record<string, string>>) =>
@@ -38,4 +39,10 @@ it('leaves the other settings, and what is said about them', () => {
 
 it('a list that cannot be parsed does not leave a single server', () => {
   expect(replicas('zookeeper', false, { ZK_SERVERS: 'a:b:c' })).toBeUndefined();
+});
+
+it('a file with the list that cannot be read does not leave a single server', () => {
+  const files = new Map([['ZK_SERVERS_FILE', { path: '/run/servers', code: 'ENOENT' }]]);
+  const settings = resolve({ flags: new Map(), environment: {}, files });
+  expect(withSingleServer(settings, hostOf('zookeeper', false)).values.replicas).toBeUndefined();
 });

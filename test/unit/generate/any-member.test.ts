@@ -90,3 +90,9 @@ it.each([
 it('a member that finds no ensemble disagrees with the others', () => {
   expect(disagreement([factsOf(three, pod), factsOf(three, machine)])).toMatch(/for member 2$/);
 });
+
+it('an ordinal beyond a list is an error', async () => {
+  expect(await problemsThrown(() => factsOfOrdinal(factsOf(list, machine), 2))).toMatchObject([
+    { id: 'no-such-member', severity: 'error' },
+  ]);
+});

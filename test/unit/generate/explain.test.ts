@@ -93,3 +93,12 @@ it.each([
 ])('the table has where a setting is written to: %s', (line) => {
   expect(explanationTable(explained)).toMatch(line);
 });
+
+it('auto that has become static on a new volume has that from the other settings', () => {
+  const auto = factsOf({ ZK_REPLICAS: '3', ZK_MEMBERSHIP: 'auto' }, hostOf('zk-0.zk'));
+  const settings = { ...auto.settings, values: { ...auto.settings.values, membership: 'static' as const } };
+  expect(makePlan({ ...auto, settings }).derived.membership).toEqual({
+    value: 'static',
+    from: 'the other settings',
+  });
+});

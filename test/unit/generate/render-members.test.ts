@@ -138,3 +138,9 @@ it('another address than among the members is reported, unless those are of an e
   ]);
   expect(startOf({ volume: volumeWith({}), confFolder }).ids).toEqual([]);
 });
+
+it('a static volume that is now beyond the replicas is not made a member', () => {
+  const volume = { ...volumeWith({}), myId: '4\n' };
+  const { written } = startOf({ volume }, { ZK_HOST_NAME: 'zk-3.zk' });
+  expect(written.get('membership/zoo.cfg.dynamic')).toBe(`${lines.join('\n')}\n`);
+});

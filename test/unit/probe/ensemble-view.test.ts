@@ -232,3 +232,16 @@ it.each([
   const states = later(memberStates(now), seconds, 10);
   expect(rateText({ states, before: memberStates(before), leader: undefined })).toBe('');
 });
+
+it('a server that reports no latency has an empty cell', () => {
+  const states = memberStates('leader').map(({ ready, ...state }) => ({
+    ...state,
+    ready: {
+      ...ready,
+      facts: { mode: 'leader', version: '3.8.0', zxid: undefined, latencyMs: undefined, connections: 1 },
+    },
+  }));
+  expect(ensembleTable({ states, before: undefined, leader: undefined }, false, false)).toMatch(
+    /leader +- +1 +- /,
+  );
+});

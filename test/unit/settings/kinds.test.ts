@@ -261,3 +261,7 @@ it('a line of blanks among users is none', () => {
 it('a heap without a unit is in bytes', () => {
   expect(parse(heap, String(gibibyte))).toMatchObject({ bytes: gibibyte });
 });
+
+it('an address that only ends as one of IPv6 is refused', () => {
+  expect(address.parse('zk:2181').ok).toBe(false);
+});

@@ -28,7 +28,7 @@ function planFor(
   if (!plan) throw new Error('expected a plan');
   // While a server waits, the volume's part is made without the rest.
   const { problems, ...alone } = planVolume(facts, plan.ensemble, ending);
-  expect(plan).toMatchObject(alone);
+  expect(alone).toEqual({ volumeStep: plan.volumeStep, volumeFiles: plan.volumeFiles });
   expect(problems.filter(({ severity }) => severity === 'error')).toEqual([]);
   return plan;
 }

@@ -205,3 +205,8 @@ it('a list whose weights would make a second majority is refused, without the ad
   expect(problem?.fix).toMatch(/^keep the groups and weights/);
   expect(problem?.fix).not.toContain('dynamic');
 });
+
+it("another image's volume, whose hosts are not known, is not that of another ensemble", () => {
+  const evidence = { ...bareEvidence, epoch: { value: 2, writtenMs: 1 } };
+  expect(idsOf({}, { ...data, evidence, listed: servers(3) })).toEqual([]);
+});
