@@ -9,7 +9,7 @@ import type { Outcome } from '../process/run.ts';
 import { temporaryFolder } from '../process/run.ts';
 import { Container, newName, runLabels } from './containers.ts';
 import { checkout, docker, tryDocker } from './docker.ts';
-import { buildNeeds, imageName } from './images.ts';
+import { buildImage, buildNeeds, imageName } from './images.ts';
 
 export interface ProjectOptions {
   /** In docker/, in the order of `docker compose -f`. */
@@ -48,8 +48,11 @@ export async function openProject({
   const { args, secrets } = await buildNeeds(folder.path);
   const services = Array.from({ length: servers }, (_, ordinal) => `zk-${ordinal}`);
   const override = join(folder.path, 'compose.test.json');
-  writeFileSync(override, JSON.stringify(forTests(services, others, secrets)));
   const name = newName();
+  // With a tag that another test file builds meanwhile, the next `up` would replace all servers at once.
+  const image = `${imageName('final')}:${name}`;
+  await buildImage('final', checkout, image);
+  writeFileSync(override, JSON.stringify(forTests(image, services, others, secrets)));
   const [ports, metricsPorts, tlsPorts] = await freePrefixes();
   // Empty is unset, whatever the developer's shell has.
   const unset = { ZK_REPLICAS: '', PUBLISH_ADDRESS: '', MEMORY_LIMIT: '', COMPOSE_PROFILES: '' };
@@ -86,6 +89,7 @@ export async function openProject({
     metricsAddress: (ordinal) => `127.0.0.1:${metricsPorts}${ordinal}`,
     async [Symbol.asyncDispose]() {
       await attempt(['--profile', '*', 'down', '--volumes', '--timeout', '1']);
+      await tryDocker(['image', 'rm', '--no-prune', image]);
       folder[Symbol.dispose]();
     },
   };
@@ -93,13 +97,14 @@ export async function openProject({
 
 /** What tests put on top: the image's name of tests, marks, what the build needs here, a JVM that starts quickly. */
 function forTests(
+  image: string,
   services: readonly string[],
   others: readonly string[],
   secrets: Readonly<Record<string, string>>,
 ) {
   const labels = runLabels();
   const server = {
-    image: imageName('final'),
+    image,
     labels,
     environment: { ZK_JVM_FLAGS: '-XX:+UseSerialGC -XX:TieredStopAtLevel=1' },
   };
@@ -107,7 +112,7 @@ function forTests(
   return {
     services: {
       ...each(server),
-      ...Object.fromEntries(others.map((other) => [other, { image: server.image, labels }])),
+      ...Object.fromEntries(others.map((other) => [other, { image, labels }])),
       'zk-0': { ...server, build: { secrets: Object.keys(secrets) } },
     },
     volumes: each({ labels }),
