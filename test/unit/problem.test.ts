@@ -70,3 +70,7 @@ it.each([
 ])('the reason is %s', (_what, error, code) => {
   expect(errorCode(error)).toBe(code);
 });
+
+it('a code that is a number is no name of a failure', () => {
+  expect(errorCode(Object.assign(new Error('ended'), { code: 1 }))).toBe('Error: ended');
+});

@@ -36,3 +36,9 @@ it.each<[readonly string[], Partial<Program>, readonly string[]]>([
   const answer = await answerTo([completing, program.name, ...words], changes);
   expect(answer.match(/^\w+/gm) ?? []).toEqual(offered);
 });
+
+it('completion behind --help is not the help', async () => {
+  expect(await answerTo([completing, program.name, '--help', '--c'], { help: 'The help.' })).toContain(
+    '--color',
+  );
+});

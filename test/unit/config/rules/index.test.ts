@@ -266,3 +266,22 @@ it.each([
 ])('the wrong port of %s is named', (own, words) => {
   expect(rulesFind({ ZK_SERVERS: `${own} b:1:2 c:1:2` })[0]?.message).toContain(words);
 });
+
+it('the largest heap that a fix names gets no warning', () => {
+  const machine = { memoryLimitBytes: 1000 * 1024 ** 2 };
+  const [size = ''] = /\d+m/.exec(rulesFind({ ZK_HEAP_SIZE: '2g' }, machine)[0]?.fix ?? '') ?? [];
+  expect(size).toBe('850m');
+  expect(rulesFind({ ZK_HEAP_SIZE: size }, machine)).toEqual([]);
+});
+
+it('the rules about passwords wait until each password can be read', () => {
+  const given = {
+    ZK_QUORUM_PASSWORD: 'a',
+    ZK_JVM_FLAGS: '-Djava.security.auth.login.config=/a -Dzookeeper.fips-mode=true',
+  };
+  expect(rulesFind(given)).toMatchObject([
+    { id: 'login-file-given-twice' },
+    { id: 'fips-mode-refuses-passwords' },
+  ]);
+  expect(rulesFind({ ...given, ZK_SASL_USERS: 'no colon' })).toEqual([]);
+});

@@ -28,3 +28,11 @@ it.each(['ssl.keyStore.passwordPath', 'metricsProvider.ssl.keyStore.password'])(
 it('a ZooKeeper of unknown version may not read a password from a file', () => {
   expect(rulesFind({ ZK_EXTRA_CONFIG: 'ssl.keyStore.password=a' })).toEqual([]);
 });
+
+it.each([
+  'app.zookeeper.ssl.keyStore.password',
+  'zookeeper.ssl.keyStore.password.oldPassword',
+  'superDigest.password',
+])('the secret of %s has no place in zoo.cfg', (property) => {
+  expect(rulesFind({ ZK_JVM_FLAGS: `-D${property}=a` })[0]?.fix).toContain('JDK_JAVA_OPTIONS');
+});
