@@ -15,9 +15,9 @@ const kubernetesTools = 'test/support/kubernetes/kubernetes-tools.ts';
 
 /** Every test file of test/ belongs to one of these. */
 export const projects = [
-  // A busy machine takes ten times as long for the tests of many random inputs.
+  // A busy machine takes ten times as long for the tests of many random inputs, and for making keys.
   kind('unit', 1, { testTimeout: 60_000 }),
-  kind('golden', 1),
+  kind('golden', 1, { testTimeout: 60_000 }),
   kind('property', 1, { testTimeout: 60_000 }),
   kind('kubernetes', 1, { testTimeout: 60_000, globalSetup: kubernetesTools }),
   // In parallel with each other only: the properties would use the CPU time that their deadlines count on.

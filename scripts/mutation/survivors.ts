@@ -10,6 +10,8 @@ export interface Subject {
 }
 
 const hourMs = 3_600_000;
+/** It waits for sockets for seconds while it is loaded, and repeats its other cases inside tests. */
+const slowToLoad = 'test/golden/problems.test.ts';
 
 /** The ids of the mistakes that no test notices. Throws if a test fails without a mistake. */
 export async function findSurvivors(
@@ -47,6 +49,7 @@ export async function findSurvivors(
   )) {
     const long = openFor(test, inLongTests);
     if (long.length > 0) await repeatTests(test, [long], withSlowTests ? 60_000 : 1_000);
+    if (test === slowToLoad && !withSlowTests) continue;
     const noticed = await findNoticed(openFor(test, inFile), async (throughout) => {
       const trial = { throughout, inTests: [], longestMs: 0 };
       const { hasFailed, findings } = await trials.run(test, trial, 20_000 + 3 * durationMs);
