@@ -4,9 +4,9 @@ import { dirname, join, normalize } from 'node:path';
 
 const importsOf = new Map(
   globSync('{src,test}/**/*.ts').map((file) => {
-    // The second form is that of the types of modules which test/explore takes from any checkout.
+    // The second form is that of modules loaded on demand, and of the types of those that test/explore takes from any checkout.
     const imports = readFileSync(file, 'utf8').matchAll(
-      /(?:^(?:import|export)(?! type)[^;']*?\bfrom |\btypeof import\()'(\.[^']+)'/gm,
+      /(?:^(?:import|export)(?! type)[^;']*?\bfrom |\bimport\()'(\.[^']+)'/gm,
     );
     return [file, [...imports].map(([, name = '']) => normalize(join(dirname(file), name)))];
   }),

@@ -31,6 +31,7 @@ it.each([
   ],
   [{ 'server.2': 'b:2888:3888;2182x' }, undefined],
   [{ 'server.2': 'b:2888:3888;x2182' }, undefined],
+  [{ 'server.1': 'a:2888:3888;2182', 'server.3': 'c:2888:3888;2183' }, undefined],
   // From ZooKeeper 3.10 on.
   [{ 'server.2': 'b:2888:3888;2182;2282' }, { port: 2182, isTls: false }],
   [{ 'server.1': 'a:2888:3888;0.0.0.0:2182;[::]:2282' }, { port: 2182, isTls: false }],
