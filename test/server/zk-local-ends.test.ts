@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import { until } from '../support/process/poll.ts';
+import { commandLine } from '../support/process/processes.ts';
 import { localPlace } from '../support/server/local.ts';
 import { inflictFaults } from '../support/server/random-faults.ts';
 import { makeHome } from '../support/server/zookeeper.ts';
@@ -68,7 +69,10 @@ describe('zk-local clean', () => {
     const bin = join(place.path, 'path');
     await linkAllBut('setpriv', bin);
     const local = place.start([...one, '--json'], { ZK_HOME: home, PATH: bin });
-    await until('the server', () => place.servers().length === 1);
+    // Before that it has children from time to time, which would be counted.
+    await until('the server', () =>
+      place.servers().some((pid) => commandLine(pid).join(' ') === 'sleep 600'),
+    );
     local.kill('SIGKILL');
     await local.ended();
     expect(place.servers()).toHaveLength(1);

@@ -1,17 +1,19 @@
 // Looks at processes as the kernel shows them.
-import { readdirSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
+import { findProcesses } from '../../../src/system/processes.ts';
 
 /** The words of a running process's command line; none when it has ended. */
 export function commandLine(pid: number): readonly string[] {
-  return wordsOf(pid, 'cmdline');
+  try {
+    return readFileSync(`/proc/${pid}/cmdline`, 'utf8').split('\0').slice(0, -1);
+  } catch {
+    return [];
+  }
 }
 
 /** The ids of the running processes that were given a text in their environment, such as the folder of one test. */
 export function processesGiven(text: string): readonly number[] {
-  return readdirSync('/proc')
-    .filter((name) => /^\d+$/.test(name))
-    .map(Number)
-    .filter((pid) => pid !== process.pid && wordsOf(pid, 'environ').some((word) => word.includes(text)));
+  return findProcesses((variable) => variable.includes(text)).filter((pid) => pid !== process.pid);
 }
 
 /** Ends the processes that were given a text in their environment. */
@@ -22,14 +24,6 @@ export function endProcessesGiven(text: string): void {
     } catch {
       // It has ended by itself.
     }
-  }
-}
-
-function wordsOf(pid: number, file: 'cmdline' | 'environ'): readonly string[] {
-  try {
-    return readFileSync(`/proc/${pid}/${file}`, 'utf8').split('\0').slice(0, -1);
-  } catch {
-    return [];
   }
 }
 
