@@ -61,8 +61,20 @@ function childrenOf(pid: number): readonly number[] {
   return text.split(' ').filter(Boolean).map(Number);
 }
 
-const openFiles = (pid: number) =>
-  readdirSync(`/proc/${pid}/fd`).map((name) => readlinkSync(`/proc/${pid}/fd/${name}`));
+function openFiles(pid: number): readonly string[] {
+  return readdirSync(`/proc/${pid}/fd`).flatMap((name) => {
+    try {
+      return [readlinkSync(`/proc/${pid}/fd/${name}`)];
+    } catch {
+      // It was closed after the folder was read.
+      return [];
+    }
+  });
+}
+
+/** The server does not wait for its child to become the loop. */
+const untilLoop = (pid: number) =>
+  until('the loop to run', () => commandLine(pid)[1] === program('renew-certificates'), 5_000);
 
 const isRunning = (pid: number) => commandLine(pid).length > 0;
 
@@ -72,6 +84,7 @@ it.each(['SIGTERM', 'SIGKILL'] as const)('the loop ends with the server, by %s',
   await using server = await startServer(withTls);
   const [loop = 0, ...others] = server.children();
   expect(others).toEqual([]);
+  await untilLoop(loop);
   const words = commandLine(loop);
   expect(words.slice(-6)).toEqual([
     server.secret,
@@ -90,7 +103,7 @@ it.skipIf(process.getuid?.() !== 0)('beside process 1 of a container it runs, to
   await using server = await startServer(withTls, true);
   const [loop = 0, ...others] = server.children();
   expect(others).toEqual([]);
-  expect(commandLine(loop)).toContain(program('renew-certificates'));
+  await untilLoop(loop);
   expect(openFiles(loop)).not.toContain(server.lock);
   await server.end('SIGKILL');
   await until('the loop to end', () => !isRunning(loop), 5_000);
