@@ -2,7 +2,7 @@
 import { findEnsemble, ordinalName } from '../ensemble/ensemble.ts';
 import { readNames } from '../ensemble/identity.ts';
 import { memberTexts } from '../ensemble/server-lines.ts';
-import { noConfFolder } from '../membership/conf-folder.ts';
+import { noConfFolder } from '../membership/stored/conf-folder.ts';
 import { OperationalError, status } from '../problem.ts';
 import { spelling } from '../settings/resolve.ts';
 import { table } from '../settings/table.ts';

@@ -1,9 +1,9 @@
 // What a plan depends on: all that gather.ts found in the environment, on the machine and on the volume.
 import type { MachineFacts } from '../config/situation.ts';
-import type { ConfFolder } from '../membership/conf-folder.ts';
-import type { MembershipMode } from '../membership/mode.ts';
-import type { SuperUser } from '../membership/secrets.ts';
-import type { LearntMembers } from '../membership/start.ts';
+import type { SuperUser } from '../membership/reconfig/secrets.ts';
+import type { ConfFolder } from '../membership/stored/conf-folder.ts';
+import type { MembershipMode } from '../membership/stored/mode.ts';
+import type { LearntMembers } from '../membership/stored/start.ts';
 import type { Problem } from '../problem.ts';
 import type { Host } from '../system/host.ts';
 import type { Certificates } from '../tls/certificate.ts';

@@ -7,7 +7,7 @@ import { situationOf, versionOf } from '../config/situation.ts';
 import { nameCheckOf } from '../config/tls.ts';
 import { type Ensemble, findEnsemble, ownHost } from '../ensemble/ensemble.ts';
 import { readNames } from '../ensemble/identity.ts';
-import { checkMembers } from '../membership/check.ts';
+import { checkMembers } from '../membership/stored/check.ts';
 import type { Problem } from '../problem.ts';
 import type { SettingName } from '../settings/table.ts';
 import { judgeCertificates } from '../tls/judge.ts';

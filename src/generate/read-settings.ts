@@ -10,7 +10,7 @@ import { readVariables, type Variables } from '../dialects/variables.ts';
 import { isGenerated, isReplaceable } from '../dialects/zoo-cfg-author.ts';
 import { fullNameOf, readNames } from '../ensemble/identity.ts';
 import { withSingleServer } from '../ensemble/single-server.ts';
-import { isLinkToVolume } from '../membership/read.ts';
+import { isLinkToVolume } from '../membership/stored/read.ts';
 import { resolve, type Settings } from '../settings/resolve.ts';
 import { byteOrderMark, readBytes } from '../system/files.ts';
 import type { Host } from '../system/host.ts';

@@ -3,9 +3,14 @@
 import { versionOf } from '../config/situation.ts';
 import type { Ensemble } from '../ensemble/ensemble.ts';
 import type { Line } from '../ensemble/server-lines.ts';
-import { noConfFolder, proposalCopyPath, proposalPath, startFiles } from '../membership/conf-folder.ts';
 import { lineOf, type Servers } from '../membership/configuration.ts';
-import { chooseStart } from '../membership/start.ts';
+import {
+  noConfFolder,
+  proposalCopyPath,
+  proposalPath,
+  startFiles,
+} from '../membership/stored/conf-folder.ts';
+import { chooseStart } from '../membership/stored/start.ts';
 import { type Member, parseMemberList } from '../settings/member-list.ts';
 import type { Settings } from '../settings/resolve.ts';
 import { markerPath } from '../volume/contents.ts';

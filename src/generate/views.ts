@@ -1,7 +1,7 @@
 // What zk-gen-config prints instead of writing: the files, the explanation, the comparison with the disk; as text and
 // as data. Secrets are redacted.
 import { basename } from 'node:path';
-import { folderName } from '../membership/conf-folder.ts';
+import { folderName } from '../membership/stored/conf-folder.ts';
 import { errorCode, OperationalError, status } from '../problem.ts';
 import { redact } from '../redact.ts';
 import { readText } from '../system/files.ts';

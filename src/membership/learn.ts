@@ -11,7 +11,7 @@ import { problemEntry } from '../system/log.ts';
 import { type Configuration, parseConfiguration, renderServers } from './configuration.ts';
 import { joiningLine, memberOf, type OwnServer } from './own-server.ts';
 import { waitingForMembers } from './problems.ts';
-import type { LearntMembers } from './start.ts';
+import type { LearntMembers } from './stored/start.ts';
 import { type Wanted, wantedMembers } from './wanted.ts';
 
 const lookEveryMs = 500;

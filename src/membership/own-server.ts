@@ -5,10 +5,10 @@ import { isWildcard, type Member, type Role } from '../settings/member-list.ts';
 import { readText } from '../system/files.ts';
 import type { Question } from '../zookeeper/four-letter.ts';
 import type { Reply } from '../zookeeper/server-reply.ts';
-import { openSession, type Session } from './client.ts';
+import { openSession, type Session } from '../zookeeper/wire/client.ts';
 import { lineOf, type WantedMember } from './configuration.ts';
 import { membersNotChangeable } from './problems.ts';
-import { passwordPath } from './secrets.ts';
+import { passwordPath } from './reconfig/secrets.ts';
 import type { Pod } from './wanted.ts';
 
 export interface OwnServer {

@@ -4,8 +4,8 @@ import type { Names } from '../ensemble/identity.ts';
 import type { Settings } from '../settings/resolve.ts';
 import type { Host } from '../system/host.ts';
 import type { WantedMember } from './configuration.ts';
-import { askStatefulSet } from './stateful-set.ts';
-import type { NoSize } from './stateful-set-size.ts';
+import { askStatefulSet } from './kubernetes/stateful-set.ts';
+import type { NoSize } from './kubernetes/stateful-set-size.ts';
 
 export type Wanted =
   | NoSize

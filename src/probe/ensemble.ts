@@ -4,7 +4,7 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { isatty } from 'node:tty';
 import { addressText } from '../ensemble/server-lines.ts';
-import { askStatefulSet } from '../membership/stateful-set.ts';
+import { askStatefulSet } from '../membership/kubernetes/stateful-set.ts';
 import { errorCode, type Problem, status } from '../problem.ts';
 import { endProcess } from '../system/end.ts';
 import { readBytes, readText } from '../system/files.ts';

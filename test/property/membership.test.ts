@@ -2,7 +2,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { WantedMember } from '../../src/membership/configuration.ts';
-import { type Look, plan } from '../../src/membership/plan.ts';
+import { type Look, plan } from '../../src/membership/reconfig/plan.ts';
 
 const id = fc.integer({ min: 1, max: 7 });
 const members = fc.uniqueArray(

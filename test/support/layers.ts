@@ -13,7 +13,7 @@ probe       client-port ensemble-health ensemble-members ensemble-view member-st
 local
 backup
 
-membership  check conf-folder configuration failures mode plan problems start stateful-set-size static-lines
+membership  configuration problems kubernetes/stateful-set-size reconfig/failures reconfig/plan stored/check stored/conf-folder stored/mode stored/start stored/static-lines
 
 config      *
 volume      contents evidence history marker other-folders rules start state
@@ -118,6 +118,6 @@ function layerOf(file: string): Layer | undefined {
 }
 
 export function isPure(file: string): boolean {
-  const [, , inFolder = ''] = file.split('/');
-  return layerOf(file)?.pure.some((part) => part === '*' || part === basename(inFolder, '.ts')) ?? false;
+  const path = file.replace(/^src\/[^/]+\/|\.ts$/g, '');
+  return layerOf(file)?.pure.some((part) => part === '*' || `${path}/`.startsWith(`${part}/`)) ?? false;
 }

@@ -3,7 +3,6 @@ import { checkRules } from '../../../src/config/rules/index.ts';
 import { situationOf } from '../../../src/config/situation.ts';
 import { findEnsemble } from '../../../src/ensemble/ensemble.ts';
 import { withStaticList } from '../../../src/generate/gather.ts';
-import { checkMembers } from '../../../src/membership/check.ts';
 import {
   changeNotForgotten,
   membersAreStatic,
@@ -13,6 +12,7 @@ import {
   volumeNotChosen,
   waitingForMembers,
 } from '../../../src/membership/problems.ts';
+import { checkMembers } from '../../../src/membership/stored/check.ts';
 import { factsOf, hostOf, settingsOf } from '../../support/process/settings.ts';
 import type { ProblemCase } from './case.ts';
 

@@ -1,6 +1,6 @@
 // A member of an ensemble as zk-member sees it: it answers srvr and conf, and takes changes of the members like a server, or
 // refuses them with the codes that a test wants.
-import { type Packet, writePacket } from '../../../src/membership/packets.ts';
+import { type Packet, writePacket } from '../../../src/zookeeper/wire/packets.ts';
 import { type FakeServer, fakeServer } from './fake-server.ts';
 
 export interface FakeMember extends FakeServer {

@@ -2,7 +2,7 @@
 
 import type { Facts } from '../../../src/generate/facts.ts';
 import { makePlan } from '../../../src/generate/plan.ts';
-import { noConfFolder } from '../../../src/membership/conf-folder.ts';
+import { noConfFolder } from '../../../src/membership/stored/conf-folder.ts';
 import type { Problem } from '../../../src/problem.ts';
 import { resolve, type Settings } from '../../../src/settings/resolve.ts';
 import type { Host } from '../../../src/system/host.ts';

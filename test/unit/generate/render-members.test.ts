@@ -1,8 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import type { Facts } from '../../../src/generate/facts.ts';
 import { makePlan } from '../../../src/generate/plan.ts';
-import { noConfFolder } from '../../../src/membership/conf-folder.ts';
 import { parseConfiguration } from '../../../src/membership/configuration.ts';
+import { noConfFolder } from '../../../src/membership/stored/conf-folder.ts';
 import { emptyVolume } from '../../../src/volume/contents.ts';
 import { bareEvidence } from '../../../src/volume/evidence.ts';
 import { type History, renderHistory } from '../../../src/volume/history.ts';

@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { subcommandNames } from '../../../src/local/control/subcommands.ts';
 import { accessVariables } from '../../../src/local/credentials/access.ts';
-import { subcommands as ofMember } from '../../../src/membership/subcommands.ts';
+import { subcommands as ofMember } from '../../../src/membership/commands/subcommands.ts';
 import { flagOf } from '../../../src/settings/row.ts';
 import { rows, table } from '../../../src/settings/table.ts';
 import { run } from '../../support/process/run.ts';

@@ -1,0 +1,49 @@
+// zk-member join: runs beside a server from its start. It adds the server to the members when it serves, together with
+// others that were started by the same scaling, removes members that are not wanted any more, and ends.
+import { fstatSync } from 'node:fs';
+import { status } from '../../problem.ts';
+import { logInfo } from '../../system/log.ts';
+import { changeMembers } from '../reconfig/change.ts';
+import type { Adds } from '../reconfig/plan.ts';
+import { isLeaving, waitForTurn } from '../reconfig/secrets.ts';
+import type { Pod } from '../wanted.ts';
+import type { Subcommand } from './subcommand.ts';
+
+/** For others that were started by the same scaling: a server needs some seconds to start. */
+const patienceMs = 10_000;
+
+export const join: Subcommand = {
+  about: 'Add this server to the members when it serves; zk-entrypoint runs it beside the server',
+  details:
+    'Waits until this server serves, adds it together with the other wanted members that serve, removes members that are not wanted any more, and ends. It ends as well when the server ends, or leaves.',
+  options: {},
+  async run(own) {
+    const isEnded = watchServer();
+    if (!(await waitForTurn(own.pod.settings, Number.POSITIVE_INFINITY))) return status.unhealthy;
+    const isDone = await changeMembers(own, {
+      removed: [],
+      adds: addedBeside(own.pod),
+      patienceMs,
+      deadlineMs: Number.POSITIVE_INFINITY,
+      isOver: () => isEnded() || isLeaving(own.pod.settings),
+      say: (text) => logInfo(own.program, text),
+    });
+    return isDone ? status.done : status.unhealthy;
+  },
+};
+
+/** In a pod no server leaves that is in the member list; anywhere else the operator's word comes before the list. */
+export function addedBeside({ host, settings }: Pick<Pod, 'host' | 'settings'>): Adds {
+  return settings.values.members === undefined || host.isPod ? 'all' : 'growth';
+}
+
+/** Whether the server beside this program has ended: it holds the other end of the pipe that is the input here. */
+function watchServer(): () => boolean {
+  let isEnded = false;
+  const end = () => {
+    isEnded = true;
+  };
+  process.once('SIGTERM', end).once('SIGINT', end);
+  if (fstatSync(0).isFIFO()) process.stdin.on('end', end).resume().unref();
+  return () => isEnded;
+}

@@ -1,0 +1,60 @@
+// zk-member settle: makes the members the wanted ones now. It removes those that are not wanted any more, and adds wanted
+// ones that serve.
+import { OperationalError, status } from '../../problem.ts';
+import { invalidValue } from '../../settings/kind.ts';
+import { logInfo } from '../../system/log.ts';
+import { removedMemberWanted } from '../problems.ts';
+import { changeMembers } from '../reconfig/change.ts';
+import { waitForTurn } from '../reconfig/secrets.ts';
+import { type Wanted, wantedMembers } from '../wanted.ts';
+import type { Subcommand } from './subcommand.ts';
+import { readTimeout, timeoutOption } from './timeout.ts';
+
+export const settle: Subcommand = {
+  about: 'Make the members the wanted ones now, or remove a server that is lost for good',
+  details:
+    'Run it in any member that serves. It removes members that are not wanted any more, such as one that was killed before it could leave, and adds wanted ones that serve. Where nobody tells the wanted members, it removes those of --remove alone.',
+  options: {
+    remove: { about: 'Members to remove, by id, separated by commas', value: 'ID' },
+    timeout: timeoutOption('60'),
+  },
+  async run(own, options) {
+    const removed = readIds(options.get('remove'));
+    const deadlineMs = performance.now() + readTimeout(options, 60);
+    const say = (text: string) => logInfo(own.program, text);
+    if (removed.length > 0) refuseWanted(await wantedMembers(own.pod), removed);
+    if (!(await waitForTurn(own.pod.settings, deadlineMs))) {
+      say(
+        'another zk-member beside this server is still about to change the members; its log says what it waits for',
+      );
+      return status.unhealthy;
+    }
+    const isDone = await changeMembers(own, {
+      removed,
+      adds: 'all',
+      patienceMs: 0,
+      deadlineMs,
+      isOver: () => false,
+      say,
+    });
+    say(isDone ? 'the members are settled' : 'the members could not be settled in time');
+    return isDone ? status.done : status.unhealthy;
+  },
+};
+
+function readIds(text: string | undefined): readonly number[] {
+  if (text === undefined) return [];
+  if (/^\d{1,3}(?:,\d{1,3})*$/.test(text)) return text.split(',').map(Number);
+  throw new OperationalError(
+    status.usage,
+    invalidValue('--remove', 'ids separated by commas', text, '--remove=4,5'),
+  );
+}
+
+/** The next server that starts would add them again. */
+function refuseWanted(wanted: Wanted, removed: readonly number[]): void {
+  if (wanted.kind !== 'members' || wanted.isShared) return;
+  const still = removed.filter((id) => wanted.members.some((member) => member.id === id));
+  if (still.length === 0) return;
+  throw new OperationalError(status.configuration, removedMemberWanted(removed, still));
+}

@@ -1,0 +1,122 @@
+// zk-member status: the members, the wanted ones, who serves, and what the next change would do.
+import { formatColumns } from '../../columns.ts';
+import { status as statuses } from '../../problem.ts';
+import { writeStdout } from '../../system/streams.ts';
+import { type Configuration, membersIn, type WantedMember } from '../configuration.ts';
+import type { OwnServer } from '../own-server.ts';
+import { membersToBe, readyAmong } from '../reconfig/change.ts';
+import { missingIn, plan, type Step, whyStranded } from '../reconfig/plan.ts';
+import { newestConfiguration, ownServing, servingOf } from '../reconfig/serving.ts';
+import { readConfFolder } from '../stored/read.ts';
+import type { Subcommand } from './subcommand.ts';
+
+interface MembersReport {
+  readonly id: number;
+  /** Of the committed configuration, in hexadecimal as ZooKeeper has it. */
+  readonly version: string | null;
+  /** Where the members were read: from the server, or from its volume when it does not serve. */
+  readonly from: 'server' | 'volume';
+  readonly members: readonly {
+    readonly id: number;
+    readonly role: WantedMember['role'];
+    readonly line: string | null;
+    readonly isMember: boolean;
+    readonly isWanted: boolean;
+    /** In which it serves; null when it does not. */
+    readonly mode: string | null;
+  }[];
+  /** Why the wanted members are not known; null when they are. */
+  readonly unknown: string | null;
+  /** What the next change would do. */
+  readonly next: { readonly join: readonly number[]; readonly leave: readonly number[] } | null;
+  /** Whether the members are the wanted ones; null when that is not known. */
+  readonly isSettled: boolean | null;
+}
+
+export const status: Subcommand = {
+  about: 'Show the members, the wanted ones, and what the next change would do',
+  details:
+    'Asks this server for its members; where it does not serve, they are those on its volume. Status 1 when the members are not the wanted ones.',
+  options: { json: { about: 'Print JSON' } },
+  async run(own, options) {
+    const report = await makeReport(own);
+    writeStdout(options.has('json') ? `${JSON.stringify(report, null, 2)}\n` : reportText(report));
+    return report.isSettled === false ? statuses.unhealthy : statuses.done;
+  },
+};
+
+async function makeReport(own: OwnServer): Promise<MembersReport> {
+  const serving = await ownServing(own);
+  const told = serving && (await newestConfiguration(own));
+  const configuration = told ?? readConfFolder(own.pod.settings.values.dataDir).committed;
+  const committed = configuration?.servers ?? new Map<number, string>();
+  const wanted = await membersToBe(own, committed);
+  const known = 'why' in wanted ? undefined : wanted;
+  const all = new Map([...(known ?? []), ...membersIn(committed)].map((member) => [member.id, member]));
+  const members = [...all.values()].sort((one, other) => one.id - other.id);
+  const modes = await Promise.all(members.map((member) => servingOf(own, member)));
+  const step = known && serving && (await nextStep(own, configuration, known, serving.epoch));
+  return {
+    id: own.myId,
+    version: configuration ? configuration.version.toString(16) : null,
+    from: told ? 'server' : 'volume',
+    members: members.map(({ id, role }, index) => ({
+      id,
+      role,
+      line: committed.get(id) ?? null,
+      isMember: committed.has(id),
+      isWanted: known === undefined || known.some((member) => member.id === id),
+      mode: modes[index]?.mode ?? null,
+    })),
+    unknown: 'why' in wanted ? wanted.why : null,
+    next: step?.kind === 'change' ? { join: step.join.map(({ id }) => id), leave: step.leave } : null,
+    isSettled: known === undefined ? null : isSettled(committed, known),
+  };
+}
+
+async function nextStep(
+  own: OwnServer,
+  configuration: Configuration | undefined,
+  wanted: readonly WantedMember[],
+  epoch: number,
+): Promise<Step | undefined> {
+  if (configuration === undefined) return undefined;
+  const { servers: committed } = configuration;
+  const serves = await readyAmong(own, missingIn(committed, wanted), configuration, epoch);
+  return plan({ committed, wanted, myId: own.myId, adds: 'all', serves, isPatient: false });
+}
+
+function isSettled(committed: ReadonlyMap<number, string>, wanted: readonly WantedMember[]): boolean {
+  return missingIn(committed, wanted).length === 0 && committed.size === wanted.length;
+}
+
+function reportText({ members, next, unknown, isSettled, from }: MembersReport): string {
+  const rows = members.map(({ id, role, mode, isMember, isWanted, line }) => [
+    String(id),
+    isMember ? (isWanted ? 'member' : 'member, not wanted') : 'wanted, no member',
+    role,
+    mode ?? 'does not serve',
+    line ?? '-',
+  ]);
+  const parts = [
+    ...(next && next.join.length > 0 ? [`add ${next.join.join(', ')}`] : []),
+    ...(next && next.leave.length > 0 ? [`remove ${next.leave.join(', ')}`] : []),
+  ];
+  const stranded =
+    from === 'volume'
+      ? whyStranded(
+          members.filter(({ isMember }) => isMember),
+          members.filter(({ isWanted }) => isWanted),
+        )
+      : undefined;
+  const conclusion =
+    unknown !== null
+      ? `the wanted members are not known: ${unknown}`
+      : isSettled
+        ? 'the members are the wanted ones'
+        : parts.length > 0
+          ? `the next change is to ${parts.join(' and ')}: zk-member settle`
+          : `the members are not the wanted ones, and nothing can change now${stranded === undefined ? '' : `: ${stranded}`}`;
+  const source = from === 'volume' ? 'this server does not serve; these are the members on its volume\n' : '';
+  return `${source}${formatColumns([['id', 'state', 'role', 'mode', 'line'], ...rows])}${conclusion}\n`;
+}

@@ -1,0 +1,13 @@
+// What a subcommand of zk-member consists of.
+import type { ProgramOption } from '../../settings/program.ts';
+import type { OwnServer } from '../own-server.ts';
+
+export interface Subcommand {
+  /** A sentence for the overview. */
+  readonly about: string;
+  /** More for its own help. */
+  readonly details: string;
+  readonly options: Readonly<Record<string, ProgramOption>>;
+  /** @returns the status to end with */
+  run(own: OwnServer, options: ReadonlyMap<string, string>): Promise<number>;
+}

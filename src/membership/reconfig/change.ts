@@ -1,0 +1,161 @@
+// Looks at the members and changes them, step by step, until they are the wanted ones.
+import { setTimeout as pause } from 'node:timers/promises';
+import {
+  type Configuration,
+  isSameOrNext,
+  membersIn,
+  type Servers,
+  type WantedMember,
+} from '../configuration.ts';
+import { joiningLine, memberOf, type OwnServer, openOwnSession } from '../own-server.ts';
+import { readConfFolder } from '../stored/read.ts';
+import { wantedMembers } from '../wanted.ts';
+import { passingCode } from './failures.ts';
+import { type Adds, membersToAdd, plan, type Step, whyStranded } from './plan.ts';
+import { configurationOf, isGone, newestConfiguration, ownServing, servingOf } from './serving.ts';
+
+export interface ChangeOptions {
+  /** Members that are to go, whatever is wanted. */
+  readonly removed: readonly number[];
+  readonly adds: Adds;
+  /** How long others that are on the way are waited for, from the moment this server serves. */
+  readonly patienceMs: number;
+  /** On the clock of `performance`. */
+  readonly deadlineMs: number;
+  /** Whether to end before the next look. */
+  isOver(): boolean;
+  /** What was done, or is waited for; never the same twice in a row. */
+  say(text: string): void;
+}
+
+const lookEveryMs = 250;
+/** What takes long is not helped by haste; each look is a line in the log of the server. */
+const seldomMs = 5_000;
+/** A start and an election are over by then. */
+const electedMs = 20_000;
+
+/** Whether the members are the wanted ones; false at the deadline, or when it was to end. */
+export async function changeMembers(own: OwnServer, options: ChangeOptions): Promise<boolean> {
+  let said = '';
+  const say = (text: string) => {
+    if (text !== said) options.say(text);
+    said = text;
+  };
+  const begunMs = performance.now();
+  let patientUntilMs = begunMs + options.patienceMs;
+  let servedMs = begunMs;
+  while (performance.now() < options.deadlineMs && !options.isOver()) {
+    const serving = await ownServing(own);
+    if (serving === undefined) {
+      patientUntilMs = performance.now() + options.patienceMs;
+      const why = performance.now() > servedMs + electedMs ? await findStranded(own) : undefined;
+      say(why === undefined ? 'waiting until this server serves' : `waiting: ${why}`);
+    } else {
+      servedMs = performance.now();
+      try {
+        const step = await look(own, options, serving.epoch, performance.now() < patientUntilMs);
+        if (step.kind === 'done') return true;
+        say(step.kind === 'wait' ? `waiting: ${step.why}` : changeText(step));
+      } catch (error) {
+        say(`looking again after ${passingCode(error, `${own.host}:${own.port}`)}`);
+      }
+    }
+    await pause(Math.min(seldomMs, lookEveryMs + (performance.now() - begunMs) / 20));
+  }
+  return false;
+}
+
+/** Whether too few of the members on the volume are wanted for this server ever to serve. */
+async function findStranded(own: OwnServer): Promise<string | undefined> {
+  const { committed } = readConfFolder(own.pod.settings.values.dataDir);
+  if (committed === undefined) return undefined;
+  const wanted = await membersToBe(own, committed.servers);
+  return 'why' in wanted ? undefined : whyStranded(membersIn(committed.servers), wanted);
+}
+
+/**
+ * One look, and at most one change. First the configuration, then the wanted members: so an older wish cannot undo a
+ * newer one, because whoever acted on that has changed the version.
+ */
+async function look(
+  own: OwnServer,
+  options: ChangeOptions,
+  epoch: number,
+  isPatient: boolean,
+): Promise<Step> {
+  const session = await openOwnSession(own);
+  try {
+    await session.sync();
+    const configuration = await newestConfiguration(own);
+    if (configuration === undefined) return { kind: 'wait', why: 'this server does not serve any more' };
+    const { servers: committed, version } = configuration;
+    const wanted = await membersToBe(own, committed, options.removed);
+    if ('why' in wanted) return { kind: 'wait', why: wanted.why };
+    const members = { committed, wanted, myId: own.myId, adds: options.adds };
+    const serves = await readyAmong(own, membersToAdd(members), configuration, epoch);
+    const step = plan({ ...members, serves, isPatient });
+    if (step.kind === 'change') {
+      const join = step.join
+        .flatMap((one) => memberOf(own, one) ?? [])
+        .map((member) => joiningLine(own, member));
+      await session.reconfigure({ join, leave: step.leave, from: version });
+    }
+    return step;
+  } finally {
+    await session.close();
+  }
+}
+
+/** The members that there are to be, or why nothing is to change. Who tells them is asked after the members were read. */
+export async function membersToBe(
+  own: OwnServer,
+  committed: Servers,
+  removed: readonly number[] = [],
+): Promise<readonly WantedMember[] | { readonly why: string }> {
+  const wanted = await wantedMembers(own.pod);
+  if (wanted.kind === 'unknown' || wanted.kind === 'ending') return wanted;
+  // Where nobody tells them, a server is to be a member because it was started.
+  const listed = wanted.kind === 'members' ? wanted.members : [{ id: own.myId, role: own.role }];
+  const others = membersIn(committed).filter(({ id }) => !listed.some((member) => member.id === id));
+  const kept =
+    wanted.kind === 'none' ? others : wanted.isShared ? await thoseThere(own, committed, others) : [];
+  return [...listed, ...kept].filter(({ id }) => !removed.includes(id));
+}
+
+async function thoseThere(
+  own: OwnServer,
+  committed: Servers,
+  members: readonly WantedMember[],
+): Promise<readonly WantedMember[]> {
+  const areGone = await Promise.all(members.map(({ id }) => isGone(own, committed.get(id) ?? '')));
+  return members.filter((_, index) => !areGone[index]);
+}
+
+/**
+ * Those that serve, in the epoch of this server and in its ensemble: so they have its data, and are no servers of another
+ * ensemble at the address of a member.
+ */
+export async function readyAmong(
+  own: OwnServer,
+  members: readonly WantedMember[],
+  configuration: Configuration,
+  epoch: number,
+): Promise<ReadonlySet<number>> {
+  const areReady = await Promise.all(
+    members.map(async (member) => {
+      if (member.id === own.myId) return true;
+      if ((await servingOf(own, member))?.epoch !== epoch) return false;
+      const theirs = await configurationOf(own, member);
+      return theirs !== undefined && isSameOrNext(theirs, configuration);
+    }),
+  );
+  return new Set(members.filter((_, index) => areReady[index]).map(({ id }) => id));
+}
+
+function changeText({ join, leave }: Extract<Step, { readonly kind: 'change' }>): string {
+  const parts = [
+    ...(join.length > 0 ? [`added ${join.map(({ id }) => id).join(', ')}`] : []),
+    ...(leave.length > 0 ? [`removed ${leave.join(', ')}`] : []),
+  ];
+  return parts.join(', ');
+}

@@ -1,0 +1,99 @@
+// Reads the members that ZooKeeper keeps on the volume.
+import { existsSync, readdirSync, readlinkSync } from 'node:fs';
+import { basename } from 'node:path';
+import { errorCode } from '../../problem.ts';
+import { readText } from '../../system/files.ts';
+import { dataFilesIn, newestFirst } from '../../volume/data-files.ts';
+import { type LogTail, tailOfLog } from '../../zookeeper/data-files.ts';
+import { openDataFile } from '../../zookeeper/open-data-file.ts';
+import { readProperties } from '../../zookeeper/properties.ts';
+import { membersIn, parseConfiguration, versionOfFile } from '../configuration.ts';
+import {
+  type ConfFolder,
+  confFolder,
+  folderName,
+  noConfFolder,
+  proposalCopyPath,
+  proposalPath,
+  zooCfgPath,
+} from './conf-folder.ts';
+
+/** @throws an error of the system for what is there and cannot be read */
+export function readConfFolder(dataDir: string): ConfFolder {
+  const folder = confFolder(dataDir);
+  const zooCfg = readIfThere(zooCfgPath(dataDir));
+  if (zooCfg === undefined) return noConfFolder;
+  // By its name alone: the volume may be mounted elsewhere by now.
+  const name = basename(new Map(readProperties(zooCfg)).get('dynamicConfigFile')?.trim() ?? '');
+  const version = versionOfFile(name);
+  const text = version === undefined ? undefined : readIfThere(`${folder}/${name}`);
+  const committed = text === undefined ? undefined : parseConfiguration(text, version);
+  return {
+    committed: committed?.servers.size ? committed : undefined,
+    proposal: readIfThere(proposalPath(dataDir)),
+    copy: readIfThere(proposalCopyPath(dataDir)),
+    isForgotten: false,
+    files: readdirSync(folder)
+      .filter((one) => versionOfFile(one) !== undefined)
+      .map((one) => `${folder}/${one}`),
+  };
+}
+
+/**
+ * Compares the folder with the transaction log, where a change of the members is not settled.
+ *
+ * Members that only the log has count as the copy of a proposal, because other servers may have committed them. The folder
+ * lacks them when ZooKeeper could not write them, as on a full volume: it logs that error and goes on.
+ *
+ * A proposal that the log lacks was never committed if this server is the only voter, because its own log would have it. It
+ * is forgotten: the server would wait for the vote of the new one, which has a newer log and does not vote for it (measured
+ * with 3.9.7).
+ */
+export function withLog(folder: ConfFolder, dataLogDir: string, myId: number): ConfFolder {
+  const { committed, proposal, copy } = folder;
+  // Before the ensemble has served, the log is of another one.
+  if (committed === undefined || committed.version === 0n) return folder;
+  const log = readTail(`${dataLogDir}/version-2`, committed.version);
+  const versionOf = (text = '') => parseConfiguration(text).version;
+  const proposed = versionOf(proposal) || versionOf(copy);
+  const voters = membersIn(committed.servers).filter(({ role }) => role === 'participant');
+  const isAlone = voters.length === 1 && voters[0]?.id === myId;
+  if (isAlone && log && proposed > log.last) return { ...folder, isForgotten: true };
+  // A server that joins starts with the version before the committed one (start.ts).
+  const newest = proposed > committed.version ? proposed : committed.version + 1n;
+  return versionOf(log?.members) > newest ? { ...folder, proposal: undefined, copy: log?.members } : folder;
+}
+
+/**
+ * The end of the logs, undefined without one.
+ * @param version of which the members are known, so that older logs are not read
+ */
+function readTail(folder: string, version: bigint): LogTail | undefined {
+  const names = existsSync(folder) ? readdirSync(folder) : [];
+  let tail: LogTail | undefined;
+  for (const { path, zxid } of newestFirst(dataFilesIn(folder, names, /^log\.([0-9a-f]+)$/))) {
+    using file = openDataFile(path);
+    const { last, members } = tailOfLog(file.readAt);
+    tail = { last: tail?.last || last, members };
+    if (members !== undefined || BigInt(`0x${zxid}`) <= version) return tail;
+  }
+  return tail;
+}
+
+/** Whether a path is a link to the zoo.cfg of such a folder, as every start makes one in the conf folder. */
+export function isLinkToVolume(path: string): boolean {
+  try {
+    return readlinkSync(path).endsWith(`/${folderName}/zoo.cfg`);
+  } catch {
+    return false;
+  }
+}
+
+function readIfThere(path: string): string | undefined {
+  try {
+    return readText(path);
+  } catch (error) {
+    if (['ENOENT', 'ENOTDIR'].includes(errorCode(error))) return undefined;
+    throw error;
+  }
+}

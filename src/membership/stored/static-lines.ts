@@ -1,0 +1,25 @@
+// The keys of zoo.cfg that differ when ZooKeeper keeps the members. Pure.
+import type { Line } from '../../ensemble/server-lines.ts';
+import type { Values } from '../../settings/table.ts';
+import type { MembershipMode } from './mode.ts';
+
+/** Without the client port, which stands in the members' lines. */
+export function withoutClientPort(values: Values): Partial<Values> {
+  const { clientPort: _port, clientPortAddress: _address, ...rest } = values;
+  return rest;
+}
+
+/** @param superDigest of the password that this start has made */
+export function membershipLines(
+  mode: Exclude<MembershipMode, 'static'>,
+  superDigest: string,
+): readonly Line[] {
+  return [
+    // ZooKeeper refuses to change the members of a standalone server.
+    ['standaloneEnabled', 'false'],
+    ['reconfigEnabled', String(mode === 'dynamic')],
+    ...(mode === 'dynamic'
+      ? ([['DigestAuthenticationProvider.superDigest', `super:${superDigest}`]] as const)
+      : []),
+  ];
+}
