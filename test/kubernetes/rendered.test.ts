@@ -4,7 +4,7 @@ import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
-import { expect, it } from 'vitest';
+import { beforeAll, expect, it } from 'vitest';
 import {
   chart,
   environmentOf,
@@ -15,7 +15,7 @@ import {
   specialRenderings,
   supported,
 } from '../support/kubernetes/kubernetes.ts';
-import { helm, validator } from '../support/kubernetes/kubernetes-tools.ts';
+import { helm, installValidator, validator } from '../support/kubernetes/kubernetes-tools.ts';
 import { temporaryFolder } from '../support/process/run.ts';
 
 const renderings = [...serving, ...specialRenderings];
@@ -28,6 +28,8 @@ it.each(renderings)('$name', async ({ name, render }) => {
 it('nothing is kept that is not rendered', () => {
   expect(readdirSync(golden).sort()).toEqual(renderings.map(({ name }) => `${name}.yaml`).sort());
 });
+
+beforeAll(installValidator, 600_000);
 
 /** What the schemas have against these files; empty when nothing. */
 async function complaints(files: readonly string[]): Promise<string> {

@@ -1,90 +1,119 @@
-// helm, kubectl, and the schemas of Kubernetes: brought or built once, before the tests that render and
-// validate manifests, and kept in .cache. The versions are those of go.mod, requirements.txt and below.
+// Provides helm, kubectl and the Kubernetes schemas for the tests that render and validate manifests.
+// A tool comes from PATH if its version is suitable, then from conda-forge, and is compiled only as a last resort.
 import { createHash } from 'node:crypto';
-import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from 'node:fs';
-import { join } from 'node:path';
+import { copyFileSync, mkdirSync, readFileSync, rmSync, symlinkSync } from 'node:fs';
+import { basename, dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { findProgram } from '../../../src/system/find-program.ts';
+import { cachePath, fillOnce } from '../cache.ts';
+
+interface Tool {
+  /** The link through which the tests run it. */
+  readonly path: string;
+  readonly versionArgs: readonly string[];
+  /** The versions whose output matches the golden files. */
+  readonly suitable: RegExp;
+  readonly condaPackage: string;
+  readonly goPackage: string;
+}
+
+export const helm = cachePath('kubernetes/bin/helm');
+export const kubectl = cachePath('kubernetes/bin/kubectl');
+
+const tools: readonly Tool[] = [
+  {
+    path: helm,
+    versionArgs: ['version', '--short'],
+    suitable: /^v3\.(?:19|[2-9]\d)\b/,
+    condaPackage: 'kubernetes-helm=3.19',
+    goPackage: 'helm.sh/helm/v3/cmd/helm',
+  },
+  {
+    path: kubectl,
+    versionArgs: ['version', '--client'],
+    suitable: /^Kustomize Version: v5\.(?:[7-9]|\d\d)\./m,
+    condaPackage: 'kubernetes-client=1.34',
+    goPackage: './kubectl',
+  },
+];
 
 const sources = fileURLToPath(new URL('tools', import.meta.url));
-const cache = fileURLToPath(new URL('../../../.cache/kubernetes', import.meta.url));
-
-/** Whose objects the manifests are to fit. */
+const readSource = (file: string): string => readFileSync(join(sources, file), 'utf8');
 const prometheusOperator = 'github.com/prometheus-operator/prometheus-operator@v0.85.0';
 const definitions = ['servicemonitors', 'prometheusrules'].map(
   (kind) => `monitoring.coreos.com_${kind}.yaml`,
 );
 
-const goFiles = ['go.mod', 'go.sum', 'kubectl/main.go'];
-
-/** Where each is, once it was brought. The names have what they are made of in them, so that a change brings anew. */
-const folders = {
-  programs: join(
-    cache,
-    `programs-${digest(goFiles.map((file) => readFileSync(join(sources, file), 'utf8')))}`,
-  ),
-  python: join(cache, `python-${digest([readFileSync(join(sources, 'requirements.txt'), 'utf8')])}`),
-  customResources: join(cache, `custom-resources-${digest([prometheusOperator, ...definitions])}`),
-};
-
-export const helm = join(folders.programs, 'helm');
-export const kubectl = join(folders.programs, 'kubectl');
 export const validator = {
   program: join(sources, 'validate.py'),
-  python: folders.python,
-  customResources: folders.customResources,
+  python: directoryFor('python', [readSource('requirements.txt')]),
+  customResources: directoryFor('custom-resources', [prometheusOperator, ...definitions]),
 };
 
-/** Called by vitest before the first of these tests. */
+/** Vitest's global setup. */
 export async function setup(): Promise<void> {
-  if (Object.values(folders).every((folder) => existsSync(folder))) return;
-  needs('go', 'install Go 1.24 or newer from https://go.dev/dl');
-  needs('python3', 'install Python 3 with pip');
-  console.error('kubernetes-tools: bringing helm, kubectl and the schemas; building takes minutes, once');
-  await Promise.all([
-    bring(folders.programs, buildPrograms),
-    bring(folders.python, installPython),
-    bring(folders.customResources, downloadCustomResources),
-  ]);
-}
-
-async function buildPrograms(folder: string): Promise<void> {
-  const packages = ['helm.sh/helm/v3/cmd/helm', './kubectl'];
-  const flags = ['-trimpath', '-buildvcs=false', '-ldflags=-s -w', '-o', `${folder}/`];
-  await execa('go', ['build', ...flags, ...packages], { cwd: sources, env: { GOFLAGS: '-mod=readonly' } });
-}
-
-async function installPython(folder: string): Promise<void> {
-  const flags = ['--quiet', '--disable-pip-version-check', '--target', folder];
-  await execa('python3', ['-m', 'pip', 'install', ...flags, '-r', join(sources, 'requirements.txt')]);
-}
-
-async function downloadCustomResources(folder: string): Promise<void> {
-  const { stdout } = await execa('go', ['mod', 'download', '-json', prometheusOperator], { cwd: folder });
-  const { Dir: module }: { Dir: string } = JSON.parse(stdout);
-  for (const file of definitions)
-    copyFileSync(join(module, 'example/prometheus-operator-crd', file), join(folder, file));
-}
-
-/** Makes a folder whole or not at all. */
-async function bring(folder: string, fill: (unfinished: string) => Promise<void>): Promise<void> {
-  if (existsSync(folder)) return;
-  mkdirSync(cache, { recursive: true });
-  const unfinished = mkdtempSync(`${folder}-`);
-  try {
-    await fill(unfinished);
-    if (!existsSync(folder)) renameSync(unfinished, folder);
-  } finally {
-    rmSync(unfinished, { recursive: true, force: true });
+  for (const tool of tools) {
+    if (await isSuitable(tool, tool.path)) continue;
+    const program = await obtain(tool);
+    mkdirSync(dirname(tool.path), { recursive: true });
+    rmSync(tool.path, { force: true });
+    symlinkSync(program, tool.path);
   }
 }
 
-function needs(program: string, fix: string): void {
-  if (findProgram(program, process.env.PATH)) return;
-  throw new Error(`${program} is not on PATH, and the tests of the manifests need it\n  fix: ${fix}`);
+/** Downloads what `validator` needs. */
+export async function installValidator(): Promise<void> {
+  await Promise.all([
+    fillOnce(validator.python, installPythonPackages),
+    fillOnce(validator.customResources, downloadCustomResources),
+  ]);
 }
 
-function digest(texts: readonly string[]): string {
-  return createHash('sha256').update(texts.join('\0')).digest('hex').slice(0, 12);
+async function isSuitable({ versionArgs, suitable }: Tool, program: string): Promise<boolean> {
+  const { failed, stdout } = await execa(program, versionArgs, { reject: false, timeout: 30_000 });
+  return !failed && suitable.test(stdout);
+}
+
+async function obtain(tool: Tool): Promise<string> {
+  const name = basename(tool.path);
+  const installed = findProgram(name, process.env.PATH);
+  if (installed && (await isSuitable(tool, installed))) return installed;
+  const inputs = [tool.condaPackage, ...['go.mod', 'go.sum', 'kubectl/main.go'].map(readSource)];
+  const directory = await fillOnce(directoryFor(name, inputs), async (staging) => {
+    const prefix = join(staging, 'env');
+    const create = ['create', '--yes', '--prefix', prefix, '--override-channels', '--channel', 'conda-forge'];
+    const { failed } = await execa('micromamba', [...create, tool.condaPackage], { reject: false });
+    if (!failed) return;
+    requireProgram('go', `install ${name} (${tool.condaPackage}), or micromamba, or Go 1.24 or later`);
+    console.error(`compiling ${name}; this takes several minutes, once`);
+    const flags = ['-mod=readonly', '-trimpath', '-buildvcs=false', '-ldflags=-s -w', '-o', `${prefix}/bin/`];
+    await execa('go', ['build', ...flags, tool.goPackage], { cwd: sources });
+  });
+  return join(directory, 'env/bin', name);
+}
+
+async function installPythonPackages(directory: string): Promise<void> {
+  requireProgram('python3', 'install Python 3 with pip');
+  const flags = ['--quiet', '--disable-pip-version-check', '--target', directory];
+  await execa('python3', ['-m', 'pip', 'install', ...flags, '-r', join(sources, 'requirements.txt')]);
+}
+
+async function downloadCustomResources(directory: string): Promise<void> {
+  requireProgram('go', 'install Go, which downloads the Prometheus Operator CRDs');
+  const { stdout } = await execa('go', ['mod', 'download', '-json', prometheusOperator], { cwd: directory });
+  const { Dir: module }: { Dir: string } = JSON.parse(stdout);
+  for (const file of definitions)
+    copyFileSync(join(module, 'example/prometheus-operator-crd', file), join(directory, file));
+}
+
+function requireProgram(program: string, fix: string): void {
+  if (findProgram(program, process.env.PATH)) return;
+  throw new Error(`the manifest tests need ${program}, which is not on PATH\n  fix: ${fix}`);
+}
+
+/** The name includes a hash of the inputs, so changing one invalidates the cache entry. */
+function directoryFor(name: string, inputs: readonly string[]): string {
+  const hash = createHash('sha256').update(inputs.join('\0')).digest('hex').slice(0, 12);
+  return cachePath('kubernetes', `${name}-${hash}`);
 }
