@@ -2,8 +2,62 @@
 // list may follow another, so that every majority of the new one has every write of the old one. Pure.
 import { distance, type Roles, without } from './roles.ts';
 
+export interface Voter {
+  /** Of a hierarchical quorum; the same for all voters of a simple majority. */
+  readonly group: number;
+  /** Above 0. */
+  readonly weight: number;
+}
+
+/** The voters by their groups. */
+export function groupsOf<V extends Voter>(voters: readonly V[]): ReadonlyMap<number, readonly V[]> {
+  return Map.groupBy(voters, ({ group }) => group);
+}
+
+/** How many of a number are more than half of them. */
+export function majorityOf(count: number): number {
+  return Math.floor(count / 2) + 1;
+}
+
+/** Whether `ids` include more than half of the voters. */
+export function isMajority(voters: readonly number[], ids: readonly number[]): boolean {
+  return voters.filter((id) => ids.includes(id)).length >= majorityOf(voters.length);
+}
+
+/**
+ * How many serving voters must fail, in the worst case, until the others are no quorum; 0 when they are none already.
+ * A quorum has, in more than half of the groups, more than half of the group's weight.
+ */
+export function failuresUntilStop<V extends Voter>(voters: readonly V[], serving: readonly V[]): number {
+  const groups = [...groupsOf(voters).values()];
+  const failures = groups
+    .map((group) => failuresUntilLost(group, serving))
+    .filter((count) => count > 0)
+    .sort((one, other) => one - other);
+  const spareGroups = Math.max(failures.length - majorityOf(groups.length) + 1, 0);
+  return sum(failures.slice(0, spareGroups));
+}
+
+/** The same within one group, where the heaviest voters fail first. */
+function failuresUntilLost<V extends Voter>(group: readonly V[], serving: readonly V[]): number {
+  const weights = group.filter((voter) => serving.includes(voter)).map(({ weight }) => weight);
+  const half = sum(group.map(({ weight }) => weight)) / 2;
+  weights.sort((one, other) => one - other);
+  let failures = 0;
+  while (sum(weights) > half) {
+    weights.pop();
+    failures += 1;
+  }
+  return failures;
+}
+
+function sum(numbers: readonly number[]): number {
+  return numbers.reduce((total, number) => total + number, 0);
+}
+
 /** Whether these servers can serve together under a list. */
 export function hasQuorum({ voters, quorum }: Roles, ids: readonly number[]): boolean {
+  if (quorum.length === 0) return isMajority(voters, ids);
   const numbersOf = (kind: string) =>
     quorum.flatMap((line) => {
       const [, key, text = ''] = new RegExp(`^${kind}\\.(\\d+)=(.*)$`).exec(line) ?? [];
@@ -11,12 +65,11 @@ export function hasQuorum({ voters, quorum }: Roles, ids: readonly number[]): bo
     });
   const groups = numbersOf('group').map(([, members]) => members);
   const weights = new Map(numbersOf('weight').map(([id, [weight = 1]]) => [id, weight]));
-  const weightOf = (some: readonly number[]) => some.reduce((sum, id) => sum + (weights.get(id) ?? 1), 0);
-  const isMajority = (group: readonly number[]) =>
-    2 * weightOf(group.filter((id) => ids.includes(id))) > weightOf(group);
-  // A group without weight does not count.
-  const counted = (groups.length > 0 ? groups : [voters]).filter((group) => weightOf(group) > 0);
-  return 2 * counted.filter(isMajority).length > counted.length;
+  const weighted = (groups.length > 0 ? groups : [voters])
+    .flatMap((members, group) => members.map((id) => ({ id, group, weight: weights.get(id) ?? 1 })))
+    .filter(({ weight }) => weight > 0);
+  const present = weighted.filter(({ id }) => ids.includes(id));
+  return failuresUntilStop(weighted, present) > 0;
 }
 
 /**

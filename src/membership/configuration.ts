@@ -3,6 +3,7 @@
 import { keepsPlainPortToItself } from '../config/tls.ts';
 import { hostInAddress } from '../ensemble/server-lines.ts';
 import type { Member, Role } from '../settings/member-list.ts';
+import { parseServerLine, serverValues } from '../settings/server-line.ts';
 import type { Values } from '../settings/table.ts';
 
 /** Server lines by id, without `server.N=`: `zk-0.zk:2888:3888:participant;2181`. */
@@ -16,15 +17,11 @@ export interface Configuration {
 
 /** The configuration in a file of the server, or in the data of /zookeeper/config; a file names its version itself. */
 export function parseConfiguration(text: string, version = 0n): Configuration {
-  const servers = new Map<number, string>();
-  let found = version;
-  for (const line of text.split('\n')) {
-    const [, id, server = ''] = /^\s*server\.(\d+)\s*=\s*(.*?)\s*$/.exec(line) ?? [];
-    const [, hex] = /^\s*version\s*=\s*([0-9a-f]+)\s*$/.exec(line) ?? [];
-    if (id !== undefined) servers.set(Number(id), server);
-    else if (hex !== undefined) found = BigInt(`0x${hex}`);
-  }
-  return { servers, version: found };
+  const hex = /^\s*version\s*=\s*([0-9a-f]+)\s*$/m.exec(text)?.[1];
+  return {
+    servers: serverValues(text.split('\n')),
+    version: hex === undefined ? version : BigInt(`0x${hex}`),
+  };
 }
 
 /**
@@ -82,7 +79,7 @@ export function membersIn(servers: Servers): readonly WantedMember[] {
 }
 
 export function roleOf(line: string): Role {
-  return /:observer(?:;|$)/.test(line) ? 'observer' : 'participant';
+  return parseServerLine(line)?.role ?? 'participant';
 }
 
 export function asObserver(line: string): string {

@@ -1,6 +1,7 @@
 // The health of an ensemble from the states of its servers: whether it serves, and how many more failures stop it. Pure.
+
+import { failuresUntilStop, groupsOf, majorityOf } from '../ensemble/quorum.ts';
 import { isVoter, type MemberState, modeOf, nameOf, transactionOf } from './member-state.ts';
-import { failuresUntilStop, groupsOf, majorityOf } from './quorum.ts';
 
 /**
  * ok: every voter serves. degraded: a leader serves with a quorum, and a voter does not.

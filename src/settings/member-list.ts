@@ -1,8 +1,9 @@
 // Parses a member list in the formats in use. Whether the members form a valid ensemble is left to config/rules,
 // rendering them to ensemble/server-lines.ts.
 import type { Kind, Result } from './kind.ts';
+import { parseServerLine, type Role } from './server-line.ts';
 
-export type Role = 'participant' | 'observer';
+export type { Role };
 
 export interface Member {
   /** 0 to 255; config/rules refuses larger numbers. */
@@ -21,16 +22,8 @@ export interface Member {
 const expected =
   'members separated by spaces or commas, each [server.ID=]HOST:SERVER_PORT:ELECTION_PORT[:participant|:observer][::ID][;CLIENT_PORT[;SECURE_PORT]]';
 
-const host = String.raw`(?:\[[0-9a-f:.]+\]|[\w.-]{1,253})`;
-const clientPart = String.raw`(?:${host}:)?(\d{1,5})`;
-const entryPattern = new RegExp(
-  String.raw`^(?:server\.(\d{1,9})=)?(${host}):(\d{1,5}):(\d{1,5})(?::(participant|observer))?(?:::(\d{1,9}))?(?:;(?:${clientPart})?)?(?:;${clientPart})?$`,
-  'i',
-);
-
-function isPort(port: number): boolean {
-  return port >= 1 && port <= 65_535;
-}
+/** Splits off the two ID notations; the rest is a server line with a single address. */
+const entryPattern = /^(?:server\.(\d{1,9})=)?([^;|]*?)(?:::(\d{1,9}))?(;.*)?$/i;
 
 /**
  * Parses a member list. Ids come from `server.ID=` or `::ID`, else from the position, starting at 1.
@@ -43,24 +36,20 @@ export function parseMemberList(text: string): Result<readonly Member[]> {
     .filter((entry) => entry !== '');
   const members: Member[] = [];
   for (const [index, entry] of entries.entries()) {
-    const match = entryPattern.exec(entry);
-    const [, named, host, server, election, role, numbered, client, secure] = match ?? [];
-    const ports = [server, election, ...(client ? [client] : []), ...(secure ? [secure] : [])].map(Number);
+    const [, named, quorum = '', numbered, clients = ''] = entryPattern.exec(entry) ?? [];
+    const line = parseServerLine(quorum + clients);
     const isContradiction =
       named !== undefined && numbered !== undefined && Number(named) !== Number(numbered);
-    if (!host || isContradiction || !ports.every(isPort)) return { ok: false, expected, part: entry };
+    if (!line || isContradiction) return { ok: false, expected, part: entry };
     const explicit = named ?? numbered;
     members.push({
       id: explicit === undefined ? index + 1 : Number(explicit),
-      host: host
-        .replace(/^\[|\]$/g, '')
-        .toLowerCase()
-        .replace(/\.$/, ''),
-      serverPort: Number(server),
-      electionPort: Number(election),
-      role: role?.toLowerCase() === 'observer' ? 'observer' : 'participant',
-      ...(client === undefined ? {} : { clientPort: Number(client) }),
-      ...(secure === undefined ? {} : { secureClientPort: Number(secure) }),
+      host: line.host.toLowerCase().replace(/\.$/, ''),
+      serverPort: line.serverPort,
+      electionPort: line.electionPort,
+      role: line.role,
+      ...(line.client && { clientPort: line.client.port }),
+      ...(line.secureClient && { secureClientPort: line.secureClient.port }),
     });
   }
   return members.length > 0 ? { ok: true, value: members } : { ok: false, expected };

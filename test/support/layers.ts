@@ -9,7 +9,7 @@ import { execa } from 'execa';
  */
 const layers = `
 generate    any-member diff explain facts plan render render-members
-probe       client-port ensemble-health ensemble-members ensemble-view member-state prometheus quorum report verdict
+probe       client-port ensemble-health ensemble-members ensemble-view member-state prometheus report verdict
 local
 backup
 

@@ -1,8 +1,9 @@
 // zk-member leave: removes this server from the members before it is stopped for good, as the preStop hook of a pod or by
 // hand. The removal holds also when the server is killed afterwards.
-import { setTimeout as pause } from 'node:timers/promises';
+
 import { status } from '../../problem.ts';
 import { logInfo } from '../../system/log.ts';
+import { deadlineAfter, poll } from '../../system/poll.ts';
 import { roleOf } from '../configuration.ts';
 import { type OwnServer, openOwnSession } from '../own-server.ts';
 import { type ChangeOptions, changeMembers } from '../reconfig/change.ts';
@@ -25,7 +26,7 @@ export const leave: Subcommand = {
   options: { timeout: timeoutOption('45') },
   async run(own, options) {
     const { settings } = own.pod;
-    const deadlineMs = performance.now() + readTimeout(options, 45);
+    const deadlineMs = deadlineAfter(readTimeout(options, 45));
     const say = (text: string) => logInfo(own.program, text);
     const reason = await whyStaying(own, deadlineMs);
     if (reason !== undefined) {
@@ -52,21 +53,22 @@ export const leave: Subcommand = {
 /** Why this server is not to leave; undefined when it is. */
 async function whyStaying({ pod, myId }: OwnServer, deadlineMs: number): Promise<string | undefined> {
   if (!pod.host.isPod) return undefined;
-  for (;;) {
+  let failure = '';
+  const query = async () => {
     const wanted = await wantedMembers(pod);
-    switch (wanted.kind) {
-      case 'none':
-        return 'nothing tells how many replicas there are to be';
-      case 'ending':
-        return wanted.why;
-      case 'members':
-        return wanted.members.some(({ id }) => id === myId)
-          ? 'it is wanted, so this is a restart'
-          : undefined;
-      case 'unknown':
-        if (performance.now() > deadlineMs) return wanted.why;
-    }
-    await pause(retryMs);
+    if (wanted.kind !== 'unknown') return wanted;
+    failure = wanted.why;
+    return undefined;
+  };
+  const wanted = await poll(query, { deadlineMs, intervalMs: retryMs });
+  if (wanted === undefined) return failure;
+  switch (wanted.kind) {
+    case 'none':
+      return 'nothing tells how many replicas there are to be';
+    case 'ending':
+      return wanted.why;
+    case 'members':
+      return wanted.members.some(({ id }) => id === myId) ? 'it is wanted, so this is a restart' : undefined;
   }
 }
 
@@ -75,14 +77,12 @@ async function whyStaying({ pod, myId }: OwnServer, deadlineMs: number): Promise
  * not list it.
  */
 async function isOutside(own: OwnServer): Promise<boolean> {
-  const deadlineMs = performance.now() + outsideMs;
-  while (performance.now() < deadlineMs) {
+  const mayBeMember = async () => {
     const line = readConfFolder(own.pod.settings.values.dataDir).committed?.servers.get(own.myId);
     const isListed = line !== undefined && roleOf(line) === own.role;
-    if (isListed || (await ownServing(own)) !== undefined) return false;
-    await pause(retryMs);
-  }
-  return true;
+    return isListed || (await ownServing(own)) !== undefined;
+  };
+  return !(await poll(mayBeMember, { deadlineMs: deadlineAfter(outsideMs), intervalMs: retryMs }));
 }
 
 async function untilLeft(own: OwnServer, deadlineMs: number, say: (text: string) => void): Promise<boolean> {
@@ -95,11 +95,8 @@ async function untilLeft(own: OwnServer, deadlineMs: number, say: (text: string)
     isOver: () => false,
     say,
   };
-  while (performance.now() < deadlineMs) {
-    if ((await changeMembers(own, options)) && (await isConfirmed(own))) return true;
-    await pause(retryMs);
-  }
-  return false;
+  const hasLeft = async () => (await changeMembers(own, options)) && isConfirmed(own);
+  return (await poll(hasLeft, { deadlineMs, intervalMs: retryMs })) ?? false;
 }
 
 /**

@@ -3,6 +3,7 @@
 import { OperationalError, status } from '../../problem.ts';
 import { invalidValue } from '../../settings/kind.ts';
 import { logInfo } from '../../system/log.ts';
+import { deadlineAfter } from '../../system/poll.ts';
 import { removedMemberWanted } from '../problems.ts';
 import { changeMembers } from '../reconfig/change.ts';
 import { waitForTurn } from '../reconfig/secrets.ts';
@@ -20,7 +21,7 @@ export const settle: Subcommand = {
   },
   async run(own, options) {
     const removed = readIds(options.get('remove'));
-    const deadlineMs = performance.now() + readTimeout(options, 60);
+    const deadlineMs = deadlineAfter(readTimeout(options, 60));
     const say = (text: string) => logInfo(own.program, text);
     if (removed.length > 0) refuseWanted(await wantedMembers(own.pod), removed);
     if (!(await waitForTurn(own.pod.settings, deadlineMs))) {

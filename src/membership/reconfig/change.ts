@@ -1,5 +1,5 @@
 // Looks at the members and changes them, step by step, until they are the wanted ones.
-import { setTimeout as pause } from 'node:timers/promises';
+import { poll } from '../../system/poll.ts';
 import {
   type Configuration,
   isSameOrNext,
@@ -41,28 +41,29 @@ export async function changeMembers(own: OwnServer, options: ChangeOptions): Pro
     if (text !== said) options.say(text);
     said = text;
   };
-  const begunMs = performance.now();
-  let patientUntilMs = begunMs + options.patienceMs;
-  let servedMs = begunMs;
-  while (performance.now() < options.deadlineMs && !options.isOver()) {
+  let patientUntilMs = options.patienceMs;
+  let servedMs = 0;
+  const attempt = async (elapsedMs: number): Promise<'done' | 'cancelled' | undefined> => {
+    if (options.isOver()) return 'cancelled';
     const serving = await ownServing(own);
     if (serving === undefined) {
-      patientUntilMs = performance.now() + options.patienceMs;
-      const why = performance.now() > servedMs + electedMs ? await findStranded(own) : undefined;
+      patientUntilMs = elapsedMs + options.patienceMs;
+      const why = elapsedMs > servedMs + electedMs ? await findStranded(own) : undefined;
       say(why === undefined ? 'waiting until this server serves' : `waiting: ${why}`);
-    } else {
-      servedMs = performance.now();
-      try {
-        const step = await look(own, options, serving.epoch, performance.now() < patientUntilMs);
-        if (step.kind === 'done') return true;
-        say(step.kind === 'wait' ? `waiting: ${step.why}` : changeText(step));
-      } catch (error) {
-        say(`looking again after ${passingCode(error, `${own.host}:${own.port}`)}`);
-      }
+      return undefined;
     }
-    await pause(Math.min(seldomMs, lookEveryMs + (performance.now() - begunMs) / 20));
-  }
-  return false;
+    servedMs = elapsedMs;
+    try {
+      const step = await look(own, options, serving.epoch, elapsedMs < patientUntilMs);
+      if (step.kind === 'done') return 'done';
+      say(step.kind === 'wait' ? `waiting: ${step.why}` : changeText(step));
+    } catch (error) {
+      say(`looking again after ${passingCode(error, `${own.host}:${own.port}`)}`);
+    }
+    return undefined;
+  };
+  const intervalMs = (elapsedMs: number) => Math.min(seldomMs, lookEveryMs + elapsedMs / 20);
+  return (await poll(attempt, { deadlineMs: options.deadlineMs, intervalMs })) === 'done';
 }
 
 /** Whether too few of the members on the volume are wanted for this server ever to serve. */

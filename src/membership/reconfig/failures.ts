@@ -7,9 +7,14 @@ const passing = new Set([
   'ConnectionLoss',
   'OperationTimeout',
   'SessionExpired',
+  'SessionMoved',
+  'UnknownSession',
+  'RequestTimeout',
   'BadVersion',
   'NewConfigNoQuorum',
   'ReconfigInProgress',
+  // The server is overloaded (throttled_op_wait_time).
+  'ThrottledOp',
   // Two members have the same address while a name still resolves to that of a server that is gone.
   'BadArguments',
   // The server has just ended, or is not there yet.

@@ -1,5 +1,6 @@
 // Decides what one look of a helper, or of a leaver, changes in the members: at most one reconfiguration, which the
 // ensemble takes only while its configuration is still the one that was looked at. Pure.
+import { isMajority } from '../../ensemble/quorum.ts';
 import { roleOf, type Servers, type WantedMember } from '../configuration.ts';
 
 /**
@@ -69,8 +70,8 @@ export function whyStranded(
   wanted: readonly WantedMember[],
 ): string | undefined {
   const voters = members.filter(({ role }) => role === 'participant').map(({ id }) => id);
-  const running = voters.filter((id) => wanted.some((one) => one.id === id));
-  return voters.length === 0 || running.length * 2 > voters.length
+  const running = wanted.map(({ id }) => id);
+  return voters.length === 0 || isMajority(voters, running)
     ? undefined
     : `a majority of the members ${voters.join(', ')} must run before their number can change: scale up to the old number, and down again when all serve`;
 }

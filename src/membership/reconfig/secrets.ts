@@ -2,11 +2,11 @@
 // whether it leaves, and the lock by which one zk-member at a time changes members through it. It is never on the volume,
 // and so in no backup.
 import { chmodSync, existsSync, rmSync } from 'node:fs';
-import { setTimeout as pause } from 'node:timers/promises';
 import type { Settings } from '../../settings/resolve.ts';
 import { readText, writeFile } from '../../system/files.ts';
 import { makeFolder } from '../../system/folders.ts';
 import { lockFile } from '../../system/lock.ts';
+import { poll } from '../../system/poll.ts';
 
 /** Made anew at each start: the password is for zk-member beside the server, the digest for zoo.cfg. */
 export interface SuperUser {
@@ -80,10 +80,7 @@ export function isLeaving(settings: OfServer): boolean {
  * clock of `performance`.
  */
 export async function waitForTurn(settings: OfServer, deadlineMs: number): Promise<boolean> {
-  for (;;) {
-    // Without locks two of them only get in the way of each other: ZooKeeper takes one change of each version.
-    if (lockFile(`${secretsFolder(settings)}/lock`).kind !== 'taken') return true;
-    if (performance.now() > deadlineMs) return false;
-    await pause(200);
-  }
+  // Concurrent changes are safe where locks are unsupported: ZooKeeper accepts one change per version.
+  const tryLock = () => lockFile(`${secretsFolder(settings)}/lock`).kind !== 'taken';
+  return (await poll(tryLock, { deadlineMs, intervalMs: 200 })) ?? false;
 }

@@ -1,4 +1,5 @@
 // Which members serve, in which epoch, and with which configuration.
+import { parseServerLine } from '../../settings/server-line.ts';
 import type { Reply } from '../../zookeeper/server-reply.ts';
 import { readServerFacts, readTransactionId } from '../../zookeeper/server-reply.ts';
 import {
@@ -80,9 +81,10 @@ async function askMember(own: OwnServer, wanted: WantedMember, word: string): Pr
  * connection and an unknown name count.
  */
 export async function isGone(own: OwnServer, line: string): Promise<boolean> {
-  const [, bracketed, host = ''] = /^(?:\[([^\]]+)\]|([^:]+)):/.exec(line) ?? [];
-  const port = Number(/;(?:.*:)?(\d+)$/.exec(line)?.[1] ?? own.port);
-  const { kind } = await own.ask({ host: bracketed ?? host, port, word: 'srvr', timeoutMs: questionMs });
+  const server = parseServerLine(line);
+  if (server === undefined) return false;
+  const port = server.client?.port ?? own.port;
+  const { kind } = await own.ask({ host: server.host, port, word: 'srvr', timeoutMs: questionMs });
   return kind === 'refused' || kind === 'unreachable';
 }
 

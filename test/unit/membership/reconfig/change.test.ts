@@ -65,6 +65,8 @@ describe('a change of the members', () => {
     ['too few servers are there', -13],
     ['another change is not settled', -14],
     ['its outcome is unknown', -4],
+    ['the server throttles requests', -127],
+    ['the session has moved', -118],
   ])('is tried again from what there is then, when %s', async (_, code) => {
     await using member = await fakeMember({ servers: one, codes: [code] });
     const said: string[] = [];

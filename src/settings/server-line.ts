@@ -1,0 +1,75 @@
+// Parses ZooKeeper's `server.N=` lines, wherever they occur: zoo.cfg, dynamic configuration files, the `conf` reply and
+// member lists. Pure.
+
+export type Role = 'participant' | 'observer';
+
+export interface ClientEndpoint {
+  /** Undefined if the line has only the port; IPv6 without brackets. */
+  readonly address: string | undefined;
+  readonly port: number;
+}
+
+export interface ServerLine {
+  /** As written, IPv6 without brackets. The first host if the line has several addresses. */
+  readonly host: string;
+  readonly serverPort: number;
+  readonly electionPort: number;
+  readonly role: Role;
+  readonly client: ClientEndpoint | undefined;
+  /** ZooKeeper 3.10 and later. */
+  readonly secureClient: ClientEndpoint | undefined;
+}
+
+const hostPart = String.raw`\[[0-9a-f:.]+\]|[\w.-]{1,253}`;
+const quorumPattern = new RegExp(
+  String.raw`^(${hostPart}):(\d{1,5}):(\d{1,5})(?::(participant|observer))?$`,
+  'i',
+);
+const clientPattern = new RegExp(String.raw`^(?:(${hostPart}):)?(\d{1,5})$`, 'i');
+
+/** The N of a `server.N` key; undefined for any other key. */
+export function serverIdOf(key: string): number | undefined {
+  const id = /^server\.(\d+)$/.exec(key)?.[1];
+  return id === undefined ? undefined : Number(id);
+}
+
+/** The values of the `server.N=` lines by ID. Other lines are ignored. */
+export function serverValues(lines: readonly string[]): ReadonlyMap<number, string> {
+  const values = new Map<number, string>();
+  for (const line of lines) {
+    const [key = '', value] = line.split('=');
+    const id = serverIdOf(key.trim());
+    if (id !== undefined && value !== undefined) values.set(id, value.trim());
+  }
+  return values;
+}
+
+/** Parses `HOST:PORT:PORT[|HOST:PORT:PORT][:ROLE][;[ADDRESS:]PORT[;[ADDRESS:]PORT]]`; undefined if it is invalid. */
+export function parseServerLine(value: string): ServerLine | undefined {
+  const [quorum = '', ...clients] = value.split(';');
+  const addresses = quorum.split('|').map((address) => quorumPattern.exec(address));
+  const [, host, server, election] = addresses[0] ?? [];
+  const [serverPort, electionPort] = [Number(server), Number(election)];
+  if (!host || addresses.includes(null) || !isPort(serverPort) || !isPort(electionPort)) return undefined;
+  if (clients.length > 2 || clients.some((text) => text !== '' && !parseEndpoint(text))) return undefined;
+  const [client, secureClient] = clients.map(parseEndpoint);
+  const role = addresses.some((match) => match?.[4]?.toLowerCase() === 'observer')
+    ? 'observer'
+    : 'participant';
+  return { host: withoutBrackets(host), serverPort, electionPort, role, client, secureClient };
+}
+
+function parseEndpoint(text: string): ClientEndpoint | undefined {
+  const [, address, port] = clientPattern.exec(text) ?? [];
+  return isPort(Number(port))
+    ? { address: address && withoutBrackets(address), port: Number(port) }
+    : undefined;
+}
+
+function withoutBrackets(host: string): string {
+  return host.replace(/^\[|\]$/g, '');
+}
+
+function isPort(port: number): boolean {
+  return port >= 1 && port <= 65_535;
+}
