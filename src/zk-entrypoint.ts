@@ -41,11 +41,19 @@ async function main(argv: readonly string[]): Promise<number> {
     flags,
     {
       name,
-      usage: `${name} [flags]\n${name} zkServer.sh start-foreground [flags]\n${name} COMMAND [words]\n\nGenerates the configuration and becomes the ZooKeeper server. Any other command is executed as it stands.`,
+      usage: `${name} [settings]\n${name} zkServer.sh start-foreground [settings]\n${name} COMMAND [ARG...]\n\nGenerates the configuration, checks the volume and executes the ZooKeeper server. Any other command is executed unchanged.`,
       options: {},
+      examples: [
+        { about: 'Start one member of a three-pod StatefulSet', command: `${name} --replicas 3` },
+        {
+          about: 'Start server 1 of an explicit member list',
+          command: `${name} --my-id 1 --server-list zk1:2888:3888,zk2:2888:3888,zk3:2888:3888`,
+        },
+      ],
       takesSettings: true,
+      mainSettings: ['replicas', 'members', 'membership', 'myId', 'heapSize', 'extraConfig', 'dataDir'],
       epilogue:
-        'Status: 64, 69, 70, 74, 78 as zk-gen-config; 126 and 127 as a shell; else that of the server or the command.',
+        'Exit codes: 64, 69, 70, 74 and 78 as for zk-gen-config, 126 command not executable, 127 command not found. Otherwise the exit code comes from the server or command.',
     },
     process.stdout.columns,
   );

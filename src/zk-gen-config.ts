@@ -15,6 +15,7 @@ import type { ProblemId } from './problems/index.ts';
 import { readCommandLine } from './settings/command-line.ts';
 import { invalidValue } from './settings/kind.ts';
 import { wholeNumber } from './settings/kinds.ts';
+import type { Program } from './settings/program.ts';
 import { nearest } from './settings/suggest.ts';
 import { logProblems, setLogFormat } from './system/log.ts';
 import { runProgram } from './system/run.ts';
@@ -29,60 +30,78 @@ const name = 'zk-gen-config';
 const loadProblems = () => import('./problems/lookup.ts');
 
 const options = {
-  print: { about: 'Write nothing; print every file on stdout' },
+  print: { about: 'Print the files instead of writing them' },
   explain: {
-    about: 'Write nothing; print every setting, its value, where it comes from and where it is written',
+    about: 'Print the value, source and destination of every setting; write nothing',
     excludes: ['print'],
   },
   check: {
-    about: 'Write nothing; print the lines that differ on disk; status 1 when there are any',
+    about: 'Compare with the files on disk and exit with code 1 if they differ; write nothing',
     excludes: ['print', 'explain'],
   },
   json: {
-    about: 'With --print, --explain or --check: as JSON',
+    about: 'With --print, --explain or --check, print JSON',
     needs: ['print', 'explain', 'check', 'for-ordinal', 'all'],
   },
   'for-ordinal': {
-    about: 'Write nothing; act for the member with this ordinal, from any machine',
+    about: 'Print the files for the member with this ordinal, from any machine',
     value: 'N',
   },
   all: {
-    about: 'Write nothing; act for every member, and verify that they agree',
+    about: 'Print the files for every member and verify that their member lists match',
     excludes: ['for-ordinal'],
   },
   wait: {
-    about:
-      'Also make the volume ready for its server: an empty one waits for the other members, as in zk-entrypoint',
+    about: 'Also prepare the volume and wait for peers if necessary, as zk-entrypoint does',
     excludes: ['print', 'explain', 'check', 'for-ordinal', 'all'],
   },
   'renew-certificates': {
-    about:
-      'Write nothing but the stores of TLS: install what ZK_TLS_DIR and ZK_QUORUM_TLS_DIR hold now, if it is valid',
+    about: 'Only validate and install the current certificates from ZK_TLS_DIR and ZK_QUORUM_TLS_DIR',
     excludes: ['print', 'explain', 'check', 'for-ordinal', 'all', 'wait'],
   },
   'explain-problem': {
-    about: 'Print what a problem means and how to fix it, by the name in [brackets]',
+    about: 'Explain the problem ID that a message shows in [brackets]',
     value: 'ID',
     complete: async () => (await loadProblems()).problemIds,
   },
+};
+
+const program: Program = {
+  name,
+  usage: `${name} [options] [settings]\n\nGenerates zoo.cfg, myid, java.env and the log configuration for one ZooKeeper server.`,
+  options,
+  examples: [
+    {
+      about: 'Preview the files for pod zk-1 in a three-server ensemble',
+      command: `${name} --print --replicas 3 --host-name zk-1.zk-headless.default.svc.cluster.local`,
+    },
+    { about: 'Look up an error', command: `${name} --explain-problem heap-exceeds-limit` },
+  ],
+  takesSettings: true,
+  mainSettings: [
+    'replicas',
+    'members',
+    'myId',
+    'hostName',
+    'domain',
+    'heapSize',
+    'extraConfig',
+    'dataDir',
+    'dataLogDir',
+    'confDir',
+    'strict',
+  ],
+  epilogue: [
+    'A flag overrides its environment variable. To read a variable NAME from a file, set NAME_FILE.',
+    'Exit codes: 0 success, 1 --check found differences, 64 usage error, 69 --wait cannot bind the client port, 70 internal error, 74 I/O error, 78 invalid setting or volume, 130 SIGINT, 143 SIGTERM.',
+  ].join('\n\n'),
 };
 
 type View = 'print' | 'explain' | 'check';
 const views: readonly View[] = ['print', 'explain', 'check'];
 
 async function main(argv: readonly string[]): Promise<number> {
-  const line = await readCommandLine(
-    argv,
-    {
-      name,
-      usage: `${name} [flags]\n\nWrites zoo.cfg, myid, java.env and the log configuration of one server of an ensemble.`,
-      options,
-      takesSettings: true,
-      epilogue:
-        'Every setting is a variable or a flag; the flag wins. NAME_FILE names a file that holds the value.\nStatus: 0 done, 1 --check found differences, 64 wrong command line, 69 --wait cannot use the client port, 70 a bug,\n74 a file cannot be read or written, 78 a wrong setting or volume, 130 and 143 ended by SIGINT and SIGTERM.',
-    },
-    process.stdout.columns,
-  );
+  const line = await readCommandLine(argv, program, process.stdout.columns);
   if ('answer' in line) return print(line.answer);
   const given = line.options;
   const isGiven = (option: keyof typeof options) => given.has(option);
@@ -130,8 +149,11 @@ async function explainProblem(id: string): Promise<number> {
   const { problemIds, problemText } = await loadProblems();
   if (problemIds.includes(id as ProblemId)) return print(problemText(id as ProblemId));
   const like = nearest(id, problemIds);
-  const fix = like === undefined ? 'docs/problems.md has every id' : `--explain-problem=${like}`;
-  throw new OperationalError(status.usage, invalidValue('--explain-problem', 'the id of a problem', id, fix));
+  const fix =
+    like === undefined
+      ? 'pass the ID in brackets from the message, such as heap-exceeds-limit'
+      : `--explain-problem=${like}`;
+  throw new OperationalError(status.usage, invalidValue('--explain-problem', 'a problem ID', id, fix));
 }
 
 type OptionTexts = ReadonlyMap<string, string>;

@@ -1,7 +1,7 @@
 // zk-metrics: the reply of a ZooKeeper server to mntr, as it is or in the exposition format of Prometheus.
 import { askTarget } from './probe/ask.ts';
 import { readTimeout, wrongValue } from './probe/numbers.ts';
-import { commonOptions, optionLines, targetOptions } from './probe/option-rows.ts';
+import { targetOptions } from './probe/option-rows.ts';
 import { readOptions } from './probe/options.ts';
 import { print, startTime } from './probe/process.ts';
 import { downText, expositionText } from './probe/prometheus.ts';
@@ -14,19 +14,24 @@ import { readMonitor } from './zookeeper/server-reply.ts';
 
 const name = 'zk-metrics';
 const options = {
-  prometheus: { about: 'Print the exposition format of Prometheus, for servers before 3.6, which have none' },
+  prometheus: { about: 'Print Prometheus text format, for servers before 3.6 that have no metrics endpoint' },
 };
 const rows = { ...options, ...targetOptions };
 
-const help = `${name} [flags] [port]
-
-Prints the metrics of a ZooKeeper server: its reply to mntr, which must be on its whitelist.
-
-${optionLines({ ...rows, ...commonOptions })}
-With --prometheus every number has the name of its key in mntr. Words become labels, of zk_info{version} and
-zk_mode{mode}. zk_up is 1, or 0 for a server without metrics.
-Status: 0 printed, 1 no metrics, 64 wrong command line, 70 a bug in this tool.
-`;
+const help = {
+  usage: `${name} [options] [PORT]\n\nPrints a ZooKeeper server's metrics. The mntr command must be on the server's whitelist.`,
+  examples: [
+    { about: "Print the local server's metrics", command: name },
+    {
+      about: "Convert another server's metrics for Prometheus",
+      command: `${name} --prometheus --host zk-1.zk-headless`,
+    },
+  ],
+  epilogue: [
+    'With --prometheus, metrics keep their mntr names. The version and mode become labels on zk_info and zk_mode. zk_up is 0 if the server returns no metrics.',
+    'Exit codes: 0 success, 1 no metrics, 64 usage error, 70 internal error.',
+  ].join('\n\n'),
+};
 
 async function main(argv: readonly string[]): Promise<number> {
   const line = await readOptions(name, argv, rows, help);

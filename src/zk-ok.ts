@@ -2,7 +2,7 @@
 import { addressText } from './ensemble/server-lines.ts';
 import { askTarget, type ProbeContext, wantsTls } from './probe/ask.ts';
 import { readTimeout, readWholeNumber, usageError } from './probe/numbers.ts';
-import { commonOptions, type OptionValues, optionLines, targetOptions } from './probe/option-rows.ts';
+import { type OptionValues, targetOptions } from './probe/option-rows.ts';
 import { readOptions } from './probe/options.ts';
 import { now, pause, print, startTime } from './probe/process.ts';
 import { reportVerdict } from './probe/report.ts';
@@ -13,67 +13,70 @@ import { runProgram } from './system/run.ts';
 
 const name = 'zk-ok';
 
-const questionOptions = {
-  ready: { about: 'Does it serve clients, so has it a quorum (srvr)?' },
-  'allow-read-only': { about: 'With --ready: serving reads without a quorum is enough' },
+const rows = {
+  ready: { group: 'Checks', about: 'Check that the server has a quorum and is serving clients (srvr)' },
+  'allow-read-only': {
+    group: 'Checks',
+    about: 'With --ready, also accept a read-only server without a quorum',
+  },
   synced: {
-    about: 'Is the follower in sync, has the leader a quorum of synced followers (mntr)?',
+    group: 'Checks',
+    about: 'Check that a follower is in sync, or that a leader has a synced quorum (mntr)',
   },
   session: {
-    about: 'Is it ready, and does it open a session and read /zookeeper?',
+    group: 'Checks',
+    about: 'Check readiness, then open a session and read /zookeeper',
     excludes: ['synced', 'watch', 'all'],
   },
-  write: { about: 'With --session: also create, set and delete an ephemeral node', needs: ['session'] },
-};
-const ensembleOptions = {
-  all: { about: 'Ask every member of the ensemble, those of the zoo.cfg of this server', excludes: ['host'] },
-  strict: { about: 'Yes only if every voter serves', needs: ['all', 'host'] },
-  wide: { about: 'Show more columns', needs: ['all', 'host', 'watch'] },
-};
-const certificateOptions = {
+  write: {
+    group: 'Checks',
+    about: 'With --session, also create, update and delete an ephemeral znode',
+    needs: ['session'],
+  },
   certificates: {
-    about: 'Show the certificates that the ports serve and the files hold',
+    group: 'Checks',
+    about: "List this server's mounted and served certificates and check their expiry",
     excludes: ['ready', 'synced', 'session', 'all', 'host', 'watch', 'wait'],
   },
   days: {
+    group: 'Checks',
     value: 'DAYS',
-    about: 'With --certificates: no if one has fewer days left [default 7]',
+    about: 'With --certificates, fail if a certificate expires within DAYS [default 7]',
     needs: ['certificates'],
   },
-};
-const outputOptions = {
-  wait: { value: 'SECONDS', about: 'Ask until the answer is yes or the time is over' },
-  watch: { about: 'Show the servers every second, until Ctrl-C; --timeout is then 1000' },
+  all: {
+    group: 'Ensemble',
+    about: "Query every member in this server's configuration; on other machines, use --host A,B,C",
+    excludes: ['host'],
+  },
+  strict: {
+    group: 'Ensemble',
+    about: 'Fail unless every voter is serving; by default a quorum is enough',
+    needs: ['all', 'host'],
+  },
+  wide: { group: 'Ensemble', about: 'Show more columns', needs: ['all', 'host', 'watch'] },
+  ...targetOptions,
+  wait: { value: 'SECONDS', about: 'Retry until the check passes, for at most SECONDS' },
+  watch: { about: 'Refresh every second until Ctrl-C; --timeout then defaults to 1000' },
   json: { about: 'Print one JSON object' },
   quiet: { about: 'Print nothing' },
 };
-const rows = {
-  ...questionOptions,
-  ...ensembleOptions,
-  ...certificateOptions,
-  ...targetOptions,
-  ...outputOptions,
+
+const help = {
+  usage: `${name} [options] [PORT]\n\nChecks the health of a ZooKeeper server or ensemble. The default check is liveness (ruok).`,
+  examples: [
+    { about: 'Check that the local server is serving clients', command: `${name} --ready` },
+    {
+      about: 'Wait up to five minutes for every member to be in sync',
+      command: `${name} --all --synced --wait 300`,
+    },
+  ],
+  epilogue: [
+    'Without PORT, zk-ok uses ZK_CLIENT_PORT, or tries 2181 and then the port in zoo.cfg. TLS files default to the stores in zoo.cfg.',
+    'The result starts with ok or a failure reason: refused, timeout, unreachable, silent, unexpected, not-serving, read-only or not-synced. An ensemble is ok, degraded or down.',
+    'Exit codes: 0 check passed, 1 check failed, 64 usage error, 70 internal error.',
+  ].join('\n\n'),
 };
-
-const help = `${name} [flags] [port]
-
-Checks the health of a ZooKeeper server. Port: the argument, else ZK_CLIENT_PORT, else 2181, else that of zoo.cfg.
-
-Question; without one of these flags: is it alive (ruok)?
-${optionLines(questionOptions)}
-Ensemble, also with --host A,B,C: a table, and ok, degraded (a voter does not serve; also yes) or down:
-${optionLines(ensembleOptions)}
-Certificates of the server here:
-${optionLines(certificateOptions)}
-Server:
-${optionLines(targetOptions)}
-Output:
-${optionLines({ ...outputOptions, ...commonOptions })}
-Without flags for TLS files, those of the server's zoo.cfg are used.
-Prints one line that starts with ok, or with the reason for no: refused timeout unreachable silent unexpected
-not-serving read-only not-synced.
-Status: 0 yes, 1 no, 64 wrong command line, 70 a bug in this tool.
-`;
 
 interface ProbePlan extends ProbeContext {
   readonly level: Level;
@@ -106,7 +109,7 @@ function readPlan(values: OptionValues<typeof rows>, port: string | undefined): 
     throw usageError('conflicting-flags', '--session', message, `--host ${targets[0]?.host}`);
   }
   if (values.all && port !== undefined) {
-    const message = `the port ${quote(port)} is not expected with --all, which asks on the ports of zoo.cfg`;
+    const message = `the port ${quote(port)} is not expected with --all, which uses the ports in zoo.cfg`;
     throw usageError('unexpected-argument', quote(port), message, `${name} --all`);
   }
   const wait = values.wait;

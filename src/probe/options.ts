@@ -1,30 +1,20 @@
 // The command lines of zk-ok and zk-metrics as typed values. The numbers in them are read in numbers.ts.
 import { readFlags } from '../settings/flags.ts';
+import type { Program } from '../settings/program.ts';
 import type { OptionRows, OptionValues } from './option-rows.ts';
 
 export type ProbeLine<R extends OptionRows> =
   | { readonly answer: string }
   | { readonly values: OptionValues<R>; readonly port: string | undefined };
 
-/**
- * @param help the answer to `--help`
- * @throws {OperationalError} with every problem of the flags and the argument
- */
+/** @throws {OperationalError} with every problem of the flags and the argument */
 export async function readOptions<R extends OptionRows>(
   name: string,
   argv: readonly string[],
   rows: R,
-  help: string,
+  help: Pick<Program, 'usage' | 'examples' | 'epilogue'>,
 ): Promise<ProbeLine<R>> {
-  const program = {
-    name,
-    usage: name,
-    options: rows,
-    words: ['PORT'],
-    takesSettings: false,
-    epilogue: '',
-    help,
-  };
+  const program = { ...help, name, options: rows, words: ['PORT'], takesSettings: false };
   const line = await readFlags(argv, program, []);
   if ('answer' in line) return line;
   const values = [...line.options].map(([flag, text]) => [flag, rows[flag]?.value === undefined || text]);

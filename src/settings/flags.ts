@@ -47,13 +47,15 @@ export async function readFlags(
   settings: readonly Row[],
   width = 110,
 ): Promise<CommandLine> {
-  const isCompletion = asksForCompletion(argv);
-  if (program.help !== undefined && !isCompletion && asksForHelp(argv))
-    return { answer: argv.includes('--version') ? `${TOOLKIT_VERSION}\n` : program.help };
-  if (isCompletion || asksForHelp(argv)) {
-    const { helpText } = await import('./help.ts');
-    return { answer: await helpText(argv, program, Math.min(width, 110)) };
+  if (asksForCompletion(argv)) {
+    const { completionText } = await import('./help.ts');
+    return { answer: await completionText(argv, program) };
   }
+  if (asksForHelp(argv)) {
+    const { helpText } = await import('./help.ts');
+    return { answer: await helpText(program, argv.includes('--help-all'), Math.min(width, 110)) };
+  }
+  if (argv.includes('--version')) return { answer: `${TOOLKIT_VERSION}\n` };
   const { given, words, faults } = parseWords(argv, program, settings);
   const flags = new Map<string, readonly string[]>();
   const options = new Map<string, string>();
@@ -83,11 +85,11 @@ export async function readFlags(
 }
 
 function asksForCompletion(argv: readonly string[]): boolean {
-  return argv[0] === 'completion' || argv.includes(completing);
+  return (argv[0] === 'completion' && !asksForHelp(argv)) || argv.includes(completing);
 }
 
 function asksForHelp(argv: readonly string[]): boolean {
-  return argv.some((word) => ['--help', '-h', '--version'].includes(word));
+  return argv.some((word) => ['--help', '-h', '--help-all'].includes(word));
 }
 
 function parseWords(argv: readonly string[], program: Program, settings: readonly Row[]) {

@@ -1,79 +1,75 @@
-// The help, the version and the shell completion of a program, formatted by yargs. Bundled separately: no start
-// of a server loads it.
-import yargs, { type FallbackCompletionFunction, type Options } from 'yargs';
-import { completing, type Program } from './program.ts';
-import { flagOf, type Row } from './row.ts';
+// The text of --help and --help-all, laid out by yargs. Bundled separately, with completion, so that startup loads neither.
+import yargs, { type Argv, type Options } from 'yargs';
+import type { Program } from './program.ts';
+import { flagsOf, type Row } from './row.ts';
 import { defaultText, rows } from './table.ts';
 
-declare const TOOLKIT_VERSION: string;
+export { completionText } from './completion.ts';
 
-/** What a command line that asks for help, the version or completion prints. */
-export async function helpText(argv: readonly string[], program: Program, width: number): Promise<string> {
-  const isCompleting = argv.includes(completing);
-  const completeWords: FallbackCompletionFunction = (current, _parsed, completeFlags, done) =>
-    completeFlags((_error, others = []) => {
-      // A program that takes words has no word `completion`.
-      const flags = program.words ? others.filter((word) => word.startsWith('-')) : others;
-      done([...wordsFor(program, argv, current), ...flags]);
+/** A flag as it is displayed, without the leading dashes. */
+type Entry = readonly [label: string, options: Options];
+
+/** Usage, options, examples, settings and epilogue, in that order. */
+export async function helpText(program: Program, listsAllSettings: boolean, width: number): Promise<string> {
+  // yargs prints examples after all flags, so the parts before and after them are laid out separately.
+  const layout = (entries: readonly Entry[]): Argv =>
+    yargs().detectLocale(false).help(false).version(false).wrap(width).options(Object.fromEntries(entries));
+  const parts = [
+    await layout(optionEntries(program)).usage(`Usage:\n${program.usage}`).getHelp(),
+    examplesText(program),
+    await layout(settingEntries(program, listsAllSettings))
+      .epilogue(epilogue(program, listsAllSettings))
+      .getHelp(),
+  ];
+  return `${parts.filter((part) => part !== '').join('\n\n')}\n`;
+}
+
+function optionEntries({ options, takesSettings }: Program): readonly Entry[] {
+  const all: Program['options'] = {
+    ...options,
+    'help, -h': { about: 'Show this help' },
+    ...(takesSettings && { 'help-all': { about: 'Show this help with every setting' } }),
+    version: { about: 'Show the toolkit version' },
+  };
+  return Object.entries(all).map(([name, { about, value, group = 'Options' }]) => [
+    value === undefined ? name : `${name} ${value}`,
+    { describe: about, group: `${group}:` },
+  ]);
+}
+
+/** Never wrapped, so that the commands can be copied. */
+function examplesText({ examples = [] }: Program): string {
+  const texts = examples.map(({ about, command }) => `  # ${about}\n  ${command}`);
+  return texts.length === 0 ? '' : `Examples:\n${texts.join('\n\n')}`;
+}
+
+function settingEntries({ takesSettings, mainSettings = [] }: Program, listsAll: boolean): readonly Entry[] {
+  return rows
+    .filter(([name, row]) => takesSettings && !row.isSecret && (listsAll || mainSettings.includes(name)))
+    .flatMap(([, row]) => {
+      const group = `${listsAll ? row.group : 'Settings'}:`;
+      const entries: Entry[] = [[flagsOf(row).join(', --'), { group, describe: describe(row) }]];
+      if (row.lineFlag)
+        entries.push([
+          `${row.lineFlag} KEY=VALUE`,
+          { group, describe: `Add a line to ${row.env}; repeatable` },
+        ]);
+      return entries;
     });
-  let output = '';
-  await yargs()
-    .scriptName(program.name)
-    .usage(program.usage)
-    .detectLocale(false)
-    .parserConfiguration({ 'boolean-negation': false })
-    .options(settingOptions(program, isCompleting))
-    .options(await programOptions(program, isCompleting))
-    .help()
-    .alias('help', 'h')
-    .version(TOOLKIT_VERSION)
-    .completion('completion', 'Print a script that completes words in bash or zsh', completeWords)
-    .epilogue(program.epilogue)
-    .wrap(width)
-    .exitProcess(false)
-    .parseAsync([...argv], {}, (_error: unknown, _argv: unknown, text: string) => {
-      output = text;
-    });
-  return `${output}\n`;
-}
-
-/** What may stand where no flag is begun, and no value of a flag is expected. */
-function wordsFor(program: Program, argv: readonly string[], current: string): readonly string[] {
-  const previous = argv.at(-2)?.replace(/^--/, '') ?? '';
-  const isValue = program.options[previous]?.value !== undefined;
-  return isValue || current.startsWith('-') ? [] : (program.completeWords ?? []);
-}
-
-async function programOptions(program: Program, isCompleting: boolean): Promise<Record<string, Options>> {
-  const options: Record<string, Options> = {};
-  for (const [name, { about, complete }] of Object.entries(program.options)) {
-    // Only for completion, because the help would list them all.
-    const choices = isCompleting ? await complete?.() : undefined;
-    options[name] = { describe: about, ...(choices && { choices }) };
-  }
-  return options;
-}
-
-function settingOptions(program: Program, isCompleting: boolean): Record<string, Options> {
-  const options: Record<string, Options> = {};
-  for (const [, row] of program.takesSettings ? rows : []) {
-    if (row.isSecret) continue;
-    const group = `${row.group}:`;
-    const { choices } = row.kind;
-    options[flagOf(row)] = {
-      alias: [...(row.flagAliases ?? [])],
-      group,
-      describe: describe(row),
-      ...(isCompleting && choices && { choices }),
-    };
-    if (row.lineFlag)
-      options[row.lineFlag] = { group, describe: `One line for ${row.env}: key=value; may be repeated` };
-  }
-  return options;
 }
 
 function describe(row: Row): string {
   const words = [row.env, defaultText(row)].filter((word) => word !== undefined);
   const unit = row.unit ? ` (${row.unit})` : '';
   return `${row.about}${unit} [${words.join(', default ')}]`;
+}
+
+function epilogue(program: Program, listsAll: boolean): string {
+  const secrets = rows.filter(([, row]) => row.isSecret).map(([, row]) => row.env);
+  const isSubcommand = program.name.includes(' ');
+  return [
+    ...(listsAll && program.takesSettings ? [`Secret settings have no flag: ${secrets.join(', ')}.`] : []),
+    program.epilogue,
+    ...(isSubcommand ? [] : [`Shell completion (bash, zsh): source <(${program.name} completion)`]),
+  ].join('\n\n');
 }

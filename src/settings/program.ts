@@ -1,16 +1,25 @@
 // What a program's command line consists of, in addition to the flags of the settings.
+import type { SettingName } from './table.ts';
 
 /** A flag of one program that is not a setting. */
 export interface ProgramOption {
   readonly about: string;
   /** The name of its value, such as `DIR`; without it the flag is a switch. */
   readonly value?: string;
+  /** Its heading in `--help`; `Options` by default. */
+  readonly group?: string;
   /** Flags that it cannot be combined with, without dashes. */
   readonly excludes?: readonly string[];
   /** Flags of which at least one must be given with it, without dashes. */
   readonly needs?: readonly string[];
   /** The values that completion offers. */
   readonly complete?: () => Promise<readonly string[]>;
+}
+
+interface Example {
+  /** An imperative phrase, printed as a comment above the command. */
+  readonly about: string;
+  readonly command: string;
 }
 
 export interface Program {
@@ -23,9 +32,10 @@ export interface Program {
   readonly completeWords?: readonly string[];
   /** Whether the flags of the settings are accepted as well. */
   readonly takesSettings: boolean;
+  /** The settings that `--help` lists; `--help-all` lists every setting. */
+  readonly mainSettings?: readonly SettingName[];
+  readonly examples?: readonly Example[] | undefined;
   readonly epilogue: string;
-  /** The whole text of `--help`; without it, the help is made of the rest. */
-  readonly help?: string;
 }
 
 /** How a completion script of yargs calls the program. */

@@ -10,7 +10,7 @@ export const groups = [
   'Purging',
   'Server',
   'Security',
-  'Folders',
+  'Directories',
   'Installation',
 ] as const;
 

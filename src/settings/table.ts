@@ -45,7 +45,7 @@ export const table = {
     writtenTo: { file: 'zoo.cfg', as: 'server.N, one line each when more than one' },
     writtenToMembers: 'server.N, one line each',
     example: '3',
-    about: 'Number of servers in the ensemble: the replicas of the StatefulSet',
+    about: "Number of servers in the ensemble; set it to the StatefulSet's spec.replicas",
   },
   members: {
     env: 'ZK_SERVERS',
@@ -55,7 +55,7 @@ export const table = {
     writtenTo: { file: 'zoo.cfg', as: 'server.N, one line each when more than one' },
     writtenToMembers: 'server.N, one line each',
     example: 'zk1:2888:3888,zk2:2888:3888,zk3:2888:3888',
-    about: 'List of the members, instead of a number of replicas, for hosts that are not named NAME-N',
+    about: 'Explicit member list, used instead of ZK_REPLICAS when hosts are not named NAME-N',
   },
   observers: {
     env: 'ZK_OBSERVERS',
@@ -64,8 +64,7 @@ export const table = {
     default: '0',
     writtenTo: { file: 'zoo.cfg', as: ':observer on server.N' },
     writtenToMembers: ':observer on server.N',
-    about:
-      'Number of replicas, counted from the last, that are observers: they serve clients and do not vote',
+    about: 'Number of replicas that serve clients but do not vote; the highest ordinals become observers',
   },
   groups: {
     env: 'ZK_GROUPS',
@@ -73,7 +72,8 @@ export const table = {
     group: 'Ensemble',
     writtenTo: { file: 'zoo.cfg', as: 'group.N, one line each' },
     example: '1:2:3 4:5:6 7:8:9',
-    about: 'Groups of ids for a hierarchical quorum: a majority of votes in a majority of groups',
+    about:
+      'Server ID groups for a hierarchical quorum, which needs a majority of votes in a majority of groups',
   },
   weights: {
     env: 'ZK_WEIGHTS',
@@ -81,7 +81,7 @@ export const table = {
     group: 'Ensemble',
     writtenTo: { file: 'zoo.cfg', as: 'weight.N, one line each' },
     example: '1=2 2=1',
-    about: 'Weights of the votes within the groups; 1 for ids that are not listed',
+    about: 'Vote weights within ZK_GROUPS; unlisted servers have weight 1',
   },
   ensembleState: {
     env: 'ZK_ENSEMBLE_STATE',
@@ -91,7 +91,7 @@ export const table = {
     writtenTo: { ...zooCfg('db.autocreate'), writes: 'false' },
     since: ['3.6.0'],
     about:
-      'What a server with an empty volume does: make a first start when those of all members are empty (auto), or always wait for an ensemble to copy the data from (existing); new starts a single server that has lost its data, and counts as auto in an ensemble',
+      "How to start with an empty volume: auto bootstraps if every member's volume is empty; existing always waits to sync from a running ensemble; new is like auto, but also lets a standalone server start empty after data loss",
   },
   membership: {
     env: 'ZK_MEMBERSHIP',
@@ -100,7 +100,7 @@ export const table = {
     default: 'static',
     writtenTo: { file: 'zoo.cfg', as: 'server.N in the file of dynamicConfigFile, reconfigEnabled' },
     about:
-      'Who changes the members: the settings and restarts (static), or ZooKeeper itself, as the number of servers changes (dynamic); auto keeps what the volumes have, and begins new ensembles as dynamic',
+      'Membership mode: static changes members through settings and restarts; dynamic uses ZooKeeper reconfiguration; auto keeps the mode stored on the volumes and uses dynamic for new ensembles',
   },
   dialect: {
     env: 'ZK_DIALECT',
@@ -108,7 +108,7 @@ export const table = {
     group: 'Ensemble',
     example: 'official',
     about:
-      'Image whose variables (ZOO_..., ZOOKEEPER_...) are read as well; when unset, the variables that only one image has show it',
+      'Image whose environment variables (ZOO_..., ZOOKEEPER_...) are also read; detected from the variables when unset',
   },
   snapshotTrustEmpty: {
     env: 'ZK_SNAPSHOT_TRUST_EMPTY',
@@ -118,7 +118,7 @@ export const table = {
     since: ['3.5.6'],
     example: 'true',
     about:
-      'Start once from transaction logs without a snapshot, which an upgrade from 3.4 may need; refused when there is a snapshot',
+      'Allow one startup from transaction logs without a snapshot, for upgrades from 3.4; rejected if a snapshot exists',
   },
   myId: {
     env: 'ZK_MY_ID',
@@ -126,43 +126,43 @@ export const table = {
     group: 'Identity',
     writtenTo: { file: 'myid', as: 'the id' },
     example: '1',
-    about: 'Id of this server, if its host name does not end in an ordinal',
+    about: 'Server ID, for hostnames that do not end in an ordinal',
   },
   hostName: {
     env: 'ZK_HOST_NAME',
     kind: hostName,
     group: 'Identity',
     example: 'zk-0',
-    about: 'Host name of this server, short or fully qualified, instead of the name the system reports',
+    about: 'Short or fully qualified hostname; overrides the system hostname',
   },
   domain: {
     env: 'ZK_DOMAIN',
     kind: hostName,
     group: 'Identity',
     example: 'zk-headless.default.svc.cluster.local',
-    about: 'Domain of the host names of the members, instead of the domain in the hosts file',
+    about: 'DNS domain of the members; overrides the domain in /etc/hosts',
   },
   podIndex: {
     env: 'ZK_POD_INDEX',
     kind: wholeNumber(0, largestInt),
     group: 'Identity',
     example: '0',
-    about:
-      'Ordinal of this server, if its host name does not end in it: the label apps.kubernetes.io/pod-index',
+    about: 'Pod ordinal (the apps.kubernetes.io/pod-index label), for hostnames that do not end in it',
   },
   ordinalStart: {
     env: 'ZK_ORDINAL_START',
     kind: wholeNumber(0, 255),
     group: 'Identity',
     default: '0',
-    about: 'First ordinal of the StatefulSet: its spec.ordinals.start',
+    about: "First pod ordinal; set it to the StatefulSet's spec.ordinals.start",
   },
   idOffset: {
     env: 'ZK_ID_OFFSET',
     kind: wholeNumber(0, 255),
     group: 'Identity',
     default: '1',
-    about: 'Difference between id and ordinal; 0 for volumes of images whose ids start at 0',
+    about:
+      'Number added to the ordinal to get the server ID; use 0 for existing volumes whose IDs start at 0',
   },
   clientPort: {
     env: 'ZK_CLIENT_PORT',
@@ -171,7 +171,7 @@ export const table = {
     default: '2181',
     writtenTo: zooCfg('clientPort'),
     writtenToMembers: 'server.N, port behind the semicolon',
-    about: 'Port for clients',
+    about: 'Plaintext client port',
   },
   clientPortAddress: {
     env: 'ZK_CLIENT_PORT_ADDRESS',
@@ -181,7 +181,7 @@ export const table = {
     writtenToMembers: 'server.N, address behind the semicolon; with ZK_TLS_DIR in zoo.cfg',
     example: '127.0.0.1',
     about:
-      'Address that the client port is bound to, or with ZK_TLS_DIR the secure one; all addresses when unset',
+      'Bind address for the client port, or for the TLS client port if ZK_TLS_DIR is set; all addresses when unset',
   },
   secureClientPort: {
     env: 'ZK_SECURE_CLIENT_PORT',
@@ -194,7 +194,7 @@ export const table = {
     since: ['3.5.1'],
     defaultWith: { of: 'tlsDir', text: '2281' },
     example: '2281',
-    about: 'Port for TLS clients; off when neither it nor ZK_TLS_DIR is set',
+    about: 'TLS client port; disabled unless this setting or ZK_TLS_DIR is set',
   },
   serverPort: {
     env: 'ZK_SERVER_PORT',
@@ -203,7 +203,7 @@ export const table = {
     default: '2888',
     writtenTo: { file: 'zoo.cfg', as: 'server.N, first port' },
     writtenToMembers: 'server.N, first port',
-    about: 'Port on which followers connect to the leader',
+    about: 'Quorum port, on which followers connect to the leader',
   },
   electionPort: {
     env: 'ZK_ELECTION_PORT',
@@ -212,7 +212,7 @@ export const table = {
     default: '3888',
     writtenTo: { file: 'zoo.cfg', as: 'server.N, second port' },
     writtenToMembers: 'server.N, second port',
-    about: 'Port for leader election',
+    about: 'Leader election port',
   },
   quorumListenOnAllIPs: {
     env: 'ZK_QUORUM_LISTEN_ON_ALL_IPS',
@@ -221,7 +221,7 @@ export const table = {
     writtenTo: zooCfg('quorumListenOnAllIPs'),
     since: ['3.4.6'],
     example: 'true',
-    about: 'Listen for the other servers on all addresses, which service meshes need',
+    about: 'Bind the quorum and election ports to all addresses, as service meshes require',
   },
   adminPort: {
     env: 'ZK_ADMIN_PORT',
@@ -234,7 +234,7 @@ export const table = {
     },
     since: ['3.5.0'],
     example: '8080',
-    about: 'Port of the HTTP admin server; off when unset',
+    about: 'HTTP AdminServer port; disabled when unset',
   },
   metricsPort: {
     env: 'ZK_METRICS_PORT',
@@ -248,7 +248,7 @@ export const table = {
     },
     since: ['3.6.0'],
     example: '7000',
-    about: 'Port of the Prometheus metrics; off when unset',
+    about: 'Prometheus metrics port; disabled when unset',
   },
   tickTime: {
     ...milliseconds,
@@ -257,7 +257,7 @@ export const table = {
     kind: wholeNumber(1, 100_000_000),
     default: '2000',
     writtenTo: zooCfg('tickTime'),
-    about: 'Basic time unit of ZooKeeper, in which limits and session timeouts are measured',
+    about: "Length of a tick, ZooKeeper's base unit for heartbeats and timeouts",
   },
   initLimit: {
     ...ticks,
@@ -265,7 +265,7 @@ export const table = {
     kind: wholeNumber(1, largestInt),
     default: '10',
     writtenTo: zooCfg('initLimit'),
-    about: 'Time for a follower to connect to the leader and to synchronize with it',
+    about: 'Time allowed for a follower to connect to the leader and sync',
   },
   syncLimit: {
     ...ticks,
@@ -273,7 +273,7 @@ export const table = {
     kind: wholeNumber(1, largestInt),
     default: '5',
     writtenTo: zooCfg('syncLimit'),
-    about: 'Time that a follower may lag behind the leader before it is dropped',
+    about: 'Time that a follower can lag before the leader disconnects it',
   },
   minSessionTimeout: {
     ...milliseconds,
@@ -300,8 +300,7 @@ export const table = {
     default: '1000',
     writtenTo: { ...zooCfg('fastleader.maxNotificationInterval'), isProperty: true },
     since: ['3.6.0'],
-    about:
-      'Longest pause between two notifications of a server that looks for a leader; off is 60000, the default of ZooKeeper',
+    about: 'Maximum interval between leader election notifications; off keeps the ZooKeeper default of 60000',
   },
   negativeNameTtl: {
     env: 'ZK_NEGATIVE_NAME_TTL',
@@ -310,7 +309,7 @@ export const table = {
     unit: 'seconds',
     default: '0',
     writtenTo: { file: 'java.security', as: 'networkaddress.cache.negative.ttl' },
-    about: 'Time that the JVM caches that a host name is unknown; off is 10, the default of the JDK',
+    about: 'How long the JVM caches failed DNS lookups; off keeps the JDK default of 10',
   },
   maxClientCnxns: {
     env: 'ZK_MAX_CLIENT_CNXNS',
@@ -318,7 +317,7 @@ export const table = {
     group: 'Limits',
     default: '60',
     writtenTo: zooCfg('maxClientCnxns'),
-    about: 'Limit of connections from one address to one server; 0 means no limit',
+    about: 'Maximum connections per client IP address on each server; 0 means unlimited',
   },
   maxCnxns: {
     env: 'ZK_MAX_CNXNS',
@@ -327,7 +326,7 @@ export const table = {
     writtenTo: zooCfg('maxCnxns'),
     since: ['3.6.0'],
     example: '1000',
-    about: 'Limit of connections to one server in total; 0 or unset means no limit',
+    about: 'Maximum total connections on each server; 0 or unset means unlimited',
   },
   snapRetainCount: {
     env: 'ZK_SNAP_RETAIN_COUNT',
@@ -335,7 +334,7 @@ export const table = {
     group: 'Purging',
     default: '3',
     writtenTo: zooCfg('autopurge.snapRetainCount'),
-    about: 'Number of snapshots, with their transaction logs, that purging keeps',
+    about: 'Number of snapshots to retain, with their transaction logs, when purging',
   },
   purgeInterval: {
     env: 'ZK_PURGE_INTERVAL',
@@ -354,7 +353,7 @@ export const table = {
     default: '60% or 2G',
     example: '2G',
     writtenTo: { file: 'java.env', as: '-Xmx and -Xms in SERVER_JVMFLAGS' },
-    about: "Heap of the server: a size, or a share of the container's memory limit",
+    about: 'Server heap, as a size or a percentage of the container memory limit',
   },
   jvmFlags: {
     env: 'ZK_JVM_FLAGS',
@@ -363,7 +362,7 @@ export const table = {
     group: 'Server',
     writtenTo: { file: 'java.env', as: 'SERVER_JVMFLAGS, after the heap' },
     example: '-XX:+UseG1GC -Djute.maxbuffer=4194304',
-    about: 'Additional flags of the JVM of the server',
+    about: 'Additional server JVM flags',
   },
   classArchive: {
     env: 'ZK_CLASS_ARCHIVE',
@@ -372,7 +371,7 @@ export const table = {
     default: 'auto',
     writtenTo: { file: 'java.env', as: '-XX:SharedArchiveFile or -XX:AOTCache in SERVER_JVMFLAGS' },
     about:
-      'Folder of the class archive that zk-class-archive made, used while it fits the release and the Java runtime; auto is class-archive beside lib',
+      'Directory created by zk-class-archive, used only if it matches the installed ZooKeeper and Java; auto means class-archive in the ZooKeeper installation directory',
   },
   logLevel: {
     env: 'ZK_LOG_LEVEL',
@@ -380,7 +379,7 @@ export const table = {
     group: 'Server',
     default: 'INFO',
     writtenTo: { file: 'log configuration', as: 'the level of the console' },
-    about: 'Level of the log that the server writes to the console',
+    about: 'Server console log level',
   },
   logFormat: {
     env: 'ZK_LOG_FORMAT',
@@ -389,7 +388,7 @@ export const table = {
     default: 'text',
     writtenTo: { file: 'log configuration', as: 'the pattern of the console' },
     about:
-      'Format of the log of the server and of these programs; json, from ZooKeeper 3.8.0 on, is an object in each line',
+      'Log format for the server and the toolkit; json writes one object per line and requires ZooKeeper 3.8.0 or later',
   },
   commandWhitelist: {
     env: 'ZK_4LW_COMMANDS_WHITELIST',
@@ -399,7 +398,7 @@ export const table = {
     writtenTo: zooCfg('4lw.commands.whitelist'),
     since: ['3.4.10', '3.5.3'],
     about:
-      'Four-letter words that the server answers; the probes need ruok and srvr, servers that start need srvr, conf and envi of the others, clients and monitoring the rest',
+      'Enabled four-letter (4lw) commands; probes need ruok and srvr, and startup checks need srvr, conf and envi',
   },
   extraConfig: {
     env: 'ZK_EXTRA_CONFIG',
@@ -409,7 +408,7 @@ export const table = {
     group: 'Server',
     writtenTo: { file: 'zoo.cfg', as: 'the lines themselves' },
     example: 'globalOutstandingLimit=2000',
-    about: 'Other keys of zoo.cfg, as lines of key=value',
+    about: 'Additional zoo.cfg entries, one key=value per line',
   },
   tlsDir: {
     env: 'ZK_TLS_DIR',
@@ -419,7 +418,7 @@ export const table = {
     since: tlsSince,
     example: '/etc/zookeeper/tls',
     about:
-      'Folder of tls.crt, tls.key and ca.crt, or of tls-combined.pem and ca.crt: clients use TLS on ZK_SECURE_CLIENT_PORT, and the client port is for this host alone',
+      'Directory with ca.crt and either tls.crt and tls.key or tls-combined.pem; enables client TLS on ZK_SECURE_CLIENT_PORT and binds the plaintext port to loopback',
   },
   clientTls: {
     env: 'ZK_CLIENT_TLS',
@@ -427,8 +426,7 @@ export const table = {
     group: 'Security',
     default: 'require',
     writtenTo: { file: 'zoo.cfg', as: 'clientPortAddress' },
-    about:
-      'With ZK_TLS_DIR, whether clients need TLS (require) or the client port stays open to all while they move (allow)',
+    about: 'Client TLS mode with ZK_TLS_DIR: require TLS, or also allow plaintext clients during a migration',
   },
   tlsClientAuth: {
     env: 'ZK_TLS_CLIENT_AUTH',
@@ -437,7 +435,7 @@ export const table = {
     default: 'need',
     writtenTo: { file: 'zoo.cfg', as: 'ssl.clientAuth' },
     about:
-      'With ZK_TLS_DIR, whether clients must show a certificate of ca.crt (need), may show one (want), or are not asked (none)',
+      'Client certificate (mTLS) policy with ZK_TLS_DIR: required (need), optional (want) or not requested (none)',
   },
   quorumTlsDir: {
     env: 'ZK_QUORUM_TLS_DIR',
@@ -446,7 +444,8 @@ export const table = {
     writtenTo: { file: 'zoo.cfg', as: 'ssl.quorum.*' },
     since: tlsSince,
     example: '/etc/zookeeper/quorum-tls',
-    about: "Folder as ZK_TLS_DIR with the members' own certificate: TLS between the servers",
+    about:
+      'Directory with the quorum certificate, in the same layout as ZK_TLS_DIR; enables mTLS between servers',
   },
   quorumTls: {
     env: 'ZK_QUORUM_TLS',
@@ -455,7 +454,7 @@ export const table = {
     default: 'require',
     writtenTo: { file: 'zoo.cfg', as: 'sslQuorum, portUnification' },
     about:
-      'With ZK_QUORUM_TLS_DIR, TLS alone (require), or for a move both: dial plaintext (accept), then TLS (prefer)',
+      'Quorum TLS mode with ZK_QUORUM_TLS_DIR: require allows only TLS; the migration modes allow both inbound, and connect with plaintext (accept) or TLS (prefer)',
   },
   quorumTlsNames: {
     env: 'ZK_QUORUM_TLS_NAMES',
@@ -464,8 +463,7 @@ export const table = {
     writtenTo: { file: 'zoo.cfg', as: 'fips-mode, ssl.quorum.hostnameVerification and others' },
     since: tlsSince,
     example: 'check',
-    about:
-      'Whether the servers compare the names in their certificates with server.N; when unset, from ZooKeeper 3.9.4 on',
+    about: 'Hostname verification between servers; when unset, enabled on ZooKeeper 3.9.4 and later',
   },
   tlsPassphrase: {
     env: 'ZK_TLS_PASSPHRASE',
@@ -473,7 +471,7 @@ export const table = {
     isSecret: true,
     group: 'Security',
     example: 'secret',
-    about: 'Passphrase of the keys in ZK_TLS_DIR and ZK_QUORUM_TLS_DIR, where they have one',
+    about: 'Passphrase for encrypted private keys in ZK_TLS_DIR and ZK_QUORUM_TLS_DIR',
   },
   quorumPassword: {
     env: 'ZK_QUORUM_PASSWORD',
@@ -483,7 +481,7 @@ export const table = {
     writtenTo: { file: 'jaas.conf', as: 'QuorumServer, QuorumLearner' },
     since: quorumSaslSince,
     example: 'secret',
-    about: 'Password with which the servers log in to each other (SASL DIGEST-MD5), the same on every server',
+    about: 'Password for authentication between servers (SASL DIGEST-MD5); must be the same on every server',
   },
   quorumUser: {
     env: 'ZK_QUORUM_USER',
@@ -491,7 +489,7 @@ export const table = {
     group: 'Security',
     default: 'zkquorum',
     writtenTo: { file: 'jaas.conf', as: 'QuorumServer, QuorumLearner' },
-    about: 'User that ZK_QUORUM_PASSWORD belongs to; another one is needed only to change the password',
+    about: 'Username for ZK_QUORUM_PASSWORD; change it only to rotate the password',
   },
   quorumOtherUsers: {
     env: 'ZK_QUORUM_OTHER_USERS',
@@ -501,7 +499,7 @@ export const table = {
     writtenTo: { file: 'jaas.conf', as: 'QuorumServer' },
     since: quorumSaslSince,
     example: 'zkquorum2:secret',
-    about: 'Further users that servers may log in as while the password changes, as lines of NAME:PASSWORD',
+    about: 'Additional quorum credentials accepted during password rotation, one NAME:PASSWORD per line',
   },
   quorumSasl: {
     env: 'ZK_QUORUM_SASL',
@@ -510,7 +508,7 @@ export const table = {
     default: 'require',
     writtenTo: { file: 'zoo.cfg', as: 'quorum.auth.*' },
     about:
-      'With ZK_QUORUM_PASSWORD, whether servers must log in (require), or for a move: may log in (accept), then do so (send)',
+      'Quorum authentication mode with ZK_QUORUM_PASSWORD: require enforces it; to enable it on a running ensemble, roll out accept and then send first',
   },
   saslUsers: {
     env: 'ZK_SASL_USERS',
@@ -519,7 +517,7 @@ export const table = {
     group: 'Security',
     writtenTo: { file: 'jaas.conf', as: 'Server' },
     example: 'app:secret',
-    about: 'Users that clients may log in as (SASL DIGEST-MD5), as lines of NAME:PASSWORD',
+    about: 'Client credentials (SASL DIGEST-MD5), one NAME:PASSWORD per line',
   },
   requireAuth: {
     env: 'ZK_REQUIRE_AUTH',
@@ -528,7 +526,7 @@ export const table = {
     writtenTo: { file: 'zoo.cfg', as: 'enforce.auth.*, or sessionRequireClientSASLAuth' },
     since: ['3.5.9', '3.6.0'],
     example: 'x509',
-    about: 'Schemes of which every client needs one: sasl, x509, digest; anonymous clients are refused',
+    about: 'Reject clients that do not authenticate with one of the listed schemes: sasl, x509, digest',
   },
   superUser: {
     env: 'ZK_SUPER_USER',
@@ -537,45 +535,45 @@ export const table = {
     writtenTo: { file: 'zoo.cfg', as: 'X509AuthenticationProvider.superUser, or superUser' },
     example: 'x509:CN=admin',
     about:
-      'Client that no ACL binds: x509: and the subject of its certificate as Java prints it, or sasl: and its user',
+      'Client identity that bypasses all ACLs: x509:SUBJECT, with the subject as Java formats it, or sasl:USER',
   },
   dataDir: {
     env: 'ZK_DATA_DIR',
     kind: folder,
-    group: 'Folders',
+    group: 'Directories',
     default: '/var/lib/zookeeper/data',
     writtenTo: zooCfg('dataDir'),
-    about: 'Folder of snapshots and myid',
+    about: 'Directory for snapshots and myid',
   },
   dataLogDir: {
     env: 'ZK_DATA_LOG_DIR',
     kind: folder,
-    group: 'Folders',
+    group: 'Directories',
     default: '/var/lib/zookeeper/log',
     writtenTo: zooCfg('dataLogDir'),
-    about: 'Folder of transaction logs',
+    about: 'Directory for transaction logs',
   },
   logDir: {
     env: 'ZK_LOG_DIR',
     kind: folder,
-    group: 'Folders',
+    group: 'Directories',
     default: '/var/log/zookeeper',
     writtenTo: { file: 'java.env', as: 'ZOO_LOG_DIR' },
-    about: 'Folder of the log files that the JVM and the scripts write, in addition to the console log',
+    about: 'Directory for log files written by the JVM and the ZooKeeper scripts',
   },
   confDir: {
     env: 'ZK_CONF_DIR',
     kind: folder,
-    group: 'Folders',
+    group: 'Directories',
     default: '/opt/zookeeper/conf',
-    about: 'Folder that the configuration is written to',
+    about: 'Directory for the generated configuration',
   },
   user: {
     env: 'ZK_USER',
     kind: account,
-    group: 'Folders',
+    group: 'Directories',
     default: 'zookeeper',
-    about: 'Owner of the folders; when started by root, zk-entrypoint runs the server as this user',
+    about: 'User that owns the directories and runs the server when zk-entrypoint starts as root',
   },
   home: {
     env: 'ZK_HOME',
@@ -583,14 +581,14 @@ export const table = {
     kind: folder,
     group: 'Installation',
     example: '/opt/zookeeper',
-    about: 'Folder of the ZooKeeper release; found through zkServer.sh on PATH when unset',
+    about: 'ZooKeeper installation directory; detected from zkServer.sh on PATH when unset',
   },
   strict: {
     env: 'ZK_STRICT',
     kind: boolean,
     group: 'Installation',
     default: 'false',
-    about: 'Whether a warning, such as that of a misspelt variable, refuses the start as an error does',
+    about: 'Treat warnings, such as a misspelled variable, as errors',
   },
   version: {
     env: 'ZK_VERSION',
@@ -599,7 +597,7 @@ export const table = {
     kind: version,
     group: 'Installation',
     example: '3.9.4',
-    about: 'Version of ZooKeeper; read from the names of its jars when unset',
+    about: 'ZooKeeper version; detected from the JAR file names when unset',
   },
 } as const satisfies Readonly<Record<string, Row>>;
 

@@ -18,7 +18,7 @@ import { factsOf, hostOf } from '../support/process/settings.ts';
 /** How long zk-ok asks before it gives up, by its own help. */
 async function probeDeadlineSeconds(): Promise<number> {
   const { stdout } = await run('zk-ok', ['--help']);
-  return Number(/gives up \[default (\d+)\]/.exec(stdout)?.[1]) / 1000;
+  return Number(/--timeout .*\[default (\d+)\]/.exec(stdout)?.[1]) / 1000;
 }
 
 function quantity(text: string): number {

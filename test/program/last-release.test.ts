@@ -18,7 +18,9 @@ const isNamed = (name: string, text: string) =>
   named.some(({ use, fact }) => use.test(name) && fact.test(text));
 
 it.concurrent.each(Object.entries(recording.uses))('%s', async (name, { use, observed }) => {
-  const now = await observe(root, use);
+  // --help lists only the main settings.
+  const args = (use.args ?? []).map((arg) => (arg === '--help' ? '--help-all' : arg));
+  const now = await observe(root, { ...use, args });
   const missing = [`status ${observed.status}`, ...observed.facts]
     .filter((fact) => ![`status ${now.status}`, ...now.facts].includes(fact))
     .filter((fact) => !isNamed(name, fact));

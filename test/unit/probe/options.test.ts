@@ -1,6 +1,5 @@
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { optionLines } from '../../../src/probe/option-rows.ts';
 import { readOptions } from '../../../src/probe/options.ts';
 import { OperationalError, type Problem } from '../../../src/problem.ts';
 
@@ -11,7 +10,8 @@ const rows = {
   timeout: { about: 'Until it gives up', value: 'MS' },
   host: { about: '', value: 'HOST' },
 };
-const read = (...argv: readonly string[]) => readOptions('zk-ok', argv, rows, 'The help.');
+const read = (...argv: readonly string[]) =>
+  readOptions('zk-ok', argv, rows, { usage: 'The help.', epilogue: '' });
 
 async function problemsOf(...argv: readonly string[]): Promise<readonly Problem[]> {
   const error = await read(...argv).then(
@@ -39,8 +39,8 @@ describe('a command line', () => {
   });
 
   it.each([
-    ['--help', 'The help.'],
-    ['-h', 'The help.'],
+    ['--help', expect.stringMatching(/The help\..*--timeout MS +Until it gives up/s)],
+    ['-h', expect.stringMatching(/The help\..*--timeout MS +Until it gives up/s)],
     ['--version', '1.2.3\n'],
   ])('%s is answered, also beside a wrong flag', async (flag, answer) => {
     expect(await read(flag)).toEqual({ answer });
@@ -112,11 +112,5 @@ it('whatever is typed is read, or refused with a problem', async () => {
   await fc.assert(
     fc.asyncProperty(fc.array(word, { maxLength: 5 }), async (argv) => void (await problemsOf(...argv))),
     { numRuns: 2000 },
-  );
-});
-
-it('the help has a line for each flag', () => {
-  expect(optionLines({ ready: rows.ready, timeout: rows.timeout })).toBe(
-    '  --ready       Does it serve?\n  --timeout MS  Until it gives up\n',
   );
 });

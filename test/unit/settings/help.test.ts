@@ -16,14 +16,26 @@ async function answerTo(argv: readonly string[], changes: Partial<Program> = {})
 }
 
 it('the help has units, defaults and other spellings, and no flag for a secret', async () => {
-  const help = (await answerTo(['--help'], { takesSettings: true })).replace(/\s+/g, ' ');
-  for (const part of ['(ms) [ZK_TICK_TIME, default 2000]', '[ZK_DOMAIN]', '--servers', '--set One line'])
+  const help = (await answerTo(['--help-all'], { takesSettings: true })).replace(/\s+/g, ' ');
+  for (const part of ['(ms) [ZK_TICK_TIME, default 2000]', '[ZK_DOMAIN]', '--servers', '--set KEY=VALUE'])
     expect(help).toContain(part);
   expect(help).not.toMatch(/--quorum-password|undefined|choices/);
 });
 
 it('the help of a program without settings has none', async () => {
-  expect(await answerTo(['--help'])).not.toContain('--tick-time');
+  expect(await answerTo(['--help-all'])).not.toContain('--tick-time');
+});
+
+it('--help shows usage, options, examples and only the main settings, in that order', async () => {
+  const command = `zk-example --color ${'blue '.repeat(30)}`;
+  const help = await answerTo(['--help'], {
+    takesSettings: true,
+    mainSettings: ['dataDir'],
+    examples: [{ about: 'Paint', command }],
+  });
+  expect(help).toMatch(/^Usage:\nzk-example .*--color COLOR.*--help-all.*# Paint.*--data-dir/s);
+  expect(help).toContain(command);
+  expect(help).not.toContain('--tick-time');
 });
 
 it.each<[readonly string[], Partial<Program>, readonly string[]]>([
@@ -38,7 +50,5 @@ it.each<[readonly string[], Partial<Program>, readonly string[]]>([
 });
 
 it('completion behind --help is not the help', async () => {
-  expect(await answerTo([completing, program.name, '--help', '--c'], { help: 'The help.' })).toContain(
-    '--color',
-  );
+  expect(await answerTo([completing, program.name, '--help', '--c'])).toMatch(/^--color/m);
 });
