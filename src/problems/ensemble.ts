@@ -1,90 +1,87 @@
 // The problems of the members and of which of them this server is.
 import type { ProblemPages } from './page.ts';
 
-const notInPeerList = 'the server ends with "My id N not in the peer list".';
+const notInPeerList = 'the server exits with "My id N not in the peer list".';
 
 export const ensemble = {
   'replicas-missing': {
     severity: 'error',
     title: 'The number of servers is not set',
     meaning:
-      'Neither ZK_REPLICAS nor ZK_SERVERS is set, and another setting, the ordinal of the host name or Kubernetes shows that there may be other servers.',
-    without: 'every ZooKeeper starts alone, and clients see different data on each.',
-    fix: 'Set ZK_REPLICAS to spec.replicas of the StatefulSet, or list the members in ZK_SERVERS. For a single server set ZK_REPLICAS=1.',
+      'Neither ZK_REPLICAS nor ZK_SERVERS is set, but the hostname, the Kubernetes environment or another setting suggests that this server has peers.',
+    without: 'every server starts standalone with its own data (split brain).',
+    fix: "Set ZK_REPLICAS to the StatefulSet's spec.replicas, or list the members in ZK_SERVERS. For a standalone server, set ZK_REPLICAS=1.",
   },
   'single-server-assumed': {
     severity: 'note',
-    title: 'Without a setting it is a single server',
-    meaning: 'Neither the host name nor Kubernetes shows that there may be others.',
-    fix: 'Set ZK_REPLICAS=1, which ends this note. For an ensemble list the members in ZK_SERVERS, or use a StatefulSet with ZK_REPLICAS.',
+    title: 'No ensemble is configured, so the server runs standalone',
+    fix: 'Set ZK_REPLICAS=1 to suppress this note. For an ensemble, set ZK_SERVERS, or use a StatefulSet with ZK_REPLICAS.',
   },
   'ordinal-missing': {
     severity: 'error',
-    title: 'The host name does not end in an ordinal, as zk-0 does',
-    meaning: 'With ZK_REPLICAS the id of a server comes from it.',
-    fix: 'Run the server in a pod of a StatefulSet. Elsewhere set ZK_HOST_NAME to a name that ends in an ordinal, or list the members in ZK_SERVERS and set ZK_MY_ID.',
+    title: 'The hostname does not end in an ordinal, such as the 0 in zk-0',
+    meaning: 'With ZK_REPLICAS, the server ID is derived from the ordinal.',
+    fix: 'Run the server in a StatefulSet. Otherwise, set ZK_HOST_NAME to a name that ends in an ordinal, or set ZK_SERVERS and ZK_MY_ID.',
   },
   'ordinal-outside-replicas': {
     severity: 'error',
-    title: 'The ordinal of this server is not below ZK_REPLICAS plus ZK_ORDINAL_START',
-    meaning: 'Usually the StatefulSet was scaled, and ZK_REPLICAS was not changed.',
+    title: 'The pod ordinal is too high for ZK_REPLICAS',
+    meaning: 'Usually the StatefulSet was scaled without updating ZK_REPLICAS.',
     without: notInPeerList,
-    fix: 'Set ZK_REPLICAS to spec.replicas of the StatefulSet, and ZK_ORDINAL_START to its spec.ordinals.start where it has one.',
+    fix: "Set ZK_REPLICAS to the StatefulSet's spec.replicas. If it sets spec.ordinals.start, set ZK_ORDINAL_START to match.",
   },
   'ordinal-before-start': {
     severity: 'error',
-    title: 'The ordinal of this server is below ZK_ORDINAL_START',
+    title: 'The pod ordinal is below ZK_ORDINAL_START',
     without: notInPeerList,
-    fix: 'Set ZK_ORDINAL_START to spec.ordinals.start of the StatefulSet, or unset it when there is none.',
+    fix: "Set ZK_ORDINAL_START to the StatefulSet's spec.ordinals.start, or unset it if ordinals start at 0.",
   },
   'pod-index-without-name': {
     severity: 'error',
-    title: 'ZK_POD_INDEX is given without the name of the StatefulSet',
-    meaning: 'The host names of the peers need it, and the host name does not contain it.',
-    fix: 'Set ZK_HOST_NAME to the name of the StatefulSet, or to metadata.name of the pod through the downward API.',
+    title: 'ZK_POD_INDEX is set, but the StatefulSet name is unknown',
+    meaning: 'Peer hostnames are derived from the StatefulSet name, which this hostname does not contain.',
+    fix: "Set ZK_HOST_NAME to the StatefulSet name, or to the pod's metadata.name through the downward API.",
   },
   'pod-index-differs': {
     severity: 'error',
-    title: 'ZK_POD_INDEX and the ordinal in the host name differ',
-    without: 'two servers can have one id, which disturbs every election.',
-    fix: 'Unset ZK_POD_INDEX: it is needed only where the host name does not end in the ordinal.',
+    title: 'ZK_POD_INDEX differs from the ordinal in the hostname',
+    without: 'two servers can get the same ID, which disrupts leader election.',
+    fix: 'Unset ZK_POD_INDEX. It is needed only if the hostname does not end in the ordinal.',
   },
   'domain-missing': {
     severity: 'error',
-    title: 'The hosts file of the pod has no full name for it',
-    meaning:
-      'So the host names of its peers cannot be derived. Usually serviceName of the StatefulSet is missing or wrong.',
-    without: 'the server cannot bind its election port, and ends with status 14.',
-    fix: 'Set serviceName of the StatefulSet to its headless Service. Elsewhere set ZK_DOMAIN, for example to zk-headless.default.svc.cluster.local.',
+    title: 'The pod has no fully qualified name in /etc/hosts',
+    meaning: "Peer hostnames cannot be derived. Usually the StatefulSet's serviceName is missing or wrong.",
+    without: 'the server cannot bind its election port and exits with code 14.',
+    fix: "Set the StatefulSet's serviceName to its headless Service. Or set ZK_DOMAIN, for example to zk-headless.default.svc.cluster.local.",
   },
   'id-differs-from-ordinal': {
     severity: 'error',
-    title: 'ZK_MY_ID is not the ordinal of the host name plus ZK_ID_OFFSET',
-    meaning: 'The server lines of all members use the latter.',
-    without: 'two servers can have one id, which disturbs every election.',
-    fix: 'Unset ZK_MY_ID. When the volumes have ids that count from 0, set ZK_ID_OFFSET=0 on every pod. For any other ids list the members in ZK_SERVERS.',
+    title: 'ZK_MY_ID does not equal the pod ordinal plus ZK_ID_OFFSET',
+    meaning: 'The other members identify this server by its ordinal.',
+    without: 'two servers can get the same ID, which disrupts leader election.',
+    fix: 'Unset ZK_MY_ID. If the IDs on the volumes start at 0, set ZK_ID_OFFSET=0 on every pod. For arbitrary IDs, use ZK_SERVERS.',
   },
   'own-member-missing': {
     severity: 'error',
-    title: 'No member in ZK_SERVERS has the name of this host',
-    fix: 'Set ZK_MY_ID to the id of this server, or ZK_HOST_NAME to its name in the list, or add the server to ZK_SERVERS on every server.',
+    title: 'This host is not listed in ZK_SERVERS',
+    fix: 'If it is listed under another name, set ZK_MY_ID or ZK_HOST_NAME to match that entry. Otherwise, add it to ZK_SERVERS on every server.',
   },
   'own-member-ambiguous': {
     severity: 'error',
-    title: 'More than one member in ZK_SERVERS has the name of this host',
-    fix: 'Set ZK_MY_ID to the id of this server.',
+    title: 'This host matches several entries in ZK_SERVERS',
+    fix: 'Set ZK_MY_ID to select the entry.',
   },
   'id-not-in-list': {
     severity: 'error',
-    title: 'ZK_MY_ID is the id of no member in ZK_SERVERS',
+    title: 'ZK_MY_ID does not match any member in ZK_SERVERS',
     without: notInPeerList,
     fix: 'Correct ZK_MY_ID, or add the server to ZK_SERVERS on every server.',
   },
   'id-differs-from-list': {
     severity: 'error',
-    title: 'ZK_SERVERS has this host with another id than ZK_MY_ID',
-    without:
-      'the server binds the ports of another member, and two servers with one id disturb every election.',
-    fix: 'Unset ZK_MY_ID, because the list already gives the id, or correct the list on every server.',
+    title: "This host's ID in ZK_SERVERS differs from ZK_MY_ID",
+    without: "the server uses another member's ID and ports, which disrupts leader election.",
+    fix: 'Unset ZK_MY_ID to use the ID from the list, or correct the list on every server.',
   },
 } as const satisfies ProblemPages;

@@ -4,45 +4,45 @@ import type { ProblemPages } from './page.ts';
 export const heap = {
   'heap-exceeds-limit': {
     severity: 'error',
-    title: 'The heap is larger than the memory limit of the container',
-    without: 'the kernel kills the server when the heap has grown to the limit (OOMKilled).',
-    fix: 'Lower the heap to 85 % of the limit or less, raise the limit, or unset ZK_HEAP_SIZE for the default of 60 % of the limit.',
+    title: 'The heap exceeds the container memory limit',
+    without: 'the container is OOMKilled when the heap reaches the limit.',
+    fix: 'Raise the memory limit, reduce the heap to at most 85% of it, or unset ZK_HEAP_SIZE to size the heap automatically.',
   },
   'image-heap-exceeds-limit': {
     severity: 'warning',
-    title: 'The heap that a variable of another image asks for is larger than the memory limit',
+    title: "Another image's heap variable exceeds the container memory limit",
     meaning:
-      "The chart of Bitnami sets ZOO_HEAP_SIZE to 1024 and, by default, a memory limit of 384 MiB, which works until the server uses more. The heap is the toolkit's share of the limit instead.",
-    fix: 'Raise the memory limit to at least the heap and a half. Or set ZK_HEAP_SIZE, or the variable of the image, to what the data needs within the limit.',
+      'The default share of the limit is used instead. For example, the Bitnami chart sets ZOO_HEAP_SIZE=1024 with a default limit of 384 MiB.',
+    fix: 'Raise the memory limit to at least 1.5 times the heap, or set a heap size that holds your data and is within the limit.',
   },
   'heap-near-limit': {
     severity: 'warning',
-    title: 'The heap leaves little of the memory limit',
+    title: 'The heap is close to the container memory limit',
     meaning:
-      'Threads, direct buffers, compiled code, the probes and the page cache count against the same limit; the kernel may kill the server under load (OOMKilled).',
-    fix: 'Lower the heap to 85 % of the limit or less, raise the limit, or unset ZK_HEAP_SIZE for the default of 60 % of the limit.',
+      'Threads, direct buffers, compiled code, probes and the page cache share the same limit, so the container can be OOMKilled under load.',
+    fix: 'Raise the memory limit, reduce the heap to at most 85% of it, or unset ZK_HEAP_SIZE to size the heap automatically.',
   },
   'heap-given-twice': {
     severity: 'warning',
-    title: 'ZK_HEAP_SIZE and a JVM flag (-Xmx) give different heaps',
-    meaning: 'The last one counts, in the order ZK_HEAP_SIZE, ZK_JVM_FLAGS, SERVER_JVMFLAGS, JVMFLAGS.',
-    fix: 'Keep only one. ZK_HEAP_SIZE is for the server alone; a heap in JVMFLAGS is also that of zkCli.sh and zkServer.sh status.',
+    title: 'ZK_HEAP_SIZE conflicts with an -Xmx flag',
+    meaning: 'From highest to lowest precedence: JVMFLAGS, SERVER_JVMFLAGS, ZK_JVM_FLAGS, ZK_HEAP_SIZE.',
+    fix: 'Set the heap in one place. ZK_HEAP_SIZE affects only the server; JVMFLAGS also affects zkCli.sh and zkServer.sh status.',
   },
   'initial-heap-exceeds-maximum': {
     severity: 'error',
     title: 'The initial heap (-Xms) is larger than the maximum',
-    without: 'the JVM ends: "Initial heap size set to a larger value than the maximum heap size".',
+    without: 'the JVM exits with "Initial heap size set to a larger value than the maximum heap size".',
     fix: 'Remove -Xms: the heap then starts at its maximum. Or raise ZK_HEAP_SIZE.',
   },
   'invalid-heap-flag': {
     severity: 'error',
-    title: 'A flag -Xmx or -Xms (or MaxHeapSize, InitialHeapSize) has a value that is no size',
-    without: 'the JVM ends: "Invalid maximum heap size".',
-    fix: 'Write a number with a unit, such as -Xmx512m or -Xmx2G, without a blank or an equals sign. Or remove the flag and set ZK_HEAP_SIZE.',
+    title: 'An -Xmx, -Xms, MaxHeapSize or InitialHeapSize value is not a valid size',
+    without: 'the JVM exits with "Invalid maximum heap size".',
+    fix: 'Use a number and a unit with no space or equals sign, such as -Xmx512m. Or remove the flag and set ZK_HEAP_SIZE.',
   },
   'heap-share-without-limit': {
     severity: 'error',
-    title: 'ZK_HEAP_SIZE is a percentage, and the container has no memory limit',
-    fix: 'Set resources.limits.memory of the container, or give a size for the case without a limit, as in ZK_HEAP_SIZE="60% or 2G".',
+    title: 'ZK_HEAP_SIZE is a percentage, but the container has no memory limit',
+    fix: 'Set resources.limits.memory, or add a fixed size to use when there is no limit: ZK_HEAP_SIZE="60% or 2G".',
   },
 } as const satisfies ProblemPages;

@@ -22,7 +22,7 @@ export type ProblemPages = Readonly<Record<string, ProblemPage>>;
 export function paragraphsOf({ meaning, without, fix }: ProblemPage): readonly string[] {
   return [
     ...(meaning ? [meaning] : []),
-    ...(without ? [`Without this check ${without}`] : []),
-    `Fix: ${fix ?? 'Nothing to do.'}`,
+    ...(without ? [`Without this check, ${without}`] : []),
+    `Fix: ${fix ?? 'No action is needed.'}`,
   ];
 }
