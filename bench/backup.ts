@@ -7,7 +7,7 @@ import { closeSync, mkdirSync, mkdtempSync, openSync, rmSync, writeFileSync, wri
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { adler32 } from '../src/zookeeper/adler32.ts';
+import { adler32 } from '../src/zookeeper/data/adler32.ts';
 import { describeMachine, noteIfBusy } from './machine.ts';
 import { median } from './median.ts';
 import { inTurns, ratioOf, ratioText } from './pairs.ts';

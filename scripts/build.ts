@@ -24,7 +24,7 @@ const banner = [
 ].join('\n');
 
 const programs = readdirSync('src').filter((file) => file.startsWith('zk-'));
-// Bundles of their own, which a program loads, or starts, only when it needs them: by their sources.
+// Bundles of their own, which a program loads only when it needs them: by their sources.
 const lazy: Readonly<Record<string, string>> = {
   'src/settings/help.ts': 'help',
   'src/settings/flag-problems.ts': 'flag-problems',
@@ -32,11 +32,12 @@ const lazy: Readonly<Record<string, string>> = {
   'src/probe/ensemble.ts': 'ensemble-health',
   'src/probe/certificates.ts': 'certificates',
   'src/problems/lookup.ts': 'problems',
-  'src/zookeeper/check-gzip.ts': 'check-gzip',
 };
 // Packages that are bundles too: one that several bundles share, and one that the log loads for its first line of JSON.
 const shared = 'node-zookeeper-client';
 const logger = 'pino';
+// Loaded for the first gzip snapshot.
+const gzip = 'minizlib';
 rmSync('dist', { recursive: true, force: true });
 mkdirSync('dist');
 const { version } = JSON.parse(readFileSync('package.json', 'utf8')) as { version: string };
@@ -54,6 +55,7 @@ const options = {
     // The default mirror of zk-local is set when the package is built.
     DEFAULT_MIRROR: JSON.stringify(process.env.ZK_LOCAL_MIRROR ?? ''),
     PINO: JSON.stringify(`./${logger}.cjs`),
+    MINIZLIB: JSON.stringify(`./${gzip}.cjs`),
     'import.meta.url': 'importMetaUrl',
   },
   alias: { 'string-width': fileURLToPath(new URL('plain-width.ts', import.meta.url)) },
@@ -90,7 +92,7 @@ const bundles = await Promise.all([
   // Nobody reads them here.
   build({
     ...options,
-    entryPoints: [shared, logger].map((name) => ({ in: name, out: name })),
+    entryPoints: [shared, logger, gzip].map((name) => ({ in: name, out: name })),
     minify: true,
   }),
 ]);

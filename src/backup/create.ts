@@ -1,5 +1,6 @@
 // Writes a backup: a tar archive that is also a complete data folder, with a manifest and checksums at its end.
 import { createHash } from 'node:crypto';
+import { fstatSync, readSync } from 'node:fs';
 import { OperationalError, status } from '../problem.ts';
 import { epochFiles } from '../volume/contents.ts';
 import type { Collected, CollectedFile } from './collect.ts';
@@ -44,7 +45,8 @@ export async function createBackup(
     const bytes = Buffer.from(text ?? '');
     if (text !== undefined) await add(path, bytes.length, Date.now(), [bytes]);
   };
-  for (const one of files) await add(`version-2/${one.name}`, one.bytes, one.file.modifiedMs, piecesOf(one));
+  for (const one of files)
+    await add(`version-2/${one.name}`, one.bytes, fstatSync(one.descriptor).mtimeMs, piecesOf(one));
   // After the logs, because an epoch is noted before its first transaction; and the accepted one is never the older.
   for (const name of epochFiles.toReversed()) await addText(`version-2/${name}`, read(`version-2/${name}`));
   for (const name of ['myid', 'zk-bootstrap.json']) await addText(name, read(name));
@@ -54,9 +56,13 @@ export async function createBackup(
   return total;
 }
 
-function* piecesOf({ name, file, bytes }: CollectedFile): Generator<Buffer> {
+function* piecesOf({ name, descriptor, bytes }: CollectedFile): Generator<Buffer> {
+  const buffer = Buffer.allocUnsafe(Math.min(pieceBytes, bytes));
   for (let offset = 0; offset < bytes; ) {
-    const piece = file.readAt(offset, Math.min(pieceBytes, bytes - offset));
+    const piece = buffer.subarray(
+      0,
+      readSync(descriptor, buffer, 0, Math.min(pieceBytes, bytes - offset), offset),
+    );
     if (piece.length === 0) throw new OperationalError(status.files, changedMeanwhile(name));
     yield piece;
     offset += piece.length;

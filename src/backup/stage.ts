@@ -43,8 +43,8 @@ export async function stage(path: string, source: AsyncIterable<Buffer>, folders
     await writePieces(join(kind === 'log' ? log : data, name), pieces);
   });
   using found = await collect(eachOf(staging), false);
-  for (const { name, file, bytes } of found.files)
-    if (bytes < file.size) truncateSync(join(log, name), bytes);
+  for (const { name, bytes } of found.files)
+    if (name !== found.snapshot) truncateSync(join(log, name), bytes);
   writeEpochs(data, epochs, Number(found.last.zxid >> 32n));
   for (const folder of new Set([data, log])) syncFolder(folder);
   return { manifest, snapshot: found.snapshot, zxid: found.last.zxid };

@@ -1,9 +1,17 @@
 // Reads what a server's volume holds.
-import { closeSync, openSync, readdirSync, readSync, statSync } from 'node:fs';
+import { readdirSync, statSync } from 'node:fs';
 import { errorCode } from '../problem.ts';
 import { readText } from '../system/files.ts';
-import { readMembers } from '../zookeeper/read-snapshot.ts';
-import { idsOfScheme } from '../zookeeper/snapshot-acls.ts';
+import {
+  type DataFile,
+  type DataSet,
+  parseFileName,
+  sortedByZxid,
+  validSnapshots,
+} from '../zookeeper/data/data-set.ts';
+import { openDataSet, readLog, readSnapshot } from '../zookeeper/data/files.ts';
+import { logScanner } from '../zookeeper/data/log.ts';
+import { loadState } from '../zookeeper/data/state.ts';
 import {
   emptyVolume,
   epochFiles,
@@ -15,14 +23,6 @@ import {
   type Unreadable,
   type Volume,
 } from './contents.ts';
-import {
-  type DataFile,
-  dataFilesIn,
-  findTorn,
-  newestFirst,
-  readReplay,
-  snapshotNames,
-} from './data-files.ts';
 import type { Evidence } from './evidence.ts';
 
 /** The beginning of what earlier releases wrote for the mark of a first start. */
@@ -40,7 +40,8 @@ export function readVolume(
     } catch (error) {
       const code = errorCode(error);
       // A file where a folder should be is reported when the folder is made.
-      if (code !== 'ENOENT' && code !== 'ENOTDIR') unreadable.push({ path, code });
+      const isAbsent = code === 'ENOENT' || code === 'ENOTDIR';
+      if (!isAbsent && !unreadable.some((one) => one.path === path)) unreadable.push({ path, code });
       return undefined;
     }
   };
@@ -51,27 +52,38 @@ export function readVolume(
   const data = content(dataDir);
   const log = isSplit ? content(dataLogDir) : data;
   const marker = text(markerPath(dataLogDir));
-  const snapshots = newestFirst([...(data?.snapshots ?? []), ...(isSplit ? (log?.snapshots ?? []) : [])]);
-  const logs = newestFirst([...(data?.logs ?? []), ...(isSplit ? (log?.logs ?? []) : [])]);
-  const torn = findTorn(snapshots, attempt);
-  const whole = snapshots[torn.length];
+  const files = [...(data ?? []), ...(isSplit ? (log ?? []) : [])];
+  const snapshots = sortedByZxid(files, 'snapshot');
+  const logs = sortedByZxid(files, 'log');
+  const dataSet: DataSet = {
+    snapshots,
+    logs,
+    readSnapshot: (file) =>
+      attempt(file.path, () => readSnapshot(file)) ?? { isValid: false, reason: 'unreadable' },
+    readLog: (file) => attempt(file.path, () => readLog(file, 'full')) ?? logScanner('full').end(),
+  };
+  const [snapshot] = validSnapshots(dataSet);
+  const torn = snapshots.slice(snapshots.findIndex(({ path }) => path === snapshot?.path) + 1).toReversed();
+  // The logs are read only if they must make up for a snapshot.
+  const needsReplay = snapshot ? torn.length > 0 : logs.length > 0;
   const history = text(historyPath(dataDir));
-  const listed = history === undefined && whole ? attempt(whole.path, readMembers) : undefined;
+  const config = history === undefined ? snapshot?.config : undefined;
+  const listed = config?.split('\n').filter((line) => line.startsWith('server.'));
   const volume: Volume = {
     ...emptyVolume,
     myId: text(`${dataDir}/myid`),
-    hasSnapshots: whole !== undefined,
+    hasSnapshots: snapshot !== undefined,
     tornSnapshots: torn.map(({ name }) => name),
-    isReplayWhole: readReplay(whole, torn, logs, attempt),
+    isReplayWhole: needsReplay ? !loadState(dataSet).damage.some(({ losesData }) => losesData) : undefined,
     hasTransactionLogs: logs.length > 0,
     misplaced: !isSplit
       ? undefined
-      : hasAny(data?.logs)
+      : has(data, 'log')
         ? 'transaction logs'
-        : hasAny(log?.snapshots)
+        : has(log, 'snapshot')
           ? 'snapshots'
           : undefined,
-    lacksLogFolder: isSplit && hasAny(data?.snapshots) && log === undefined,
+    lacksLogFolder: isSplit && has(data, 'snapshot') && log === undefined,
     unknownEpochs: epochFiles.filter((file) => text(epochPath(dataDir, file))?.trim() === '-1'),
     marker: marker?.replace(earlierMark, 'bootstrap\n'),
     history,
@@ -82,8 +94,8 @@ export function readVolume(
         text(epochPath(dataDir, 'currentEpoch')),
         modifiedMs(epochPath(dataDir, 'currentEpoch')),
       ),
-      newestLog: logs[0]?.zxid ?? null,
-      newestSnapshot: whole?.zxid ?? null,
+      newestLog: logs.at(-1)?.zxid.toString(16) ?? null,
+      newestSnapshot: snapshot?.zxid.toString(16) ?? null,
       logFolderMs: isSplit ? modifiedMs(`${dataLogDir}/version-2`) : null,
     },
   };
@@ -91,56 +103,24 @@ export function readVolume(
   return { volume: awaitsRestore ? { ...volume, awaitsRestore } : volume, unreadable };
 }
 
-function hasAny(files: readonly DataFile[] | undefined): boolean {
-  return files !== undefined && files.length > 0;
+function has(files: readonly DataFile[] | undefined, kind: DataFile['kind']): boolean {
+  return files?.some((file) => file.kind === kind) ?? false;
 }
 
-function contentOf(folder: string) {
-  const names = readdirSync(folder);
-  return {
-    snapshots: dataFilesIn(folder, names, snapshotNames),
-    logs: dataFilesIn(folder, names, /^log\.([0-9a-f]+)/),
-  };
+function contentOf(directory: string): readonly DataFile[] {
+  return readdirSync(directory).flatMap((name) => parseFileName(`${directory}/${name}`) ?? []);
 }
 
 function epochOf(text: string | undefined, writtenMs: number | null): Evidence['epoch'] {
   return text === undefined || writtenMs === null ? null : { value: Number(text), writtenMs };
 }
 
-/** How much of a snapshot is read: the lists come behind the sessions, 12 bytes each. */
-const headBytes = 1024 ** 2;
-/** Of a compressed one, which expands at most a thousandfold. */
-const compressedHeadBytes = 16 * 1024;
-
-/** The SASL users in the access control lists of the newest snapshot, as far as its first megabyte shows them. */
+/** The SASL users in the ACLs of the newest valid snapshot. `readVolume` reports files that cannot be read. */
 export function readSaslUsers(dataDir: string): readonly string[] {
   try {
-    const folder = `${dataDir}/version-2`;
-    const number = (name: string) => BigInt(`0x${/^snapshot\.([0-9a-f]+)/.exec(name)?.[1] ?? '0'}`);
-    const newest = readdirSync(folder)
-      .filter((name) => /^snapshot\.[0-9a-f]+(?:\.gz)?$/.test(name))
-      .sort((one, other) => (number(one) < number(other) ? -1 : 1))
-      .at(-1);
-    if (newest === undefined) return [];
-    const head = readHead(`${folder}/${newest}`, newest.endsWith('.gz') ? compressedHeadBytes : headBytes);
-    return idsOfScheme(newest.endsWith('.gz') ? expand(head) : head, 'sasl') ?? [];
+    const [snapshot] = validSnapshots(openDataSet(dataDir, dataDir));
+    return snapshot?.saslUsers ?? [];
   } catch {
     return [];
   }
-}
-
-function readHead(path: string, bytes: number): Buffer {
-  const file = openSync(path, 'r');
-  try {
-    const head = Buffer.alloc(bytes);
-    return head.subarray(0, readSync(file, head, 0, bytes, 0));
-  } finally {
-    closeSync(file);
-  }
-}
-
-/** What the beginning of a compressed file expands to. The module is loaded here, because hardly a volume has one. */
-function expand(head: Buffer): Buffer {
-  const { constants, gunzipSync } = process.getBuiltinModule('node:zlib');
-  return gunzipSync(head, { finishFlush: constants.Z_SYNC_FLUSH });
 }

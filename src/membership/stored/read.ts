@@ -1,11 +1,10 @@
 // Reads the members that ZooKeeper keeps on the volume.
-import { existsSync, readdirSync, readlinkSync } from 'node:fs';
-import { basename } from 'node:path';
+import { readdirSync, readlinkSync } from 'node:fs';
+import { basename, dirname } from 'node:path';
 import { errorCode } from '../../problem.ts';
 import { readText } from '../../system/files.ts';
-import { dataFilesIn, newestFirst } from '../../volume/data-files.ts';
-import { type LogTail, tailOfLog } from '../../zookeeper/data-files.ts';
-import { openDataFile } from '../../zookeeper/open-data-file.ts';
+import { type DataSet, validSnapshots } from '../../zookeeper/data/data-set.ts';
+import { openDataSet, readLog } from '../../zookeeper/data/files.ts';
 import { readProperties } from '../../zookeeper/properties.ts';
 import { membersIn, parseConfiguration, versionOfFile } from '../configuration.ts';
 import {
@@ -53,7 +52,9 @@ export function withLog(folder: ConfFolder, dataLogDir: string, myId: number): C
   const { committed, proposal, copy } = folder;
   // Before the ensemble has served, the log is of another one.
   if (committed === undefined || committed.version === 0n) return folder;
-  const log = readTail(`${dataLogDir}/version-2`, committed.version);
+  const [configFile] = folder.files;
+  const dataDir = configFile === undefined ? dataLogDir : dirname(dirname(configFile));
+  const log = readTail(openDataSet(dataDir, dataLogDir), committed.version);
   const versionOf = (text = '') => parseConfiguration(text).version;
   const proposed = versionOf(proposal) || versionOf(copy);
   const voters = membersIn(committed.servers).filter(({ role }) => role === 'participant');
@@ -64,18 +65,26 @@ export function withLog(folder: ConfFolder, dataLogDir: string, myId: number): C
   return versionOf(log?.members) > newest ? { ...folder, proposal: undefined, copy: log?.members } : folder;
 }
 
+interface LogTail {
+  /** The zxid of the last transaction. */
+  readonly last: bigint;
+  /** The server lines and version of the last reconfiguration. */
+  readonly members: string | undefined;
+}
+
 /**
- * The end of the logs, undefined without one.
- * @param version of which the members are known, so that older logs are not read
+ * Reads the logs backwards, only as far as the known version or the newest snapshot, which has the result of all earlier
+ * reconfigurations. Undefined without a log.
  */
-function readTail(folder: string, version: bigint): LogTail | undefined {
-  const names = existsSync(folder) ? readdirSync(folder) : [];
+function readTail(data: DataSet, knownVersion: bigint): LogTail | undefined {
   let tail: LogTail | undefined;
-  for (const { path, zxid } of newestFirst(dataFilesIn(folder, names, /^log\.([0-9a-f]+)$/))) {
-    using file = openDataFile(path);
-    const { last, members } = tailOfLog(file.readAt);
-    tail = { last: tail?.last || last, members };
-    if (members !== undefined || BigInt(`0x${zxid}`) <= version) return tail;
+  for (const file of data.logs.toReversed()) {
+    const { runs, config } = readLog(file, 'quick');
+    tail = { last: tail?.last || (runs.at(-1)?.last.zxid ?? 0n), members: config };
+    if (config !== undefined || file.zxid <= knownVersion) return tail;
+    const [snapshot] = validSnapshots(data);
+    if (snapshot && file.zxid <= snapshot.zxid + 1n)
+      return { last: tail.last || snapshot.zxid, members: snapshot.config };
   }
   return tail;
 }

@@ -1,14 +1,60 @@
 // The bytes of a snapshot, as a server writes them, and as snappy-java compresses them.
 import { deflateSync } from 'node:zlib';
 
+export interface SnapshotParts {
+  readonly sessions?: number;
+  readonly acls?: readonly (readonly (readonly [scheme: string, id: string])[])[];
+  /** In depth-first order, without the root. */
+  readonly znodes?: readonly Znode[];
+  readonly digestZxid?: bigint;
+  readonly processedZxid?: bigint;
+}
+
+export interface Znode {
+  readonly path: string;
+  readonly data?: string;
+  readonly mzxid?: bigint;
+  readonly aclVersion?: number;
+}
+
 /** A snapshot of an empty tree, or of one with a node that has this content. */
 export function snapshotOf(content = ''): Buffer {
-  const head = Buffer.concat([Buffer.from('ZKSN'), int(2), long(-1n)]);
-  const sessionsAndLists = Buffer.concat([int(0), int(0)]);
-  const root = Buffer.concat([text(''), int(0), long(-1n), Buffer.alloc(60)]);
-  const node = Buffer.concat([text('/node'), text(content), long(-1n), Buffer.alloc(60)]);
-  // Twice, as servers with digests do.
-  return sealed(sealed(Buffer.concat([head, sessionsAndLists, root, ...(content ? [node] : []), text('/')])));
+  return snapshotWith({ znodes: content ? [{ path: '/node', data: content }] : [], digestZxid: 0n });
+}
+
+export function snapshotWith({
+  sessions = 0,
+  acls = [],
+  znodes = [],
+  digestZxid,
+  processedZxid,
+}: SnapshotParts): Buffer {
+  const tree = [
+    ...[Buffer.from('ZKSN'), int(2), long(-1n), int(sessions), Buffer.alloc(12 * sessions), int(acls.length)],
+    ...acls.flatMap((entries, index) => [
+      long(BigInt(index)),
+      int(entries.length),
+      ...entries.flatMap(([scheme, id]) => [int(31), text(scheme), text(id)]),
+    ]),
+    ...[{ path: '' }, ...znodes].map(znodeOf),
+    text('/'),
+  ];
+  const sections = [
+    tree,
+    ...(digestZxid === undefined ? [] : [[long(digestZxid), int(2), long(0n)]]),
+    ...(processedZxid === undefined ? [] : [[long(processedZxid)]]),
+  ];
+  return sections.reduce<Buffer>(
+    (bytes, section) => sealed(Buffer.concat([bytes, ...section])),
+    Buffer.alloc(0),
+  );
+}
+
+function znodeOf({ path, data = '', mzxid = 0n, aclVersion = 0 }: Znode): Buffer {
+  const stat = Buffer.alloc(60);
+  stat.writeBigInt64BE(mzxid, 8);
+  stat.writeInt32BE(aclVersion, 40);
+  return Buffer.concat([text(path), text(data), long(-1n), stat]);
 }
 
 /** With a checksum and the mark behind it. */
@@ -29,23 +75,23 @@ export function snappyOf(bytes: Buffer): Buffer {
   return Buffer.concat([Buffer.from([0x82]), Buffer.from('SNAPPY\0'), int(1), int(1), ...blocks]);
 }
 
-function int(value: number): Buffer {
+export function int(value: number): Buffer {
   const bytes = Buffer.alloc(4);
   bytes.writeInt32BE(value);
   return bytes;
 }
 
-function long(value: bigint): Buffer {
+export function long(value: bigint): Buffer {
   const bytes = Buffer.alloc(8);
   bytes.writeBigInt64BE(value);
   return bytes;
 }
 
-function text(value: string): Buffer {
-  return Buffer.concat([int(value.length), Buffer.from(value)]);
+export function text(value: string): Buffer {
+  return Buffer.concat([int(Buffer.byteLength(value)), Buffer.from(value)]);
 }
 
 /** Which zlib puts at the end of what it compresses. */
 export function adler32(bytes: Buffer): number {
-  return deflateSync(bytes).subarray(-4).readUInt32BE();
+  return deflateSync(bytes, { level: 0 }).subarray(-4).readUInt32BE();
 }

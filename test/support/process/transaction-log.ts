@@ -1,5 +1,5 @@
 // The bytes of a transaction log, as a server writes them.
-import { deflateSync } from 'node:zlib';
+import { adler32, int, long, text } from './snapshot.ts';
 
 /** A change of the members, by the text of /zookeeper/config. */
 export interface MembersChange {
@@ -7,49 +7,71 @@ export interface MembersChange {
   readonly members: string;
 }
 
-/** A log with a transaction for each zxid, and for each change of the members. */
-export function logOf(...transactions: readonly (bigint | MembersChange)[]): Buffer {
-  const header = Buffer.alloc(16);
-  header.write('ZKLG');
-  header.writeInt32BE(2, 4);
-  return Buffer.concat([
-    header,
-    ...transactions.map((one) =>
-      typeof one === 'bigint'
-        ? recordOf(one, createSession, Buffer.alloc(4))
-        : recordOf(
-            one.zxid,
-            reconfig,
-            Buffer.concat([text('/zookeeper/config'), text(one.members), noVersion]),
-          ),
-    ),
+interface Body {
+  readonly type: number;
+  readonly fields: readonly Buffer[];
+}
+
+export interface LogRecord extends Body {
+  readonly zxid: bigint;
+  /** The default is 1000 plus the counter of the zxid. */
+  readonly timeMs?: number;
+  readonly treeDigest?: bigint;
+}
+
+const openAcl = [int(1), int(31), text('world'), text('anyone')];
+
+export const operations = {
+  createSession: (): Body => ({ type: -10, fields: [int(0)] }),
+  closeSession: (...paths: readonly string[]): Body => ({
+    type: -11,
+    fields: [int(paths.length), ...paths.map(text)],
+  }),
+  error: (): Body => ({ type: -1, fields: [int(-101)] }),
+  create: (path: string, data = ''): Body => ({
+    type: 1,
+    fields: [text(path), text(data), ...openAcl, Buffer.alloc(5)],
+  }),
+  delete: (path: string): Body => ({ type: 2, fields: [text(path)] }),
+  setAcl: (path: string, version: number): Body => ({
+    type: 7,
+    fields: [text(path), ...openAcl, int(version)],
+  }),
+  multi: (...parts: readonly Body[]): Body => ({
+    type: 14,
+    fields: [
+      int(parts.length),
+      ...parts.flatMap(({ type, fields }) => [int(type), int(Buffer.concat(fields).length), ...fields]),
+    ],
+  }),
+};
+
+/** A bare zxid stands for a createSession transaction. */
+export function logOf(...transactions: readonly (bigint | MembersChange | LogRecord)[]): Buffer {
+  const records = transactions.map((one): LogRecord => {
+    if (typeof one === 'bigint') return { zxid: one, ...operations.createSession() };
+    if ('type' in one) return one;
+    return { zxid: one.zxid, type: 16, fields: [text('/zookeeper/config'), text(one.members), int(-1)] };
+  });
+  return Buffer.concat([Buffer.from('ZKLG'), int(2), long(0n), ...records.map(recordOf)]);
+}
+
+function recordOf({ zxid, type, fields, timeMs, treeDigest }: LogRecord): Buffer {
+  const time = timeMs === undefined ? 1000n + (zxid & 0xffff_ffffn) : BigInt(timeMs);
+  const digest = treeDigest === undefined ? [] : [int(2), long(treeDigest)];
+  const transaction = Buffer.concat([
+    long(0xabcn),
+    int(0),
+    long(zxid),
+    long(time),
+    int(type),
+    ...fields,
+    ...digest,
   ]);
-}
-
-const createSession = -10;
-const reconfig = 16;
-const noVersion = Buffer.alloc(4, 0xff);
-
-function text(value: string): Buffer {
-  const length = Buffer.alloc(4);
-  length.writeInt32BE(Buffer.byteLength(value));
-  return Buffer.concat([length, Buffer.from(value)]);
-}
-
-function recordOf(zxid: bigint, type: number, body: Buffer): Buffer {
-  // Session, number of the request, zxid, time, and the type.
-  const head = Buffer.alloc(32);
-  head.writeBigInt64BE(zxid, 12);
-  head.writeBigInt64BE(1000n + (zxid & 0xffff_ffffn), 20);
-  head.writeInt32BE(type, 28);
-  const transaction = Buffer.concat([head, body]);
-  const header = Buffer.alloc(12);
-  header.writeBigInt64BE(BigInt(adler32(transaction)));
-  header.writeInt32BE(transaction.length, 8);
-  return Buffer.concat([header, transaction, Buffer.from('B')]);
-}
-
-/** Which zlib puts at the end of what it compresses. */
-function adler32(bytes: Buffer): number {
-  return deflateSync(bytes).readUInt32BE(deflateSync(bytes).length - 4);
+  return Buffer.concat([
+    long(BigInt(adler32(transaction))),
+    int(transaction.length),
+    transaction,
+    Buffer.from('B'),
+  ]);
 }

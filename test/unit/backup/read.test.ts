@@ -28,7 +28,7 @@ async function makeBackup(): Promise<Buffer> {
   using folder = temporaryFolder();
   const folders = { dataDir: join(folder.path, 'data'), dataLogDir: join(folder.path, 'log') };
   writeData(folders);
-  using collected = await collect([folders.dataDir, folders.dataLogDir]);
+  using collected = await collect([folders.dataLogDir, folders.dataDir]);
   const pieces: Buffer[] = [];
   const read = (path: string) => (path === 'myid' ? '1\n' : undefined);
   await createBackup(collected, read, manifest, async (piece) => void pieces.push(Buffer.from(piece)));

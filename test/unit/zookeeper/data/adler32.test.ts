@@ -1,7 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { expect, it } from 'vitest';
-import { adler32 } from '../../../src/zookeeper/adler32.ts';
-import { adler32 as ofZlib } from '../../support/process/snapshot.ts';
+import { adler32 } from '../../../../src/zookeeper/data/adler32.ts';
+import { adler32 as ofZlib } from '../../../support/process/snapshot.ts';
 
 it.each([0, 1, 3_799, 3_801, 16_383, 16_384, 100_000, 300_000])(
   'the checksum of %i bytes is that of zlib, also in two pieces',

@@ -1,0 +1,78 @@
+// Lists and reads the data files of a `version-2` directory. Results are cached by file identity, so a process reads
+// an unchanged file once, however often it inspects the volume.
+import { closeSync, constants, fstatSync, openSync, readdirSync, readSync } from 'node:fs';
+import { errorCode } from '../../problem.ts';
+import { type DataFile, type DataSet, parseFileName, sortedByZxid } from './data-set.ts';
+import { type Depth, type LogScan, logScanner } from './log.ts';
+import type { Scanner } from './scanner.ts';
+import { type SnapshotScan, snapshotScanner } from './snapshot.ts';
+
+/** The data files of these directories, read on demand. A directory that does not exist counts as empty. */
+export function openDataSet(dataDir: string, dataLogDir: string): DataSet {
+  return {
+    snapshots: listDataFiles(dataDir, 'snapshot'),
+    logs: listDataFiles(dataLogDir, 'log'),
+    readSnapshot,
+    readLog: (file) => readLog(file, 'full'),
+  };
+}
+
+/** The files in `directory`/version-2, oldest first. */
+export function listDataFiles(directory: string, kind: DataFile['kind']): readonly DataFile[] {
+  try {
+    const files = readdirSync(`${directory}/version-2`).flatMap(
+      (name) => parseFileName(`${directory}/version-2/${name}`) ?? [],
+    );
+    return sortedByZxid(files, kind);
+  } catch (error) {
+    if (['ENOENT', 'ENOTDIR'].includes(errorCode(error))) return [];
+    throw error;
+  }
+}
+
+type Cache<Result> = Map<string, { readonly identity: string; readonly result: Result }>;
+
+const snapshotScans: Cache<SnapshotScan> = new Map();
+const logScans: Readonly<Record<Depth, Cache<LogScan>>> = { quick: new Map(), full: new Map() };
+
+export function readSnapshot({ path, name }: DataFile): SnapshotScan {
+  return scanFile(path, snapshotScanner(name), [snapshotScans]);
+}
+
+export function readLog({ path }: DataFile, depth: Depth): LogScan {
+  // A full scan also answers a quick one.
+  return scanFile(
+    path,
+    logScanner(depth),
+    depth === 'full' ? [logScans.full, logScans.quick] : [logScans.quick],
+  );
+}
+
+/** Reads start small, because a log often has a few records followed by 64 MiB of preallocated zeros. */
+const firstReadBytes = 16 * 1024;
+const chunk = Buffer.allocUnsafeSlow(256 * 1024);
+
+/** @param caches the first one is consulted; all of them receive the result */
+function scanFile<Result>(
+  path: string,
+  scanner: Scanner<Result>,
+  caches: readonly Cache<Result>[] = [],
+): Result {
+  // Without O_NONBLOCK, opening a FIFO would wait for a writer.
+  const descriptor = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
+  try {
+    const { dev, ino, size, mtimeNs } = fstatSync(descriptor, { bigint: true });
+    const identity = [dev, ino, size, mtimeNs].join();
+    const cached = caches[0]?.get(path);
+    if (cached?.identity === identity) return cached.result;
+    for (let wanted = firstReadBytes; ; wanted = Math.min(2 * wanted, chunk.length)) {
+      const count = readSync(descriptor, chunk, 0, wanted, null);
+      if (count === 0 || !scanner.write(chunk.subarray(0, count))) break;
+    }
+    const result = scanner.end();
+    for (const cache of caches) cache.set(path, { identity, result });
+    return result;
+  } finally {
+    closeSync(descriptor);
+  }
+}

@@ -1,0 +1,172 @@
+// Parses a transaction log as FileTxnLog.FileTxnIterator does, and reports where and why the server would stop reading.
+import { adler32 } from './adler32.ts';
+import { FormatError, type Input, maxRecordBytes, type Parser, type Scanner, scannerOf } from './scanner.ts';
+import { header, opCodes, parseTransaction, type Transaction } from './transaction.ts';
+
+/** Transactions with consecutive zxids. An election or a snapshot sync starts a new run in the same file. */
+export interface Run {
+  readonly first: Transaction;
+  last: Pick<Transaction, 'zxid' | 'timeMs' | 'treeDigest'>;
+}
+
+export type LogFault =
+  /** Shorter than a header, so it never held a transaction. The server fails with EOFException. */
+  | 'truncated-header'
+  /** "has invalid magic number 0". */
+  | 'zero-filled'
+  /** "has invalid magic number". */
+  | 'bad-magic'
+  /** "CRC check failed". */
+  | 'crc'
+  /** "Unreasonable length". */
+  | 'bad-length'
+  /** A record with a valid checksum that cannot be decoded: "Unsupported Txn". */
+  | 'bad-record'
+  /** Valid records follow an apparent end of the log. The server skips them silently. */
+  | 'hole';
+
+export interface LogScan {
+  readonly runs: readonly Run[];
+  /** The offset after the last valid record. Preallocated zeros, a partial record or the fault follow. */
+  readonly validBytes: number;
+  readonly fault: LogFault | undefined;
+  readonly largestRecordBytes: number;
+  /** The length field of a partial record at `validBytes`, which a crash leaves behind; otherwise 0. */
+  readonly partialRecordBytes: number;
+  /** The server lines and version of the last reconfiguration. */
+  readonly config: string | undefined;
+}
+
+/**
+ * `full` validates every record and the space after the last one. `quick` validates only reconfigurations and the first
+ * record of each run, which is enough to trust `runs` and `config`.
+ */
+export type Depth = 'quick' | 'full';
+
+/** @param endOffset the file offset after the record */
+export type VisitTransaction = (transaction: Transaction, endOffset: number) => void;
+
+const fileHeader = Buffer.concat([Buffer.from('ZKLG\0\0\0\x02')], 16);
+/** The checksum and the length, before the transaction. */
+const prefixBytes = 12;
+const endOfRecord = 0x42;
+const zeros = Buffer.alloc(4096);
+/** Bounds the memory of the search for records after a hole. */
+const maxSearchedRecordBytes = 4 * 1024 ** 2;
+
+export function logScanner(depth: Depth, visit?: VisitTransaction): Scanner<LogScan> {
+  return scannerOf((input) => new LogParser(input, depth, visit).parse());
+}
+
+class LogParser {
+  readonly #input: Input;
+  readonly #depth: Depth;
+  readonly #visit: VisitTransaction | undefined;
+  readonly #runs: Run[] = [];
+  readonly #sizes = { validBytes: 0, largestRecordBytes: 0, partialRecordBytes: 0 };
+  #config: string | undefined;
+
+  constructor(input: Input, depth: Depth, visit: VisitTransaction | undefined) {
+    this.#input = input;
+    this.#depth = depth;
+    this.#visit = visit;
+  }
+
+  *parse(): Parser<LogScan> {
+    const fault = (yield* this.#parseHeader()) ?? (yield* this.#parseRecords()) ?? (yield* this.#parseRest());
+    return { runs: this.#runs, fault, config: this.#config, ...this.#sizes };
+  }
+
+  *#parseHeader(): Parser<LogFault | undefined> {
+    if (!(yield* this.#input.fill(fileHeader.length))) return 'truncated-header';
+    const magic = this.#input.take(fileHeader.length).readInt32BE();
+    if (magic === fileHeader.readInt32BE()) return undefined;
+    return magic === 0 ? 'zero-filled' : 'bad-magic';
+  }
+
+  *#parseRecords(): Parser<LogFault | undefined> {
+    const input = this.#input;
+    const sizes = this.#sizes;
+    for (;;) {
+      sizes.validBytes = input.offset;
+      if (!input.has(prefixBytes) && !(yield* input.fill(prefixBytes))) return undefined;
+      const length = lengthOf(input);
+      if (length < 0 || length > maxRecordBytes) return 'bad-length';
+      const total = prefixBytes + length + 1;
+      if (!input.has(total)) yield* input.fill(total);
+      if (length === 0 || !isComplete(input, length)) {
+        sizes.partialRecordBytes = length;
+        return undefined;
+      }
+      const fault = this.#depth === 'quick' && this.#extendRun(length) ? undefined : this.#addRecord(length);
+      if (fault) return fault;
+      sizes.largestRecordBytes = Math.max(sizes.largestRecordBytes, length);
+      input.at += total;
+    }
+  }
+
+  /** Accepts an ordinary record with the expected zxid by its header alone. */
+  #extendRun(length: number): boolean {
+    const { view, at } = this.#input;
+    const start = at + prefixBytes;
+    const run = this.#runs.at(-1);
+    if (!run || length < header.bytes || view.getInt32(start + header.type) === opCodes.reconfig)
+      return false;
+    const zxid = view.getBigInt64(start + header.zxid);
+    // Dates fit in 48 bits.
+    if (zxid !== run.last.zxid + 1n || view.getUint16(start + header.time) !== 0) return false;
+    const timeMs = view.getUint32(start + header.time) * 2 ** 32 + view.getUint32(start + header.time + 4);
+    run.last = { zxid, timeMs, treeDigest: undefined };
+    return true;
+  }
+
+  #addRecord(length: number): LogFault | undefined {
+    const { bytes, at, offset } = this.#input;
+    if (!hasValidChecksum(this.#input, length)) return 'crc';
+    let transaction: Transaction;
+    try {
+      transaction = parseTransaction(bytes, at + prefixBytes, at + prefixBytes + length);
+    } catch (error) {
+      if (error instanceof FormatError) return 'bad-record';
+      throw error;
+    }
+    const run = this.#runs.at(-1);
+    if (run && transaction.zxid === run.last.zxid + 1n) run.last = transaction;
+    else this.#runs.push({ first: transaction, last: transaction });
+    this.#config = transaction.operations[0]?.config ?? this.#config;
+    this.#visit?.(transaction, offset + prefixBytes + length + 1);
+    return undefined;
+  }
+
+  /** Searches the rest of the file, normally preallocated zeros, for a valid record. */
+  *#parseRest(): Parser<LogFault | undefined> {
+    if (this.#depth === 'quick') return undefined;
+    const input = this.#input;
+    for (; input.has(prefixBytes) || (yield* input.fill(prefixBytes)); input.at += 1) {
+      if (input.view.getInt32(input.at) !== 0) continue;
+      const length = lengthOf(input);
+      if (length === 0) {
+        const count = Math.min(zeros.length, input.end - input.at);
+        if (zeros.compare(input.bytes, input.at, input.at + count, 0, count) === 0)
+          input.at += count - prefixBytes;
+      } else if (length >= header.bytes && length <= maxSearchedRecordBytes) {
+        yield* input.fill(prefixBytes + length + 1);
+        if (isComplete(input, length) && hasValidChecksum(input, length)) return 'hole';
+      }
+    }
+    return undefined;
+  }
+}
+
+function lengthOf({ view, at }: Input): number {
+  return view.getInt32(at + 8);
+}
+
+function isComplete(input: Input, length: number): boolean {
+  return input.has(prefixBytes + length + 1) && input.bytes[input.at + prefixBytes + length] === endOfRecord;
+}
+
+function hasValidChecksum({ bytes, view, at }: Input, length: number): boolean {
+  const start = at + prefixBytes;
+  return view.getInt32(at) === 0 && view.getUint32(at + 4) === adler32(bytes, 1, start, start + length);
+}

@@ -1,0 +1,109 @@
+// Incremental parsing. A parser is a generator that yields when it needs more input, so the same code reads a file
+// synchronously at startup and an archive from a pipe. Memory use depends on the largest record, not on the file size.
+import { adler32 } from './adler32.ts';
+
+export interface Scanner<Result> {
+  /** Returns false when no more input is needed. The caller may reuse the chunk. */
+  write(chunk: Buffer): boolean;
+  end(): Result;
+}
+
+export type Parser<Result> = Generator<void, Result, void>;
+
+/** Input that does not have the expected format. */
+export class FormatError extends Error {}
+
+/** Above any jute.maxbuffer in use: a larger length field is corrupt. */
+export const maxRecordBytes = 256 * 1024 ** 2;
+
+/** The unconsumed part of a stream. `bytes`, `view` and `at` change whenever the parser yields. */
+export class Input {
+  bytes: Buffer = Buffer.alloc(0);
+  view: DataView = new DataView(new ArrayBuffer(0));
+  /** The read position in `bytes`. Moving it past `end` skips input without buffering it. */
+  at = 0;
+  end = 0;
+  isEnded = false;
+  /** Set by a parser that calls `checksum`. */
+  isChecksummed = false;
+  #dropped = 0;
+  #checksum = 1;
+
+  /** The read position in the stream. */
+  get offset(): number {
+    return this.#dropped + this.at;
+  }
+
+  has(count: number): boolean {
+    return this.at + count <= this.end;
+  }
+
+  /** Waits for `count` bytes; false if the stream ends first. Hot loops call `has` first, to save the generator. */
+  *fill(count: number): Parser<boolean> {
+    while (!this.has(count) && !this.isEnded) yield;
+    return this.has(count);
+  }
+
+  /** @throws {FormatError} if the stream ends before `count` bytes */
+  *need(count: number): Parser<void> {
+    if (!(yield* this.fill(count))) throw new FormatError('it is truncated');
+  }
+
+  int(): number {
+    this.at += 4;
+    return this.view.getInt32(this.at - 4);
+  }
+
+  long(): bigint {
+    this.at += 8;
+    return this.view.getBigInt64(this.at - 8);
+  }
+
+  /** Valid until the parser yields. */
+  take(count: number): Buffer {
+    this.at += count;
+    return this.bytes.subarray(this.at - count, this.at);
+  }
+
+  /** Of everything before the read position. */
+  checksum(): number {
+    return adler32(this.bytes, this.#checksum, 0, Math.min(this.at, this.end));
+  }
+
+  append(chunk: Buffer): void {
+    if (this.end + chunk.length > this.bytes.length) this.#makeRoom(chunk.length);
+    this.end += chunk.copy(this.bytes, this.end);
+  }
+
+  #makeRoom(count: number): void {
+    if (this.isChecksummed) this.#checksum = this.checksum();
+    const consumed = Math.min(this.at, this.end);
+    const rest = this.bytes.subarray(consumed, this.end);
+    if (rest.length + count > this.bytes.length) {
+      this.bytes = Buffer.allocUnsafeSlow(2 * (rest.length + count));
+      this.view = new DataView(this.bytes.buffer);
+    }
+    this.end = rest.copy(this.bytes);
+    this.at -= consumed;
+    this.#dropped += consumed;
+  }
+}
+
+export function scannerOf<Result>(parse: (input: Input) => Parser<Result>): Scanner<Result> {
+  const input = new Input();
+  const parser = parse(input);
+  let step = parser.next();
+  return {
+    write(chunk) {
+      if (step.done) return false;
+      input.append(chunk);
+      step = parser.next();
+      return !step.done;
+    },
+    end() {
+      input.isEnded = true;
+      while (!step.done) step = parser.next();
+      return step.value;
+    },
+  };
+}

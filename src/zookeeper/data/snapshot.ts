@@ -1,0 +1,189 @@
+// Parses a snapshot as FileSnap.deserialize does, without building the tree: header, sessions, ACLs, znodes, trailer.
+import { gunzip, unsnappy } from './decompress.ts';
+import { FormatError, type Input, maxRecordBytes, type Parser, type Scanner, scannerOf } from './scanner.ts';
+
+export interface ValidSnapshot {
+  readonly isValid: true;
+  readonly znodes: number;
+  /** The data of /zookeeper/config: server lines and their version. ZooKeeper 3.4 has no such znode. */
+  readonly config: string | undefined;
+  /** The IDs of the `sasl` scheme in all ACLs. */
+  readonly saslUsers: readonly string[];
+  readonly largestRecordBytes: number;
+  /** The highest zxid in the stat of any znode. Snapshots are fuzzy, so it can exceed the zxid in the file name. */
+  readonly statZxid: bigint;
+  /** The last transaction that was fully applied when the tree had been written (3.6+); 0 if unknown. */
+  readonly digestZxid: bigint;
+  /** The server's last zxid at the same moment (3.9+); 0 if unknown. */
+  readonly processedZxid: bigint;
+}
+
+export type SnapshotScan = ValidSnapshot | { readonly isValid: false; readonly reason: string };
+
+export type VisitZnode = (path: string, aclVersion: number) => void;
+
+const snapshotMagic = Buffer.from('ZKSN');
+const headerBytes = 16;
+const sessionBytes = 12;
+/** Offsets in the fixed-size end of a znode: its ACL reference and StatPersisted. */
+const stat = { mzxid: 16, aversion: 48, pzxid: 60, bytes: 68 } as const;
+/** A checksum of everything before it, and the string "/". */
+const sealBytes = 13;
+const digestBytes = 20 + sealBytes;
+const processedBytes = 8 + sealBytes;
+const maxTrailerBytes = 4096;
+const configPath = '/zookeeper/config';
+const slash = 0x2f;
+
+/** @param name the file name, whose extension selects the compression as it does for the server */
+export function snapshotScanner(name: string, visit?: VisitZnode): Scanner<SnapshotScan> {
+  const decompress = name.endsWith('.gz') ? gunzip : name.endsWith('.snappy') ? unsnappy : undefined;
+  return scannerOf(function* (input): Parser<SnapshotScan> {
+    try {
+      if (!decompress) return yield* parseSnapshot(input, visit);
+      const content = scannerOf((plain) => parseSnapshot(plain, visit));
+      yield* decompress(input, content.write);
+      return content.end();
+    } catch (error) {
+      if (error instanceof FormatError) return { isValid: false, reason: error.message };
+      throw error;
+    }
+  });
+}
+
+function* parseSnapshot(input: Input, visit: VisitZnode | undefined): Parser<ValidSnapshot> {
+  input.isChecksummed = true;
+  yield* input.need(headerBytes);
+  if (input.take(headerBytes).indexOf(snapshotMagic) !== 0)
+    throw new FormatError('it has no snapshot header');
+  const sessions = yield* parseLength(input);
+  input.at += sessions * sessionBytes;
+  const saslUsers = yield* parseAcls(input);
+  const tree = yield* parseTree(input, visit);
+  yield* parseSeal(input);
+  return { isValid: true, saslUsers, ...tree, ...(yield* parseTrailer(input)) };
+}
+
+function* parseAcls(input: Input): Parser<readonly string[]> {
+  const users = new Set<string>();
+  for (let lists = yield* parseLength(input); lists > 0; lists -= 1) {
+    input.at += 8;
+    for (let entries = yield* parseLength(input); entries > 0; entries -= 1) {
+      input.at += 4;
+      const scheme = yield* parseString(input);
+      const id = yield* parseString(input);
+      if (scheme === 'sasl') users.add(id);
+    }
+  }
+  return [...users];
+}
+
+type Tree = Pick<ValidSnapshot, 'znodes' | 'config' | 'largestRecordBytes' | 'statZxid'>;
+
+/** Runs for every znode at every startup, so it decodes no path unless a visitor needs it. */
+function* parseTree(input: Input, visit: VisitZnode | undefined): Parser<Tree> {
+  const path = new DepthFirstPath();
+  let config: string | undefined;
+  let largestRecordBytes = 0;
+  let statZxid = 0n;
+  for (let znodes = 0; ; znodes += 1) {
+    if (!input.has(4)) yield* input.need(4);
+    const pathBytes = checkedLength(input.int());
+    if (!input.has(pathBytes + 4)) yield* input.need(pathBytes + 4);
+    if (pathBytes === 1 && input.bytes[input.at] === slash) {
+      input.at += 1;
+      return { znodes, config, largestRecordBytes, statZxid };
+    }
+    path.read(input, pathBytes);
+    const isConfig = path.equals(configPath);
+    if (isConfig) config = yield* parseString(input);
+    else {
+      const dataBytes = checkedLength(input.int());
+      input.at += dataBytes;
+      largestRecordBytes = Math.max(largestRecordBytes, dataBytes);
+    }
+    if (!input.has(stat.bytes)) yield* input.need(stat.bytes);
+    const { view, at } = input;
+    const mzxid = view.getBigInt64(at + stat.mzxid);
+    const pzxid = view.getBigInt64(at + stat.pzxid);
+    // The server sets the configuration znode without a transaction.
+    if (mzxid > statZxid && !isConfig) statZxid = mzxid;
+    if (pzxid > statZxid) statZxid = pzxid;
+    visit?.(path.toString(), view.getInt32(at + stat.aversion));
+    input.at += stat.bytes;
+  }
+}
+
+/** The current path. Znodes are written depth first, so each parent is the previous znode or one of its ancestors. */
+class DepthFirstPath {
+  #bytes: Buffer = Buffer.alloc(0);
+  /** Includes a trailing slash. */
+  #length = 0;
+
+  read(input: Input, length: number): void {
+    if (length >= this.#bytes.length) this.#bytes = Buffer.concat([this.#bytes], 2 * length + 1);
+    const { bytes, at } = input;
+    const path = this.#bytes;
+    const comparable = Math.min(length, this.#length);
+    let index = 0;
+    while (index < comparable && path[index] === bytes[at + index]) index += 1;
+    for (; index < length; index += 1) {
+      const byte = bytes[at + index] ?? 0;
+      if (byte === slash) throw new FormatError('a znode has no parent');
+      path[index] = byte;
+    }
+    path[length] = slash;
+    this.#length = length + 1;
+    input.at += length;
+  }
+
+  equals(ascii: string): boolean {
+    if (this.#length !== ascii.length + 1) return false;
+    for (let index = 0; index < ascii.length; index += 1)
+      if (this.#bytes[index] !== ascii.charCodeAt(index)) return false;
+    return true;
+  }
+
+  toString(): string {
+    return this.#bytes.toString('utf8', 0, this.#length - 1) || '/';
+  }
+}
+
+/** Both sections are optional and untagged, so only the total length identifies them. */
+function* parseTrailer(input: Input): Parser<Pick<ValidSnapshot, 'digestZxid' | 'processedZxid'>> {
+  if (yield* input.fill(maxTrailerBytes)) throw new FormatError('it has data after its end');
+  const { view, at, end } = input;
+  const has = (section: number): boolean => [section, digestBytes + processedBytes].includes(end - at);
+  if (at < end) {
+    input.at = Math.max(at, end - sealBytes);
+    yield* parseSeal(input);
+  }
+  return {
+    digestZxid: has(digestBytes) ? view.getBigInt64(at) : 0n,
+    processedZxid: has(processedBytes) ? view.getBigInt64(end - processedBytes) : 0n,
+  };
+}
+
+function* parseSeal(input: Input): Parser<void> {
+  yield* input.need(sealBytes);
+  if (BigInt(input.checksum()) !== input.long() || (yield* parseString(input)) !== '/')
+    throw new FormatError('its checksum is wrong');
+}
+
+function* parseString(input: Input): Parser<string> {
+  const length = yield* parseLength(input);
+  yield* input.need(length);
+  return input.take(length).toString();
+}
+
+function* parseLength(input: Input): Parser<number> {
+  yield* input.need(4);
+  return checkedLength(input.int());
+}
+
+/** -1 encodes null. */
+function checkedLength(length: number): number {
+  if (length < -1 || length > maxRecordBytes)
+    throw new FormatError(`it has an unreasonable length, ${length}`);
+  return Math.max(0, length);
+}

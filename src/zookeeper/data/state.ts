@@ -1,0 +1,187 @@
+// Which state would the server load from a set of data files, and is anything missing? Follows FileTxnSnapLog.restore:
+// the newest valid snapshot, then the logs from there on.
+import { type DataFile, type DataSet, type Log, type Snapshot, validSnapshots } from './data-set.ts';
+import type { LogFault, Run } from './log.ts';
+import type { SnapshotScan } from './snapshot.ts';
+import { counterOf, epochOf, zxidOf, zxidText } from './zxid.ts';
+
+export interface Damage {
+  readonly kind: LogFault | 'corrupt-snapshot' | 'gap' | 'oversized-record' | 'digest-mismatch';
+  readonly file: DataFile;
+  /** Completes a sentence that starts with the file name. */
+  readonly description: string;
+  /** The server exits with "Unable to load database on disk". */
+  readonly stopsServer: boolean;
+  /** Transactions after the snapshot are, or may be, missing. */
+  readonly losesData: boolean;
+}
+
+export interface DataState {
+  readonly snapshot: Snapshot | undefined;
+  /** The logs that the server opens. */
+  readonly logs: readonly Log[];
+  /** The zxid after the replay, with its time if a log has it. */
+  readonly last: { readonly zxid: bigint; readonly timeMs: number | undefined };
+  /** Every transaction up to this zxid is present. Lower than `last` only if data is lost. */
+  readonly completeZxid: bigint;
+  /** A jute.maxbuffer of this size loads the data. */
+  readonly largestRecordBytes: number;
+  readonly damage: readonly Damage[];
+}
+
+/** @param recordLimit the largest record that the server accepts: jute.maxbuffer plus its extra size */
+export function loadState(data: DataSet, recordLimit?: number): DataState {
+  const [snapshot] = validSnapshots(data);
+  return replayFrom(snapshot, data, recordLimit);
+}
+
+/** The state that results from a given snapshot, or from the empty tree. */
+function replayFrom(
+  snapshot: Snapshot | undefined,
+  data: DataSet,
+  recordLimit = Number.POSITIVE_INFINITY,
+): DataState {
+  const start = snapshot?.zxid ?? 0n;
+  const firstLog = Math.max(
+    0,
+    data.logs.findLastIndex(({ zxid }) => zxid <= start),
+  );
+  const logs = data.logs.slice(firstLog).map((file) => ({ ...file, ...data.readLog(file) }));
+  const skipped = data.snapshots
+    .filter(({ zxid }) => !snapshot || zxid > start)
+    .map((file) => ({ ...file, ...data.readSnapshot(file) }));
+  const replay = new Replay(snapshot, skipped, recordLimit);
+  for (const [index, log] of logs.entries()) replay.addLog(log, logs[index + 1]);
+  return { snapshot, logs, ...replay.finish() };
+}
+
+const faults: Readonly<Record<LogFault, string>> = {
+  'truncated-header': 'is shorter than a log header',
+  'zero-filled': 'starts with zeros instead of a log header',
+  'bad-magic': 'has an invalid magic number',
+  crc: 'has a record that fails its CRC check',
+  'bad-length': 'has a record with an unreasonable length',
+  'bad-record': 'has a record that cannot be decoded',
+  hole: 'has valid records after a corrupt region',
+};
+
+/** Proof that the server once reached a zxid. */
+interface Checkpoint {
+  readonly zxid: bigint;
+  readonly file: DataFile;
+}
+
+/**
+ * Follows the zxids through the logs. Zxids do not reveal a gap at the end of an epoch, and a snapshot sync leaves exactly
+ * such a gap, so the replay must also pass through the zxid of every later file.
+ */
+class Replay {
+  readonly #damage: Damage[] = [];
+  readonly #checkpoints: Checkpoint[] = [];
+  readonly #recordLimit: number;
+  /** Without a snapshot, nothing shows that the tree was still empty after the first epoch. */
+  readonly #hasBase: boolean;
+  #largestRecordBytes = 0;
+  #zxid: bigint;
+  #logged: Run['last'] | undefined;
+  #completeZxid: bigint | undefined;
+
+  constructor(
+    snapshot: Snapshot | undefined,
+    skipped: readonly (DataFile & SnapshotScan)[],
+    recordLimit: number,
+  ) {
+    this.#zxid = snapshot?.zxid ?? 0n;
+    this.#recordLimit = recordLimit;
+    this.#hasBase = snapshot !== undefined || skipped.some(isInitial);
+    if (snapshot) this.#checkSize(snapshot);
+    for (const file of skipped) {
+      if (!file.isValid) this.#report('corrupt-snapshot', file, `is corrupt: ${file.reason}`);
+      // The start of an epoch is not a transaction, but the content shows which one came last.
+      const isByContent = file.isValid && counterOf(file.zxid) === 0 && file.statZxid < file.zxid;
+      if (isByContent) this.#checkpoints.push({ file, zxid: file.statZxid });
+      else if (!isInitial(file)) this.#checkpoints.push({ file, zxid: file.zxid });
+    }
+  }
+
+  addLog(log: Log, next: Log | undefined): void {
+    this.#checkSize(log);
+    // A crash can leave a log without records at the end of an epoch.
+    if (log.runs.length === 0 && counterOf(log.zxid) > 1)
+      this.#checkpoints.push({ file: log, zxid: log.zxid - 1n });
+    for (const { first, last } of log.runs) {
+      if (first.zxid > this.#zxid + 1n) this.#jumpTo(first, log);
+      if (last.zxid < this.#zxid) continue;
+      this.#zxid = last.zxid;
+      this.#logged = last;
+    }
+    const fault = log.partialRecordBytes > this.#recordLimit ? 'bad-length' : log.fault;
+    if (!fault) return;
+    const isCovered = next !== undefined && next.zxid <= this.#zxid + 1n;
+    this.#report(fault, log, `${faults[fault]}${log.validBytes > 0 ? ` at byte ${log.validBytes}` : ''}`, {
+      stopsServer: fault !== 'hole',
+      losesData: !isCovered && (fault !== 'truncated-header' || next !== undefined),
+    });
+  }
+
+  finish(): Omit<DataState, 'snapshot' | 'logs'> {
+    const missed = this.#checkpoints.findLast(({ zxid }) => zxid > this.#zxid);
+    if (missed) this.#reportGap(missed.file);
+    return {
+      last: { zxid: this.#zxid, timeMs: this.#logged?.timeMs },
+      completeZxid: this.#completeZxid ?? this.#zxid,
+      largestRecordBytes: this.#largestRecordBytes,
+      damage: this.#damage,
+    };
+  }
+
+  #jumpTo({ zxid, operations, treeDigest }: Run['first'], log: Log): void {
+    // An epoch usually starts with a session event, which leaves the tree digest unchanged.
+    const digestBefore = this.#logged?.treeDigest;
+    const isComparable =
+      digestBefore !== undefined &&
+      treeDigest !== undefined &&
+      operations.every(({ path }) => path === undefined);
+    const isSameTree = isComparable && treeDigest === digestBefore;
+    const missed = this.#checkpoints.findLast(
+      (point) => point.zxid > this.#zxid && point.zxid < zxid && !(isSameTree && counterOf(point.zxid) === 0),
+    );
+    const lacksBase = !this.#hasBase && !this.#logged && epochOf(zxid) > 1;
+    if (missed || lacksBase || counterOf(zxid) !== 1) this.#reportGap(missed?.file ?? log);
+    else if (isComparable && !isSameTree)
+      this.#report(
+        'digest-mismatch',
+        log,
+        `has a different tree digest at zxid ${zxidText(zxid)} than at ${zxidText(this.#zxid)}, so transactions may be missing in between`,
+      );
+  }
+
+  #checkSize(file: Snapshot | Log): void {
+    const bytes = file.largestRecordBytes;
+    this.#largestRecordBytes = Math.max(this.#largestRecordBytes, bytes);
+    if (bytes > this.#recordLimit)
+      this.#report('oversized-record', file, `has a record of ${bytes} bytes, which exceeds jute.maxbuffer`, {
+        stopsServer: true,
+      });
+  }
+
+  #reportGap(file: DataFile): void {
+    const description = `follows a gap: no log has the transactions after zxid ${zxidText(this.#zxid)}`;
+    this.#report('gap', file, description, { losesData: true });
+  }
+
+  #report(
+    kind: Damage['kind'],
+    file: DataFile,
+    description: string,
+    { stopsServer = false, losesData = false } = {},
+  ): void {
+    if (losesData) this.#completeZxid ??= this.#zxid;
+    this.#damage.push({ kind, file, description, stopsServer, losesData });
+  }
+}
+
+/** The snapshot of the empty tree, before the first transaction of a standalone server or of an ensemble. */
+function isInitial({ zxid }: DataFile): boolean {
+  return zxid === 0n || zxid === zxidOf(1, 0);
+}

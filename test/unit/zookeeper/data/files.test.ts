@@ -1,0 +1,52 @@
+// The bytes that startup reads, as counted by the kernel.
+import { existsSync, mkdirSync, readFileSync, truncateSync, writeFileSync } from 'node:fs';
+import { expect, it } from 'vitest';
+import { noConfFolder } from '../../../../src/membership/stored/conf-folder.ts';
+import { withLog } from '../../../../src/membership/stored/read.ts';
+import { readLastWrite } from '../../../../src/volume/last-write.ts';
+import { readSaslUsers, readVolume } from '../../../../src/volume/read.ts';
+import { temporaryFolder } from '../../../support/process/run.ts';
+import { snapshotWith } from '../../../support/process/snapshot.ts';
+import { logOf, operations } from '../../../support/process/transaction-log.ts';
+
+const counters = '/proc/thread-self/io';
+const megabyte = 'x'.repeat(1e6);
+
+function megabytesReadBy(work: () => void): number {
+  const total = (): number => Number(/rchar: (\d+)/.exec(readFileSync(counters, 'utf8'))?.[1]);
+  const before = total();
+  work();
+  return Math.round((total() - before) / 1e6);
+}
+
+it('startup reads the newest snapshot and the later records once, until a file changes', ({ skip }) => {
+  skip(!existsSync(counters), 'needs the I/O accounting of Linux');
+  using directory = temporaryFolder();
+  const [dataDir, dataLogDir] = [`${directory.path}/data`, `${directory.path}/log`];
+  for (const path of [dataDir, dataLogDir]) mkdirSync(`${path}/version-2`, { recursive: true });
+  const config = 'server.1=a\nserver.2=b\nversion=3';
+  const znodes = [
+    { path: '/zookeeper', data: megabyte },
+    { path: '/zookeeper/config', data: config },
+  ];
+  for (let zxid = 1n; zxid <= 6n; zxid += 1n) {
+    const log = `${dataLogDir}/version-2/log.${zxid}`;
+    writeFileSync(`${dataDir}/version-2/snapshot.${zxid - 1n}`, snapshotWith({ znodes }));
+    writeFileSync(log, logOf({ zxid, ...operations.create('/a', megabyte) }));
+    truncateSync(log, 64e6);
+  }
+  const stored = {
+    ...noConfFolder,
+    committed: { servers: new Map([[1, 'a:2888:3888:participant']]), version: 1n },
+    files: [`${dataDir}/membership/zoo.cfg.dynamic.1`],
+  };
+  const start = (): void => {
+    expect(readVolume(dataDir, dataLogDir).volume.hasSnapshots).toBe(true);
+    expect(readSaslUsers(dataDir)).toEqual([]);
+    expect(withLog(stored, dataLogDir, 1).copy).toBe(config);
+    expect(readLastWrite(dataLogDir, '5')?.zxid).toBe('6');
+  };
+  expect([megabytesReadBy(start), megabytesReadBy(start)]).toEqual([2, 0]);
+  writeFileSync(`${dataLogDir}/version-2/log.6`, logOf(6n, 7n));
+  expect(readLastWrite(dataLogDir, '5')?.zxid).toBe('7');
+});

@@ -1,0 +1,69 @@
+import { describe, expect, it } from 'vitest';
+import { type Depth, type LogFault, logScanner } from '../../../../src/zookeeper/data/log.ts';
+import { flipped, scan } from '../../../support/process/data-set.ts';
+import { logOf, operations } from '../../../support/process/transaction-log.ts';
+
+const log = logOf(1n, 2n, 3n);
+const recordBytes = (log.length - 16) / 3;
+const padded = (bytes: Buffer): Buffer => Buffer.concat([bytes, Buffer.alloc(100_000)]);
+
+function summaryOf(bytes: Buffer, depth: Depth = 'full'): readonly [string, LogFault | undefined] {
+  const { runs, fault } = scan(logScanner(depth), bytes, 37);
+  return [runs.map(({ first, last }) => `${first.zxid}-${last.zxid}`).join(), fault];
+}
+
+describe.each<Depth>(['quick', 'full'])('a %s scan', (depth) => {
+  it.each<[string, Buffer, string, LogFault | undefined]>([
+    ['a complete log', log, '1-3', undefined],
+    ['preallocated space', padded(log), '1-3', undefined],
+    ['a partial record', log.subarray(0, -2), '1-2', undefined],
+    ['a partial record in preallocated space', padded(log.subarray(0, -20)), '1-2', undefined],
+    ['a jump', logOf(1n, 3n, 4n), '1-1,3-4', undefined],
+    ['no record', logOf(), '', undefined],
+    ['half a header', log.subarray(0, 8), '', 'truncated-header'],
+    ['zeros', Buffer.alloc(500), '', 'zero-filled'],
+    ['another format', Buffer.alloc(500, 'x'), '', 'bad-magic'],
+    ['a corrupt zxid', flipped(log, log.length - 24), '1-2', 'crc'],
+    ['a negative length', flipped(log, 24 + recordBytes, 7), '1-1', 'bad-length'],
+    ['an unknown operation', logOf({ zxid: 1n, type: 99, fields: [] }), '', 'bad-record'],
+    ['missing fields', logOf({ zxid: 1n, type: 1, fields: [] }), '', 'bad-record'],
+  ])('of %s', (_, bytes, runs, fault) => {
+    expect(summaryOf(bytes, depth)).toEqual([runs, fault]);
+  });
+
+  it('finds the end, the last time and the last reconfiguration', () => {
+    const bytes = logOf({ zxid: 1n, members: 'old' }, { zxid: 2n, members: 'new' }, 3n);
+    expect(scan(logScanner(depth), padded(bytes))).toMatchObject({
+      validBytes: bytes.length,
+      runs: [{ last: { timeMs: 1003 } }],
+      config: 'new',
+    });
+  });
+});
+
+it('a wrong bit ends the log at its record, and is a fault unless it looks like a partial last record', () => {
+  for (let at = 16; at < log.length; at += 1) {
+    const before = Math.floor((at - 16) / recordBytes);
+    const [runs, fault] = summaryOf(flipped(log, at));
+    expect(runs, `byte ${at}`).toBe(before === 0 ? '' : `1-${before}`);
+    if (before < 2) expect(fault, `byte ${at}`).toBeDefined();
+  }
+});
+
+it('records after zeros are a hole', () => {
+  expect(summaryOf(Buffer.concat([padded(log), logOf(9n).subarray(16)]))).toEqual(['1-3', 'hole']);
+});
+
+it.each([
+  [operations.multi(operations.create('/a', 'x'), operations.delete('/b')), ['create /a', 'delete /b']],
+  [operations.multi(operations.delete('/b'), operations.error()), ['error']],
+  [operations.closeSession('/abc'), ['closeSession', 'deleteEphemeral /abc']],
+  [{ type: -11, fields: [] }, ['closeSession']],
+  [operations.setAcl('/a', 3), ['setACL /a 3']],
+])('transaction %# is decoded with and without a digest', (body, expected) => {
+  for (const digest of [{}, { treeDigest: 77n }]) {
+    const transaction = scan(logScanner('full'), logOf({ zxid: 1n, ...body, ...digest })).runs[0]?.first;
+    expect(transaction?.operations.map((one) => Object.values(one).join(' '))).toEqual(expected);
+    expect(transaction?.treeDigest).toBe(digest.treeDigest);
+  }
+});

@@ -1,0 +1,97 @@
+import { gzipSync } from 'node:zlib';
+import { describe, expect, it } from 'vitest';
+import { type SnapshotScan, snapshotScanner } from '../../../../src/zookeeper/data/snapshot.ts';
+import { flipped, scan } from '../../../support/process/data-set.ts';
+import {
+  int,
+  type SnapshotParts,
+  sealed,
+  snappyOf,
+  snapshotOf,
+  snapshotWith,
+} from '../../../support/process/snapshot.ts';
+
+const snapshot = snapshotWith({
+  sessions: 2,
+  acls: [
+    [
+      ['world', 'anyone'],
+      ['sasl', 'admin'],
+    ],
+    [],
+    [['sasl', 'app']],
+    [['sasl', 'admin']],
+    [['x509', 'CN=a']],
+  ],
+  znodes: [
+    { path: '/a', data: 'value'.repeat(10), mzxid: 7n },
+    { path: '/a/b' },
+    { path: '/zookeeper' },
+    { path: '/zookeeper/config', data: 'server.1=a', mzxid: 99n },
+  ],
+  digestZxid: 8n,
+  processedZxid: 9n,
+});
+const read = (bytes: Buffer): SnapshotScan => scan(snapshotScanner('snapshot.1'), bytes, 50);
+
+describe.each<[string, (bytes: Buffer) => Buffer]>([
+  ['snapshot.1', (bytes) => bytes],
+  ['snapshot.1.gz', gzipSync],
+  ['snapshot.1.snappy', snappyOf],
+])('%s', (name, compress) => {
+  it.each([1, 5, 13, 64, 1000])('is parsed in chunks of %i bytes', (chunkBytes) => {
+    expect(scan(snapshotScanner(name), compress(snapshot), chunkBytes)).toEqual({
+      isValid: true,
+      znodes: 5,
+      config: 'server.1=a',
+      saslUsers: ['admin', 'app'],
+      largestRecordBytes: 50,
+      statZxid: 7n,
+      digestZxid: 8n,
+      processedZxid: 9n,
+    });
+  });
+
+  const content = snapshotOf('a long text '.repeat(10_000));
+  const file = compress(content);
+  it.each<[string, Buffer, boolean]>([
+    ['is valid with a large znode', file, true],
+    ['is corrupt if truncated', file.subarray(0, -1), false],
+    ['is corrupt if half of it is zeros', Buffer.from(file).fill(0, file.length >> 1), false],
+    ['is corrupt if zero-filled', Buffer.alloc(64), false],
+    ['is corrupt if empty', Buffer.alloc(0), false],
+    ['is corrupt if its content is truncated', compress(content.subarray(0, -1)), false],
+    ['is corrupt if its content has another format', compress(Buffer.alloc(100_000, 'x')), false],
+  ])('%s', (_, bytes, isValid) => {
+    expect(scan(snapshotScanner(name), bytes).isValid).toBe(isValid);
+  });
+});
+
+it.each<SnapshotParts>([{}, { digestZxid: 3n }, { processedZxid: 4n }])(
+  'trailer sections are optional: %o',
+  (parts) => {
+    expect(read(snapshotWith(parts))).toMatchObject({
+      digestZxid: 0n,
+      processedZxid: 0n,
+      saslUsers: [],
+      ...parts,
+    });
+  },
+);
+
+it('truncation is detected everywhere except between trailer sections', () => {
+  const valid = [...snapshot.keys()].filter((length) => read(snapshot.subarray(0, length)).isValid);
+  expect(valid).toEqual([snapshot.length - 54, snapshot.length - 21]);
+});
+
+it('a wrong bit is detected in every byte', () => {
+  expect([...snapshot.keys()].filter((at) => read(flipped(snapshot, at)).isValid)).toEqual([]);
+});
+
+it.each<[string, Buffer]>([
+  ['other content', sealed(Buffer.from('ZKSN and more'))],
+  ['more sessions than bytes', sealed(Buffer.concat([snapshot.subarray(0, 16), int(2 ** 31 - 1)]))],
+  ['a znode without a parent', snapshotWith({ znodes: [{ path: '/ab' }, { path: '/a/b' }] })],
+])('a valid checksum does not hide %s', (_, bytes) => {
+  expect(read(bytes).isValid).toBe(false);
+});
