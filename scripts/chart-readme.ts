@@ -40,7 +40,7 @@ const sections: Readonly<Record<string, readonly string[]>> = {
     'maxClientConnections',
     'clientCnxns',
   ],
-  'Starts and updates': [
+  'Probes and updates': [
     'startupSeconds',
     'probeInitialDelaySeconds',
     'probeTimeoutSeconds',
@@ -49,7 +49,7 @@ const sections: Readonly<Record<string, readonly string[]>> = {
     'minAvailable',
     'diagnosticMode',
   ],
-  Nodes: [
+  Scheduling: [
     'antiAffinity',
     'zoneSpread',
     'topologySpreadConstraints',
@@ -59,7 +59,7 @@ const sections: Readonly<Record<string, readonly string[]>> = {
     'priorityClassName',
   ],
   Access: ['security', 'serviceAccount', 'networkPolicy', 'service', 'istio'],
-  'TLS and logins': ['tls', 'auth'],
+  'TLS and authentication': ['tls', 'auth'],
   Monitoring: ['metrics'],
   Backups: ['backup'],
   'Names, labels, additions': [
@@ -90,9 +90,8 @@ helm install zk deploy/helm/zk-bootstrap --namespace zookeeper --create-namespac
 helm -n zookeeper test zk
 \`\`\`
 
-[docs/kubernetes.md](../../../docs/kubernetes.md) has the procedures: install, change the size, update, back up and
-restore, move from the incubator chart. A value that is misspelt, or that would make a bad ensemble, is refused with a
-fix. \`helm uninstall\` keeps the claims, and with them the data.
+See [Kubernetes](../../../docs/kubernetes.md) for upgrades, rollbacks and uninstalling. The chart rejects misspelled or
+unsafe values and suggests a fix. \`helm uninstall\` keeps the PVCs, the ServiceAccount and its RBAC objects.
 `;
 
 interface Schema {
@@ -139,7 +138,7 @@ export function chartReadme(): string {
   const texts = Object.entries(sections).map(
     ([title, names]) =>
       `## ${title}\n\n${tableOf(
-        ['value', 'default', 'what it is'],
+        ['value', 'default', 'description'],
         names.flatMap((name) => rowsOf(name, properties[name] ?? {}, defaults[name])),
       )}\n`,
   );

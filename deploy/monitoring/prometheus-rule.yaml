@@ -239,7 +239,7 @@ spec:
       rules:
         - alert: ZooKeeperVolumeFillingUp
           expr: |
-            kubelet_volume_stats_available_bytes{persistentvolumeclaim=~"data(dir)?-.*(zk|zookeeper).*-[0-9]+"}
+            kubelet_volume_stats_available_bytes{persistentvolumeclaim=~"data(dir|logdir)?-.*(zk|zookeeper).*-[0-9]+"}
             / kubelet_volume_stats_capacity_bytes < 0.4
             and
             predict_linear(kubelet_volume_stats_available_bytes[6h], 4 * 24 * 3600) < 0
@@ -253,7 +253,7 @@ spec:
 
         - alert: ZooKeeperVolumeFull
           expr: |
-            kubelet_volume_stats_available_bytes{persistentvolumeclaim=~"data(dir)?-.*(zk|zookeeper).*-[0-9]+"}
+            kubelet_volume_stats_available_bytes{persistentvolumeclaim=~"data(dir|logdir)?-.*(zk|zookeeper).*-[0-9]+"}
             / kubelet_volume_stats_capacity_bytes < 0.1
           for: 5m
           labels:

@@ -468,21 +468,21 @@ describe('the notes', () => {
       'with TLS',
       { tls: { client } },
       'connect to myzk-zookeeper.default:2281 with TLS.\n' +
-        'They need a certificate of a CA in ca.crt of the Secret zk-tls.\n' +
-        'Port 2181 is for the pods themselves.',
+        'Clients must present a certificate signed by a CA in ca.crt of the Secret zk-tls.\n' +
+        'Port 2181 listens on loopback only.',
       '-- zk-ok --all\n',
     ],
     [
       'while clients move',
       { tls: { client: { ...client, mode: 'allow', auth: 'want' } } },
-      'They may have a certificate of a CA in ca.crt of the Secret zk-tls.\n' +
-        'Port 2181 takes clients without TLS until tls.client.mode is require.',
+      'Clients may present a certificate signed by a CA in ca.crt of the Secret zk-tls.\n' +
+        'Port 2181 accepts plaintext clients until tls.client.mode is require.',
       '-- zk-ok --certificates\n',
     ],
     [
       'where every client must log in',
       { auth: { users: { secretName: 'zk-users' }, require: ['sasl'] } },
-      'Write and read, with the login that auth.require (sasl) demands here too:\n',
+      'also need credentials (auth.require: sasl):\n',
       '-- zkCli.sh -server 127.0.0.1:2181 get /foo\n',
     ],
   ])('%s', async (_what, values, ...words) => {
@@ -500,7 +500,7 @@ describe('the notes', () => {
     ['a login is demanded that anybody can make', { auth: { require: ['digest'] } }, true],
   ])('a load balancer where %s', async (_what, values, warns) => {
     const notes = await notesWith({ ...balancer, ...values });
-    expect(notes.includes('everybody who reaches it reads, writes and deletes')).toBe(warns);
+    expect(notes.includes('anyone who can reach it can read')).toBe(warns);
   });
 });
 

@@ -98,6 +98,11 @@ describe.each(everyKind)('$name', ({ all, statefulSet, pod, server }) => {
     }
   });
 
+  it('names an existing service account, because Kubernetes restores a name that is removed', () => {
+    const accounts = all.filter(({ kind }) => kind === 'ServiceAccount').map(({ metadata }) => metadata.name);
+    expect(['default', ...accounts]).toContain(pod.spec.serviceAccountName);
+  });
+
   it('every selector selects the pods', () => {
     const selectors = [
       statefulSet.spec.selector.matchLabels,

@@ -1,242 +1,329 @@
-# All values of the chart with their defaults. values.schema.json and the templates refuse invalid ones.
-# Values marked (old) have the names of the incubator chart of the k8szk image.
+# Default values. Names shared with the incubator ZooKeeper chart keep their meaning.
 
-# Servers of the ensemble, an odd number: 1, 3 or 5. docs/scaling.md describes how to change it later. (old)
+# Number of servers, including observers. Use an odd number of voters.
 servers: 3
-# How many of them, counted from the last, are observers, which serve clients but do not vote.
+# Number of non-voting servers, taken from the highest ordinals.
 observers: 0
-# How their number is changed. static: by a new member list, in a rolling update for each step. dynamic: by servers or
-# kubectl scale alone, without a restart; since ZooKeeper 3.6. auto: as the volumes have it, and dynamic for new ones.
-# Empty: what the release has. A new one is auto, or static where auth.require, groups or weights need it.
+# static uses a fixed member list. dynamic scales without restarts (ZooKeeper 3.6 or later). auto uses the mode stored
+# on the volumes, and dynamic for new volumes. Empty keeps the release's mode; a new release is auto, or static if
+# auth.require, groups or weights need it.
 membership: ""
-# With membership other than static: the servers that make the first start. Empty: those of the first installation, which
-# Helm reads from the cluster; set it where Helm only renders, as with Argo CD, so that another size restarts no pod.
+# Initial size of a dynamic ensemble. If null, Helm reads it from the cluster. Pin it with helm template or Argo CD,
+# or every change of servers restarts all pods.
 bootstrapServers: null
-# Lets a HorizontalPodAutoscaler choose the number of servers; servers is then the first one.
 autoscaling:
+  # Create a HorizontalPodAutoscaler; servers is then the initial size.
   enabled: false
+  # Minimum size. Below 3, one failure causes an outage.
   minReplicas: 3
+  # Maximum size.
   maxReplicas: 5
+  # HorizontalPodAutoscaler metrics.
   metrics:
     - type: Resource
       resource: { name: cpu, target: { type: Utilization, averageUtilization: 80 } }
 
 image:
-  # The image is not published: build it, push it to your registry, and name it here.
+  # Image name, including the registry. No image is published: build and push your own.
   repository: zk-bootstrap
-  tag: "" # empty: the appVersion of the chart
-  digest: "" # sha256:...; it decides, and the tag is for people then
+  # Defaults to the chart's appVersion.
+  tag: ""
+  # Image digest (sha256:...); takes precedence over the tag.
+  digest: ""
+  # Image pull policy. One of Always, IfNotPresent, Never.
   pullPolicy: IfNotPresent
-imagePullPolicy: "" # overrides image.pullPolicy (old)
-imagePullSecrets: [] # - name: registry
+# Overrides image.pullPolicy. One of Always, IfNotPresent, Never.
+imagePullPolicy: ""
+# Image pull Secrets.
+imagePullSecrets: []
 
-# Heap of the server: 512m, 2G, or a share of the memory limit such as 50%. (old)
-# Empty: 60 % of the memory limit.
+# JVM heap, such as 512m, 2G or 50%. Defaults to 60% of the memory limit.
 heap: ""
-resources: # (old)
+# Container requests and limits. Avoid a CPU limit: a throttled server misses heartbeats.
+resources:
   requests:
     cpu: 500m
     memory: 2Gi
   limits:
-    memory: 2Gi # no CPU limit, because a throttled server misses ticks
+    memory: 2Gi
 
-storage: 10Gi # size of each server's volume (old)
-storageClass: "" # empty: the default of the cluster (old)
-# ReadWriteOncePod, where the storage has it, keeps a second pod off a volume whose first pod was deleted by force.
-# Claims keep the mode that they were created with.
+# Size of each server's PVC. To change it later, see docs/kubernetes.md.
+storage: 10Gi
+# StorageClass of the PVCs. Empty uses the cluster default; "-" disables dynamic provisioning.
+storageClass: ""
+# PVC access mode. ReadWriteOncePod prevents a second mount after a forced pod deletion.
 storageAccessMode: ReadWriteOnce
-# Folder of the volume to mount: `data` for volumes of the incubator chart since 0.6.
+# Subdirectory of the volume to mount. Use data for volumes from the incubator chart 0.6 or later.
 storageSubPath: ""
-# Of the claims. They are fixed when the StatefulSet is created.
+# PVC labels; immutable after installation.
 storageLabels: {}
+# PVC annotations; immutable after installation.
 storageAnnotations: {}
 persistence:
-  enabled: true # false: the data is lost with the pod; for one server
-  acceptDataLoss: false # true: accept enabled: false for several servers
-  # For the volumes of another chart, see docs/migrating.md: the name of its claims, which are CLAIM-NAME-0 and so on, and
-  # where the volume is mounted. The folders on it are settings.ZK_DATA_DIR and settings.ZK_DATA_LOG_DIR.
+  # If false, a server loses its data when its pod is deleted.
+  enabled: true
+  # Allow disabling persistence with more than one server.
+  acceptDataLoss: false
+  # PVC name prefix. Use data to adopt PVCs from the Bitnami or CloudPirates chart.
   claimName: datadir
+  # Volume mount path; must contain the data directory.
   mountPath: /var/lib/zookeeper
-  # A second volume, for the transaction logs: latency of writes where the disk of the snapshots is slow.
   logs:
+    # Store transaction logs on a separate volume.
     enabled: false
+    # Log PVC name prefix. Use data-log to adopt PVCs from the Bitnami chart.
     claimName: datalogdir
+    # Log volume mount path; must contain settings.ZK_DATA_LOG_DIR.
     mountPath: /var/lib/zookeeper/log
+    # Size of each log PVC.
     storage: 10Gi
-    storageClass: "" # empty: storageClass
+    # Defaults to storageClass.
+    storageClass: ""
 
-clientPort: 2181 # (old)
-serverPort: 2888 # (old)
-leaderElectionPort: 3888 # (old)
+# Plaintext client port.
+clientPort: 2181
+# Port on which followers reach the leader.
+serverPort: 2888
+# Port for leader election.
+leaderElectionPort: 3888
 
-tickTimeMs: 2000 # (old)
-initTicks: 10 # ticks that a follower may take to join (old)
-syncTicks: 5 # ticks that a follower may lag behind (old)
-maxClientConnections: 60 # from one address to one server; 0 is no limit. The old name clientCnxns is accepted
-snapRetain: 3 # snapshots that purging keeps (old)
-purgeHours: 1 # hours between two purges; 0 disables them, and the volume fills up (old)
-logLevel: INFO # (old)
+# ZooKeeper's unit of time, in milliseconds.
+tickTimeMs: 2000
+# Ticks that a follower may take to join.
+initTicks: 10
+# Ticks that a follower may lag behind.
+syncTicks: 5
+# Connection limit per client address and server; 0 is unlimited.
+maxClientConnections: 60
+# Number of snapshots to retain.
+snapRetain: 3
+# Purge interval in hours. 0 disables purging, and the volume fills up.
+purgeHours: 1
+# Server log level. One of OFF, FATAL, ERROR, WARN, INFO, DEBUG, TRACE, ALL.
+logLevel: INFO
 
-# Any other variable of docs/settings.md, such as ZK_MAX_CNXNS: 1000
+# Any other variable from docs/settings.md, such as ZK_MAX_CNXNS: 1000.
 settings: {}
-# A warning about the settings, such as a misspelt variable, refuses the start: a rolling update stops at its first pod.
+# Treat configuration warnings, such as a misspelled variable, as errors. A rolling update then stops at its first
+# pod.
 strict: false
 
-# Time for a server to load its snapshot and logs. A pod that needs more is restarted, and begins again.
+# Time allowed for loading the snapshot and logs before the container is restarted.
 startupSeconds: 300
-# Delay of the startup probe. The other probes begin when it has succeeded. (old)
+# Delay of the startup probe.
 probeInitialDelaySeconds: 0
-# At least 5: zk-ok times out after four seconds and prints the reason. (old)
+# Probe timeout; must exceed zk-ok's own 4-second timeout.
 probeTimeoutSeconds: 5
 
-# Servers on different nodes: hard (required), soft (preferred) or none. (old)
+# Place servers on different nodes: required (hard) or preferred (soft). One of hard, soft, none.
 antiAffinity: hard
-# Servers in different zones: hard, soft or none. hard needs three zones and a storage class that binds volumes late.
+# Spread servers across zones: required (hard) or preferred (soft). hard needs three zones and WaitForFirstConsumer
+# volume binding. One of hard, soft, none.
 zoneSpread: soft
-topologySpreadConstraints: [] # in addition to zoneSpread; the labelSelector of the servers is added where there is none
+# Additional spread constraints; labelSelector defaults to the server pods.
+topologySpreadConstraints: []
+# Pod node selector.
 nodeSelector: {}
+# Pod tolerations.
 tolerations: []
-affinity: {} # in addition to the anti-affinity
+# Pod affinity, in addition to antiAffinity.
+affinity: {}
+# Pod priority class.
 priorityClassName: ""
 
-# RollingUpdate, or OnDelete. (old)
 updateStrategy:
+  # StatefulSet update strategy. One of RollingUpdate, OnDelete.
   type: RollingUpdate
-# Empty: 30, or 60 where a server that leaves for good is first removed from the members.
+# Pod grace period. Defaults to 30 with static membership; otherwise the default and minimum are 60.
 terminationGracePeriodSeconds: null
-# Pods that a drain must leave running. Empty: a drain evicts one pod at a time, for any number of servers. (old)
+# PodDisruptionBudget minAvailable. If null, a drain evicts one pod at a time.
 minAvailable: null
 
-# The user that the server runs as. With enabled: false the container starts as root, changes the owner of the volume
-# to zookeeper (1000) and drops privileges, for volumes that ignore fsGroup (hostPath, many NFS). (old)
 security:
+  # If false, start as root, chown the volume and drop privileges. For volumes that ignore fsGroup, such as hostPath
+  # and NFS.
   enabled: true
+  # Server UID; null lets the cluster assign one.
   runAsUser: 1000
+  # Volume GID; null lets the cluster assign one.
   fsGroup: 1000
 
 serviceAccount:
-  create: false # with membership other than static one is created unless name is set
-  name: "" # empty: that of the release if it is created, else the default account of the namespace
+  # Create a ServiceAccount. Implied unless membership is static or a name is set.
+  create: false
+  # Defaults to the StatefulSet name if the account is created, otherwise to default.
+  name: ""
+  # Annotations for the created ServiceAccount.
   annotations: {}
-  automountToken: false # for sidecars; the server needs none, or has another one
+  # Mount the token, for sidecars that use the Kubernetes API.
+  automountToken: false
 
 networkPolicy:
+  # Create an ingress NetworkPolicy.
   enabled: true
-  # Who may reach the client port apart from the servers, as peers of a NetworkPolicy.
-  # The default: the pods of this namespace and of every namespace with the label.
+  # NetworkPolicy peers allowed on the client port. Empty allows only the servers.
   clients:
     - podSelector: {}
     - namespaceSelector:
         matchLabels:
           zookeeper-clients: allowed
-  # Who may reach the metrics, as peers of a NetworkPolicy.
+  # NetworkPolicy peers allowed on the metrics port. Empty allows none.
   metrics:
     - namespaceSelector: {}
 
 service:
+  # Client Service type. Clients are unauthenticated by default, so restrict access before exposing it. One of
+  # ClusterIP, NodePort, LoadBalancer.
   type: ClusterIP
+  # Client Service annotations.
   annotations: {}
-  # For LoadBalancer. ZooKeeper's clients need no password by default: without ranges, everybody who reaches the address
-  # reads, writes and deletes. The NetworkPolicy admits these ranges too.
+  # CIDRs allowed by the load balancer and the NetworkPolicy.
   loadBalancerSourceRanges: []
-  # Of this Service and the headless one, such as PreferDualStack and [IPv6, IPv4]. Empty: the default of the cluster.
+  # IP family policy for both Services. Empty uses the cluster default. One of SingleStack, PreferDualStack,
+  # RequireDualStack.
   ipFamilyPolicy: ""
+  # IP families for both Services, in order of preference.
   ipFamilies: []
-  externalTrafficPolicy: "" # Local keeps the addresses of clients from outside, which the ranges need in most clusters
+  # Local preserves client addresses, which source ranges and the NetworkPolicy need. One of Cluster, Local.
+  externalTrafficPolicy: ""
 
-# Certificates from Secrets with tls.crt, tls.key and ca.crt, as cert-manager makes them, or from other volumes with these
-# files. They are checked before the start, and renewed without a restart. docs/tls.md has the names that they need, how
-# an ensemble in service moves, and the volumes of cert-manager's csi-driver.
 tls:
   client:
-    secretName: "" # clients use TLS on the port below, and clientPort is for the pod itself
-    volume: {} # instead of secretName, such as csi: { driver: csi.cert-manager.io, readOnly: true, volumeAttributes: ... }
-    mode: require # allow: while clients move, clientPort stays open to them
-    auth: need # certificates of clients: need, want or none
+    # Secret with tls.crt, tls.key and ca.crt. Enables client TLS and binds clientPort to loopback.
+    secretName: ""
+    # Volume source with the same files, such as csi, instead of secretName. See docs/tls.md.
+    volume: {}
+    # allow keeps clientPort open while clients migrate to TLS. One of require, allow.
+    mode: require
+    # Whether client certificates (mTLS) are required, optional or not requested. One of need, want, none.
+    auth: need
+    # TLS client port.
     port: 2281
   quorum:
-    # TLS between the servers. It needs a separate CA: whatever this CA has signed may join the ensemble.
+    # Secret for TLS between servers. Use a dedicated CA: any certificate it signs can join the ensemble.
     secretName: ""
-    volume: {} # instead of secretName
-    mode: require # for an ensemble in service: accept, then prefer, then require
-  passphrase: # of encrypted keys
+    # Volume source with the same files, instead of secretName.
+    volume: {}
+    # To enable TLS on a running ensemble, roll out accept, then prefer, then require.
+    mode: require
+  passphrase:
+    # Secret with the passphrase for encrypted private keys.
     secretName: ""
+    # Secret key that holds the passphrase.
     key: passphrase
 
-# Logins, from Secrets. A changed one needs a rolling restart.
 auth:
-  quorum: # between the servers, by SASL with a password; use it with tls.quorum
+  quorum:
+    # Secret with the SASL password for authentication between servers. Use it with tls.quorum.
     secretName: ""
+    # Secret key that holds the password.
     key: password
-    mode: require # for an ensemble in service: accept, then send, then require
-    user: zkquorum # this and the next are for a change of the password: docs/tls.md
-    otherUsersKey: "" # key of the Secret with lines of NAME:PASSWORD
-  users: # that clients may log in as
+    # To enable authentication on a running ensemble, roll out accept, then send, then require.
+    mode: require
+    # SASL user name; change it only to rotate the password.
+    user: zkquorum
+    # Secret key with additional NAME:PASSWORD lines to accept during a rotation.
+    otherUsersKey: ""
+  users:
+    # Secret with client credentials. A change needs a rolling restart.
     secretName: ""
-    key: users # with lines of NAME:PASSWORD
-  require: [] # of which every client needs one: sasl, x509, digest. Empty: anonymous clients are served
-  superUser: "" # the client that no ACL binds, such as x509:CN=admin or sasl:admin
+    # Secret key with NAME:PASSWORD lines.
+    key: users
+  # Clients must authenticate with one of these schemes: sasl, x509, digest. Empty allows anonymous clients.
+  require: []
+  # Identity that bypasses ACLs, such as x509:CN=admin or sasl:admin.
+  superUser: ""
 
-# For pods with an Istio sidecar: quorumListenOnAllIPs, ports declared as TCP, the sidecar started first.
+# Configure the pods and Services for an Istio sidecar.
 istio: false
 
-# ZooKeeper's built-in Prometheus metrics, since ZooKeeper 3.6.
 metrics:
+  # Enable ZooKeeper's Prometheus metrics (3.6 or later).
   enabled: false
+  # Metrics port.
   port: 7000
-  # Needs the CustomResourceDefinitions of the Prometheus operator.
   serviceMonitor:
+    # Create a ServiceMonitor for the Prometheus operator.
     enabled: false
+    # Scrape interval.
     interval: 30s
+    # Scrape timeout. Empty uses the Prometheus default.
     scrapeTimeout: ""
-    namespace: "" # empty: that of the release
-    labels: {} # by which your Prometheus selects
+    # Defaults to the release namespace.
+    namespace: ""
+    # Labels that your Prometheus selects.
+    labels: {}
+    # Prefer metric labels over target labels.
     honorLabels: false
+    # Target relabelings.
     relabelings: []
+    # Metric relabelings.
     metricRelabelings: []
-  # The alerts of deploy/monitoring, for the Prometheus operator. One release for each Prometheus is enough.
   prometheusRule:
+    # Create a PrometheusRule. The disk alerts cover this release; the others cover every scraped ensemble.
     enabled: false
+    # Defaults to the release namespace.
     namespace: ""
-    labels: {} # by which your Prometheus selects
-    runbookUrl: docs/troubleshooting.md # the address at which you read it
-  # The dashboard of deploy/monitoring, for Grafana's sidecar.
+    # Labels that your Prometheus selects.
+    labels: {}
+    # URL of your copy of docs/troubleshooting.md.
+    runbookUrl: docs/troubleshooting.md
   dashboard:
+    # Create a dashboard ConfigMap for the Grafana sidecar.
     enabled: false
+    # Defaults to the release namespace.
     namespace: ""
+    # Labels that the sidecar selects.
     labels:
       grafana_dashboard: "1"
+    # ConfigMap annotations, such as the Grafana folder.
     annotations: {}
 
-# A CronJob that writes verified backups of one server to a claim that you have made (docs/backup.md).
 backup:
+  # Create a CronJob that writes verified backups.
   enabled: false
-  schedule: 17 2 * * * # in the time zone of the cluster, mostly UTC
-  retain: 7 # backups on the claim; older ones are removed after a new one was verified
+  # Cron schedule, in the cluster's time zone.
+  schedule: 17 2 * * *
+  # Number of backups to keep.
+  retain: 7
+  # Existing PVC that stores the backups.
   claimName: ""
-  ordinal: 0 # of the server whose volume is read; the job runs on its node
-  alertAfterHours: 26 # without a backup, with metrics.prometheusRule.enabled and kube-state-metrics
+  # Ordinal of the pod to back up; the job runs on its node.
+  ordinal: 0
+  # Alert after this many hours without a backup. Needs metrics.prometheusRule.enabled and kube-state-metrics.
+  alertAfterHours: 26
 
+# Pod annotations.
 podAnnotations: {}
+# Additional pod labels.
 podLabels: {}
-commonLabels: {} # of every object and pod; not of the claims, which cannot be changed
-commonAnnotations: {} # of every object
-# Variables of other programs, such as JAVA_TOOL_OPTIONS, in the form of a container's env.
+# Labels for every object and pod, except PVCs.
+commonLabels: {}
+# Annotations for every object.
+commonAnnotations: {}
+# Additional container env entries, such as JAVA_TOOL_OPTIONS.
 extraEnv: []
-extraEnvFrom: [] # ConfigMaps and Secrets whose keys become variables; the values above win over them
+# Container envFrom entries; chart values take precedence.
+extraEnvFrom: []
+# Additional pod volumes.
 extraVolumes: []
+# Additional container volume mounts.
 extraVolumeMounts: []
-initContainers: [] # the volumes are datadir, conf, logs and tmp
+# Init containers. They can mount the datadir, conf, logs and tmp volumes.
+initContainers: []
+# Sidecar containers.
 sidecars: []
 
-# For a volume that is refused: pods that you delete come back asleep, with the volume and the environment of a server.
-# Running servers stay. NOTES.txt has the commands.
+# Recreate deleted pods with their volume and environment but without a server. Running servers are not affected.
 diagnosticMode: false
 
-nameOverride: "" # replaces zookeeper in the names (old)
-fullnameOverride: "" # replaces RELEASE-zookeeper (old)
+# Replaces zookeeper in the names.
+nameOverride: ""
+# Replaces RELEASE-zookeeper.
+fullnameOverride: ""
 
-# Shared with the charts around this one.
 global:
-  imageRegistry: "" # replaces the registry in image.repository
-  imagePullSecrets: [] # in addition to imagePullSecrets
+  # Replaces the registry in image.repository.
+  imageRegistry: ""
+  # Added to imagePullSecrets.
+  imagePullSecrets: []

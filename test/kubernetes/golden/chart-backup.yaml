@@ -4,7 +4,7 @@
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
-  name: myzk-zookeeper
+  name: "myzk-zookeeper"
   labels:
     app: zookeeper
     app.kubernetes.io/instance: myzk
@@ -16,15 +16,15 @@ metadata:
 spec:
   podSelector:
     matchLabels:
-      app: zookeeper
-      release: myzk
+      app: "zookeeper"
+      release: "myzk"
   policyTypes: [Ingress]
   ingress:
     - from: # the servers; only they need the ports of the ensemble
         - podSelector:
             matchLabels:
-              app: zookeeper
-              release: myzk
+              app: "zookeeper"
+              release: "myzk"
       ports:
         - port: 2181
         - port: 2888
@@ -45,7 +45,7 @@ spec:
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: myzk-zookeeper
+  name: "myzk-zookeeper"
   labels:
     app: zookeeper
     app.kubernetes.io/instance: myzk
@@ -58,14 +58,14 @@ spec:
   maxUnavailable: 1 # a drain evicts one server at a time, for any number of servers
   selector:
     matchLabels:
-      app: zookeeper
-      release: myzk
+      app: "zookeeper"
+      release: "myzk"
 ---
 # Source: zk-bootstrap/templates/service-account.yaml
 apiVersion: v1
 kind: ServiceAccount
 metadata:
-  name: myzk-zookeeper
+  name: "myzk-zookeeper"
   labels:
     app: zookeeper
     app.kubernetes.io/instance: myzk
@@ -74,6 +74,8 @@ metadata:
     app.kubernetes.io/version: 0.1.0
     helm.sh/chart: zk-bootstrap-0.1.0
     release: myzk
+  annotations:
+    helm.sh/resource-policy: keep
 automountServiceAccountToken: false # the pods say whether they mount it
 ---
 # Source: zk-bootstrap/templates/role.yaml
@@ -81,7 +83,7 @@ automountServiceAccountToken: false # the pods say whether they mount it
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
-  name: myzk-zookeeper
+  name: "myzk-zookeeper"
   labels:
     app: zookeeper
     app.kubernetes.io/instance: myzk
@@ -90,17 +92,19 @@ metadata:
     app.kubernetes.io/version: 0.1.0
     helm.sh/chart: zk-bootstrap-0.1.0
     release: myzk
+  annotations:
+    helm.sh/resource-policy: keep
 rules:
   - apiGroups: [apps]
     resources: [statefulsets]
-    resourceNames: [myzk-zookeeper]
+    resourceNames: ["myzk-zookeeper"]
     verbs: [get]
 ---
 # Source: zk-bootstrap/templates/role.yaml
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
-  name: myzk-zookeeper
+  name: "myzk-zookeeper"
   labels:
     app: zookeeper
     app.kubernetes.io/instance: myzk
@@ -109,13 +113,15 @@ metadata:
     app.kubernetes.io/version: 0.1.0
     helm.sh/chart: zk-bootstrap-0.1.0
     release: myzk
+  annotations:
+    helm.sh/resource-policy: keep
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
-  name: myzk-zookeeper
+  name: "myzk-zookeeper"
 subjects:
   - kind: ServiceAccount
-    name: myzk-zookeeper
+    name: "myzk-zookeeper"
 ---
 # Source: zk-bootstrap/templates/service-headless.yaml
 # Gives the servers the names under which they find each other.
@@ -135,8 +141,8 @@ spec:
   clusterIP: None
   publishNotReadyAddresses: true # servers must find each other before they are ready
   selector:
-    app: zookeeper
-    release: myzk
+    app: "zookeeper"
+    release: "myzk"
   ports:
     # Before the first start the servers ask each other for their state on the client port.
     - name: client
@@ -158,7 +164,7 @@ spec:
 apiVersion: v1
 kind: Service
 metadata:
-  name: myzk-zookeeper
+  name: "myzk-zookeeper"
   labels:
     app: zookeeper
     app.kubernetes.io/instance: myzk
@@ -170,8 +176,8 @@ metadata:
 spec:
   type: ClusterIP
   selector:
-    app: zookeeper
-    release: myzk
+    app: "zookeeper"
+    release: "myzk"
   ports:
     - name: client
       port: 2181
@@ -181,7 +187,7 @@ spec:
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: myzk-zookeeper
+  name: "myzk-zookeeper"
   labels:
     app: zookeeper
     app.kubernetes.io/instance: myzk
@@ -202,8 +208,8 @@ spec:
     whenScaled: Retain
   selector:
     matchLabels:
-      app: zookeeper
-      release: myzk
+      app: "zookeeper"
+      release: "myzk"
   template:
     metadata:
       labels:
@@ -213,7 +219,7 @@ spec:
         release: myzk
     spec:
       enableServiceLinks: false # a Service called zk-client would set ZK_CLIENT_PORT=tcp://...
-      serviceAccountName: myzk-zookeeper
+      serviceAccountName: "myzk-zookeeper"
       automountServiceAccountToken: false # the server has another token, api-access
       terminationGracePeriodSeconds: 60
       securityContext:
@@ -238,8 +244,8 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
           labelSelector:
             matchLabels:
-              app: zookeeper
-              release: myzk
+              app: "zookeeper"
+              release: "myzk"
       containers:
         - name: zookeeper
           image: zk-bootstrap:0.1.0
@@ -297,10 +303,10 @@ spec:
             timeoutSeconds: 5
             failureThreshold: 2
           volumeMounts:
-            - name: datadir
-              mountPath: /var/lib/zookeeper
-            - name: datalogdir
-              mountPath: /var/lib/zookeeper/log
+            - name: "datadir"
+              mountPath: "/var/lib/zookeeper"
+            - name: "datalogdir"
+              mountPath: "/var/lib/zookeeper/log"
             - { name: conf, mountPath: /opt/zookeeper/conf }
             - { name: logs, mountPath: /var/log/zookeeper }
             - { name: tmp, mountPath: /tmp }
@@ -317,14 +323,14 @@ spec:
         - { name: tmp, emptyDir: {} }
   volumeClaimTemplates:
     - metadata:
-        name: datadir
+        name: "datadir"
       spec:
         accessModes: [ReadWriteOnce]
         resources:
           requests:
             storage: 10Gi
     - metadata:
-        name: datalogdir
+        name: "datalogdir"
       spec:
         accessModes: [ReadWriteOnce]
         resources:
@@ -353,11 +359,13 @@ spec:
   jobTemplate:
     spec:
       backoffLimit: 2
+      ttlSecondsAfterFinished: 60 # a finished pod blocks the deletion of the server's PVC
       template:
         metadata:
-          labels: # no Service may select it
+          labels:
             app.kubernetes.io/component: backup
             app.kubernetes.io/instance: myzk
+            sidecar.istio.io/inject: "false"
         spec:
           restartPolicy: Never
           enableServiceLinks: false
@@ -376,7 +384,7 @@ spec:
                 - topologyKey: kubernetes.io/hostname
                   labelSelector:
                     matchLabels:
-                      statefulset.kubernetes.io/pod-name: myzk-zookeeper-2
+                      statefulset.kubernetes.io/pod-name: "myzk-zookeeper-2"
           containers:
             - name: backup
               image: zk-bootstrap:0.1.0
@@ -394,18 +402,18 @@ spec:
                 capabilities:
                   drop: [ALL]
               volumeMounts:
-                - name: datadir
-                  mountPath: /var/lib/zookeeper
+                - name: "datadir"
+                  mountPath: "/var/lib/zookeeper"
                   readOnly: true
-                - { name: datalogdir, mountPath: /var/lib/zookeeper/log, readOnly: true }
+                - { name: "datalogdir", mountPath: "/var/lib/zookeeper/log", readOnly: true }
                 - { name: backups, mountPath: /backups }
           volumes:
-            - name: datadir
+            - name: "datadir"
               persistentVolumeClaim: { claimName: datadir-myzk-zookeeper-2 }
-            - name: datalogdir
+            - name: "datalogdir"
               persistentVolumeClaim: { claimName: datalogdir-myzk-zookeeper-2 }
             - name: backups
-              persistentVolumeClaim: { claimName: backups }
+              persistentVolumeClaim: { claimName: "backups" }
 ---
 # Source: zk-bootstrap/templates/backup.yaml
 # From kube-state-metrics.
@@ -435,14 +443,14 @@ spec:
             severity: warning
           annotations:
             summary: The last backup of myzk-zookeeper is older than 26 hours
-            description: Jobs of the CronJob myzk-zookeeper-backup fail, or do not start. kubectl -n default describe job has the reason.
+            description: Backup jobs are failing or not starting. Run kubectl -n default create job backup-now --from=cronjob/myzk-zookeeper-backup and follow its log.
 ---
 # Source: zk-bootstrap/templates/prometheus-rule.yaml
 # The alerts of deploy/monitoring/alerts.yaml; those of volumes are for the claims of this release.
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
-  name: myzk-zookeeper
+  name: "myzk-zookeeper"
   labels:
     app: zookeeper
     app.kubernetes.io/instance: myzk
@@ -685,7 +693,7 @@ spec:
       rules:
         - alert: ZooKeeperVolumeFillingUp
           expr: |
-            kubelet_volume_stats_available_bytes{persistentvolumeclaim=~"datadir-myzk-zookeeper-[0-9]+"}
+            kubelet_volume_stats_available_bytes{persistentvolumeclaim=~"(datadir|datalogdir)-myzk-zookeeper-[0-9]+"}
             / kubelet_volume_stats_capacity_bytes < 0.4
             and
             predict_linear(kubelet_volume_stats_available_bytes[6h], 4 * 24 * 3600) < 0
@@ -699,7 +707,7 @@ spec:
   
         - alert: ZooKeeperVolumeFull
           expr: |
-            kubelet_volume_stats_available_bytes{persistentvolumeclaim=~"datadir-myzk-zookeeper-[0-9]+"}
+            kubelet_volume_stats_available_bytes{persistentvolumeclaim=~"(datadir|datalogdir)-myzk-zookeeper-[0-9]+"}
             / kubelet_volume_stats_capacity_bytes < 0.1
           for: 5m
           labels:
@@ -717,9 +725,10 @@ apiVersion: v1
 kind: Pod
 metadata:
   name: myzk-zookeeper-test
-  labels: # not those that select the servers
-    app.kubernetes.io/instance: myzk
+  labels:
     app.kubernetes.io/component: test
+    app.kubernetes.io/instance: myzk
+    sidecar.istio.io/inject: "false"
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -752,3 +761,73 @@ spec:
         readOnlyRootFilesystem: true
         capabilities:
           drop: [ALL]
+---
+# Source: zk-bootstrap/templates/rollback-check.yaml
+# helm rollback renders no templates, so it skips the chart's validation. It runs this hook of the target revision while
+# the ConfigMap of the current revision is still in place.
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: myzk-zookeeper-rollback
+  labels:
+    app: zookeeper
+    app.kubernetes.io/instance: myzk
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: zookeeper
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: zk-bootstrap-0.1.0
+    release: myzk
+  annotations:
+    helm.sh/hook: pre-rollback
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-output-log-policy: hook-failed
+spec:
+  backoffLimit: 0
+  activeDeadlineSeconds: 120
+  ttlSecondsAfterFinished: 3600
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/component: rollback
+        app.kubernetes.io/instance: myzk
+        sidecar.istio.io/inject: "false"
+    spec:
+      restartPolicy: Never
+      enableServiceLinks: false
+      automountServiceAccountToken: false
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 1000
+        seccompProfile:
+          type: RuntimeDefault
+      containers:
+        - name: check
+          image: zk-bootstrap:0.1.0
+          imagePullPolicy: IfNotPresent
+          terminationMessagePolicy: FallbackToLogsOnError
+          command:
+            - bash
+            - -c
+            - |
+              # Rejects a rollback that removes more servers than a static ensemble can lose in one step.
+              [[ -n $STATIC_SERVERS ]] || exit 0 # dynamic members leave the ensemble before their pods stop
+              removable=0
+              [[ $TARGET_MEMBERSHIP != static ]] || removable=1
+              ((STATIC_SERVERS - TARGET_SERVERS > removable)) || exit 0
+              echo "zk-bootstrap: error: rolling back from $STATIC_SERVERS static servers to $TARGET_SERVERS would lose the quorum; nothing was changed"
+              echo "  fix: run helm rollback without a revision to cancel this attempt, upgrade with membership=dynamic, wait for the rollout, then roll back again. If the ensemble never ran with $STATIC_SERVERS servers, add --no-hooks instead"
+              exit 1
+          env:
+            - { name: TARGET_MEMBERSHIP, value: auto }
+            - { name: TARGET_SERVERS, value: "3" }
+            - name: STATIC_SERVERS
+              valueFrom:
+                configMapKeyRef: { name: myzk-zookeeper-static-size, key: servers, optional: true }
+          resources:
+            requests: { cpu: 10m, memory: 32Mi }
+            limits: { memory: 64Mi }
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]

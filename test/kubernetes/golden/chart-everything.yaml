@@ -4,7 +4,7 @@
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
-  name: coordination
+  name: "coordination"
   labels:
     app: zookeeper
     app.kubernetes.io/instance: myzk
@@ -16,15 +16,15 @@ metadata:
 spec:
   podSelector:
     matchLabels:
-      app: zookeeper
-      release: myzk
+      app: "zookeeper"
+      release: "myzk"
   policyTypes: [Ingress]
   ingress:
     - from: # the servers; only they need the ports of the ensemble
         - podSelector:
             matchLabels:
-              app: zookeeper
-              release: myzk
+              app: "zookeeper"
+              release: "myzk"
       ports:
         - port: 12181
         - port: 12888
@@ -43,7 +43,7 @@ spec:
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: coordination
+  name: "coordination"
   labels:
     app: zookeeper
     app.kubernetes.io/instance: myzk
@@ -56,14 +56,14 @@ spec:
   maxUnavailable: 1 # a drain evicts one server at a time, for any number of servers
   selector:
     matchLabels:
-      app: zookeeper
-      release: myzk
+      app: "zookeeper"
+      release: "myzk"
 ---
 # Source: zk-bootstrap/templates/service-account.yaml
 apiVersion: v1
 kind: ServiceAccount
 metadata:
-  name: coordination
+  name: "coordination"
   labels:
     app: zookeeper
     app.kubernetes.io/instance: myzk
@@ -72,6 +72,8 @@ metadata:
     app.kubernetes.io/version: 0.1.0
     helm.sh/chart: zk-bootstrap-0.1.0
     release: myzk
+  annotations:
+    helm.sh/resource-policy: keep
 automountServiceAccountToken: false # the pods say whether they mount it
 ---
 # Source: zk-bootstrap/templates/role.yaml
@@ -79,7 +81,7 @@ automountServiceAccountToken: false # the pods say whether they mount it
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
-  name: coordination
+  name: "coordination"
   labels:
     app: zookeeper
     app.kubernetes.io/instance: myzk
@@ -88,17 +90,19 @@ metadata:
     app.kubernetes.io/version: 0.1.0
     helm.sh/chart: zk-bootstrap-0.1.0
     release: myzk
+  annotations:
+    helm.sh/resource-policy: keep
 rules:
   - apiGroups: [apps]
     resources: [statefulsets]
-    resourceNames: [coordination]
+    resourceNames: ["coordination"]
     verbs: [get]
 ---
 # Source: zk-bootstrap/templates/role.yaml
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
-  name: coordination
+  name: "coordination"
   labels:
     app: zookeeper
     app.kubernetes.io/instance: myzk
@@ -107,13 +111,15 @@ metadata:
     app.kubernetes.io/version: 0.1.0
     helm.sh/chart: zk-bootstrap-0.1.0
     release: myzk
+  annotations:
+    helm.sh/resource-policy: keep
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
-  name: coordination
+  name: "coordination"
 subjects:
   - kind: ServiceAccount
-    name: coordination
+    name: "coordination"
 ---
 # Source: zk-bootstrap/templates/service-headless.yaml
 # Gives the servers the names under which they find each other.
@@ -133,8 +139,8 @@ spec:
   clusterIP: None
   publishNotReadyAddresses: true # servers must find each other before they are ready
   selector:
-    app: zookeeper
-    release: myzk
+    app: "zookeeper"
+    release: "myzk"
   ports:
     # Before the first start the servers ask each other for their state on the client port.
     - name: client
@@ -156,7 +162,7 @@ spec:
 apiVersion: v1
 kind: Service
 metadata:
-  name: coordination
+  name: "coordination"
   labels:
     app: zookeeper
     app.kubernetes.io/instance: myzk
@@ -170,8 +176,8 @@ metadata:
 spec:
   type: LoadBalancer
   selector:
-    app: zookeeper
-    release: myzk
+    app: "zookeeper"
+    release: "myzk"
   ports:
     - name: client
       port: 12181
@@ -181,7 +187,7 @@ spec:
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: coordination
+  name: "coordination"
   labels:
     app: zookeeper
     app.kubernetes.io/instance: myzk
@@ -203,8 +209,8 @@ spec:
     whenScaled: Retain
   selector:
     matchLabels:
-      app: zookeeper
-      release: myzk
+      app: "zookeeper"
+      release: "myzk"
   template:
     metadata:
       labels:
@@ -217,10 +223,10 @@ spec:
         team: storage
     spec:
       enableServiceLinks: false # a Service called zk-client would set ZK_CLIENT_PORT=tcp://...
-      serviceAccountName: coordination
+      serviceAccountName: "coordination"
       automountServiceAccountToken: false # the server has another token, api-access
       terminationGracePeriodSeconds: 60
-      priorityClassName: high
+      priorityClassName: "high"
       imagePullSecrets:
         - name: registry
       securityContext:
@@ -251,8 +257,8 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
           labelSelector:
             matchLabels:
-              app: zookeeper
-              release: myzk
+              app: "zookeeper"
+              release: "myzk"
       nodeSelector:
         disk: ssd
       tolerations:
@@ -325,8 +331,8 @@ spec:
             timeoutSeconds: 5
             failureThreshold: 2
           volumeMounts:
-            - name: datadir
-              mountPath: /var/lib/zookeeper
+            - name: "datadir"
+              mountPath: "/var/lib/zookeeper"
             - { name: conf, mountPath: /opt/zookeeper/conf }
             - { name: logs, mountPath: /var/log/zookeeper }
             - { name: tmp, mountPath: /tmp }
@@ -349,7 +355,7 @@ spec:
             secretName: zk-tls
   volumeClaimTemplates:
     - metadata:
-        name: datadir
+        name: "datadir"
       spec:
         accessModes: [ReadWriteOnce]
         resources:
@@ -362,9 +368,10 @@ apiVersion: v1
 kind: Pod
 metadata:
   name: coordination-test
-  labels: # not those that select the servers
-    app.kubernetes.io/instance: myzk
+  labels:
     app.kubernetes.io/component: test
+    app.kubernetes.io/instance: myzk
+    sidecar.istio.io/inject: "false"
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -399,3 +406,81 @@ spec:
         readOnlyRootFilesystem: true
         capabilities:
           drop: [ALL]
+---
+# Source: zk-bootstrap/templates/rollback-check.yaml
+# helm rollback renders no templates, so it skips the chart's validation. It runs this hook of the target revision while
+# the ConfigMap of the current revision is still in place.
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: coordination-rollback
+  labels:
+    app: zookeeper
+    app.kubernetes.io/instance: myzk
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: zookeeper
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: zk-bootstrap-0.1.0
+    release: myzk
+  annotations:
+    helm.sh/hook: pre-rollback
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-output-log-policy: hook-failed
+spec:
+  backoffLimit: 0
+  activeDeadlineSeconds: 120
+  ttlSecondsAfterFinished: 3600
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/component: rollback
+        app.kubernetes.io/instance: myzk
+        sidecar.istio.io/inject: "false"
+    spec:
+      restartPolicy: Never
+      enableServiceLinks: false
+      automountServiceAccountToken: false
+      imagePullSecrets:
+        - name: registry
+      nodeSelector:
+        disk: ssd
+      tolerations:
+        - effect: NoSchedule
+          key: dedicated
+          value: zookeeper
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 1000
+        seccompProfile:
+          type: RuntimeDefault
+      containers:
+        - name: check
+          image: registry.example/zookeeper:3.9
+          imagePullPolicy: Always
+          terminationMessagePolicy: FallbackToLogsOnError
+          command:
+            - bash
+            - -c
+            - |
+              # Rejects a rollback that removes more servers than a static ensemble can lose in one step.
+              [[ -n $STATIC_SERVERS ]] || exit 0 # dynamic members leave the ensemble before their pods stop
+              removable=0
+              [[ $TARGET_MEMBERSHIP != static ]] || removable=1
+              ((STATIC_SERVERS - TARGET_SERVERS > removable)) || exit 0
+              echo "zk-bootstrap: error: rolling back from $STATIC_SERVERS static servers to $TARGET_SERVERS would lose the quorum; nothing was changed"
+              echo "  fix: run helm rollback without a revision to cancel this attempt, upgrade with membership=dynamic, wait for the rollout, then roll back again. If the ensemble never ran with $STATIC_SERVERS servers, add --no-hooks instead"
+              exit 1
+          env:
+            - { name: TARGET_MEMBERSHIP, value: auto }
+            - { name: TARGET_SERVERS, value: "3" }
+            - name: STATIC_SERVERS
+              valueFrom:
+                configMapKeyRef: { name: coordination-static-size, key: servers, optional: true }
+          resources:
+            requests: { cpu: 10m, memory: 32Mi }
+            limits: { memory: 64Mi }
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]

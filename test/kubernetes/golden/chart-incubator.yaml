@@ -4,7 +4,7 @@
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
-  name: myzk-zookeeper
+  name: "myzk-zookeeper"
   labels:
     app: zookeeper
     app.kubernetes.io/instance: myzk
@@ -16,15 +16,15 @@ metadata:
 spec:
   podSelector:
     matchLabels:
-      app: zookeeper
-      release: myzk
+      app: "zookeeper"
+      release: "myzk"
   policyTypes: [Ingress]
   ingress:
     - from: # the servers; only they need the ports of the ensemble
         - podSelector:
             matchLabels:
-              app: zookeeper
-              release: myzk
+              app: "zookeeper"
+              release: "myzk"
       ports:
         - port: 2181
         - port: 2888
@@ -41,7 +41,7 @@ spec:
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: myzk-zookeeper
+  name: "myzk-zookeeper"
   labels:
     app: zookeeper
     app.kubernetes.io/instance: myzk
@@ -54,14 +54,14 @@ spec:
   minAvailable: 2
   selector:
     matchLabels:
-      app: zookeeper
-      release: myzk
+      app: "zookeeper"
+      release: "myzk"
 ---
 # Source: zk-bootstrap/templates/service-account.yaml
 apiVersion: v1
 kind: ServiceAccount
 metadata:
-  name: myzk-zookeeper
+  name: "myzk-zookeeper"
   labels:
     app: zookeeper
     app.kubernetes.io/instance: myzk
@@ -70,6 +70,8 @@ metadata:
     app.kubernetes.io/version: 0.1.0
     helm.sh/chart: zk-bootstrap-0.1.0
     release: myzk
+  annotations:
+    helm.sh/resource-policy: keep
 automountServiceAccountToken: false # the pods say whether they mount it
 ---
 # Source: zk-bootstrap/templates/role.yaml
@@ -77,7 +79,7 @@ automountServiceAccountToken: false # the pods say whether they mount it
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
-  name: myzk-zookeeper
+  name: "myzk-zookeeper"
   labels:
     app: zookeeper
     app.kubernetes.io/instance: myzk
@@ -86,17 +88,19 @@ metadata:
     app.kubernetes.io/version: 0.1.0
     helm.sh/chart: zk-bootstrap-0.1.0
     release: myzk
+  annotations:
+    helm.sh/resource-policy: keep
 rules:
   - apiGroups: [apps]
     resources: [statefulsets]
-    resourceNames: [myzk-zookeeper]
+    resourceNames: ["myzk-zookeeper"]
     verbs: [get]
 ---
 # Source: zk-bootstrap/templates/role.yaml
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
-  name: myzk-zookeeper
+  name: "myzk-zookeeper"
   labels:
     app: zookeeper
     app.kubernetes.io/instance: myzk
@@ -105,13 +109,15 @@ metadata:
     app.kubernetes.io/version: 0.1.0
     helm.sh/chart: zk-bootstrap-0.1.0
     release: myzk
+  annotations:
+    helm.sh/resource-policy: keep
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
-  name: myzk-zookeeper
+  name: "myzk-zookeeper"
 subjects:
   - kind: ServiceAccount
-    name: myzk-zookeeper
+    name: "myzk-zookeeper"
 ---
 # Source: zk-bootstrap/templates/service-headless.yaml
 # Gives the servers the names under which they find each other.
@@ -131,8 +137,8 @@ spec:
   clusterIP: None
   publishNotReadyAddresses: true # servers must find each other before they are ready
   selector:
-    app: zookeeper
-    release: myzk
+    app: "zookeeper"
+    release: "myzk"
   ports:
     # Before the first start the servers ask each other for their state on the client port.
     - name: client
@@ -150,7 +156,7 @@ spec:
 apiVersion: v1
 kind: Service
 metadata:
-  name: myzk-zookeeper
+  name: "myzk-zookeeper"
   labels:
     app: zookeeper
     app.kubernetes.io/instance: myzk
@@ -162,8 +168,8 @@ metadata:
 spec:
   type: ClusterIP
   selector:
-    app: zookeeper
-    release: myzk
+    app: "zookeeper"
+    release: "myzk"
   ports:
     - name: client
       port: 2181
@@ -173,7 +179,7 @@ spec:
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: myzk-zookeeper
+  name: "myzk-zookeeper"
   labels:
     app: zookeeper
     app.kubernetes.io/instance: myzk
@@ -193,8 +199,8 @@ spec:
     whenScaled: Retain
   selector:
     matchLabels:
-      app: zookeeper
-      release: myzk
+      app: "zookeeper"
+      release: "myzk"
   template:
     metadata:
       labels:
@@ -204,7 +210,7 @@ spec:
         release: myzk
     spec:
       enableServiceLinks: false # a Service called zk-client would set ZK_CLIENT_PORT=tcp://...
-      serviceAccountName: myzk-zookeeper
+      serviceAccountName: "myzk-zookeeper"
       automountServiceAccountToken: false # the server has another token, api-access
       terminationGracePeriodSeconds: 60
       securityContext:
@@ -224,8 +230,8 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
           labelSelector:
             matchLabels:
-              app: zookeeper
-              release: myzk
+              app: "zookeeper"
+              release: "myzk"
       containers:
         - name: zookeeper
           image: zk-bootstrap:0.1.0
@@ -284,9 +290,9 @@ spec:
             timeoutSeconds: 5
             failureThreshold: 2
           volumeMounts:
-            - name: datadir
-              mountPath: /var/lib/zookeeper
-              subPath: data
+            - name: "datadir"
+              mountPath: "/var/lib/zookeeper"
+              subPath: "data"
             - { name: conf, mountPath: /opt/zookeeper/conf }
             - { name: logs, mountPath: /var/log/zookeeper }
             - { name: tmp, mountPath: /tmp }
@@ -303,10 +309,10 @@ spec:
         - { name: tmp, emptyDir: {} }
   volumeClaimTemplates:
     - metadata:
-        name: datadir
+        name: "datadir"
       spec:
         accessModes: [ReadWriteOnce]
-        storageClassName: fast
+        storageClassName: "fast"
         resources:
           requests:
             storage: 5Gi
@@ -317,9 +323,10 @@ apiVersion: v1
 kind: Pod
 metadata:
   name: myzk-zookeeper-test
-  labels: # not those that select the servers
-    app.kubernetes.io/instance: myzk
+  labels:
     app.kubernetes.io/component: test
+    app.kubernetes.io/instance: myzk
+    sidecar.istio.io/inject: "false"
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -352,3 +359,73 @@ spec:
         readOnlyRootFilesystem: true
         capabilities:
           drop: [ALL]
+---
+# Source: zk-bootstrap/templates/rollback-check.yaml
+# helm rollback renders no templates, so it skips the chart's validation. It runs this hook of the target revision while
+# the ConfigMap of the current revision is still in place.
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: myzk-zookeeper-rollback
+  labels:
+    app: zookeeper
+    app.kubernetes.io/instance: myzk
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: zookeeper
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: zk-bootstrap-0.1.0
+    release: myzk
+  annotations:
+    helm.sh/hook: pre-rollback
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-output-log-policy: hook-failed
+spec:
+  backoffLimit: 0
+  activeDeadlineSeconds: 120
+  ttlSecondsAfterFinished: 3600
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/component: rollback
+        app.kubernetes.io/instance: myzk
+        sidecar.istio.io/inject: "false"
+    spec:
+      restartPolicy: Never
+      enableServiceLinks: false
+      automountServiceAccountToken: false
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 1000
+        seccompProfile:
+          type: RuntimeDefault
+      containers:
+        - name: check
+          image: zk-bootstrap:0.1.0
+          imagePullPolicy: Always
+          terminationMessagePolicy: FallbackToLogsOnError
+          command:
+            - bash
+            - -c
+            - |
+              # Rejects a rollback that removes more servers than a static ensemble can lose in one step.
+              [[ -n $STATIC_SERVERS ]] || exit 0 # dynamic members leave the ensemble before their pods stop
+              removable=0
+              [[ $TARGET_MEMBERSHIP != static ]] || removable=1
+              ((STATIC_SERVERS - TARGET_SERVERS > removable)) || exit 0
+              echo "zk-bootstrap: error: rolling back from $STATIC_SERVERS static servers to $TARGET_SERVERS would lose the quorum; nothing was changed"
+              echo "  fix: run helm rollback without a revision to cancel this attempt, upgrade with membership=dynamic, wait for the rollout, then roll back again. If the ensemble never ran with $STATIC_SERVERS servers, add --no-hooks instead"
+              exit 1
+          env:
+            - { name: TARGET_MEMBERSHIP, value: auto }
+            - { name: TARGET_SERVERS, value: "3" }
+            - name: STATIC_SERVERS
+              valueFrom:
+                configMapKeyRef: { name: myzk-zookeeper-static-size, key: servers, optional: true }
+          resources:
+            requests: { cpu: 10m, memory: 32Mi }
+            limits: { memory: 64Mi }
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]

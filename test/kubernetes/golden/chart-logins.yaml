@@ -4,7 +4,7 @@
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
-  name: myzk-zookeeper
+  name: "myzk-zookeeper"
   labels:
     app: zookeeper
     app.kubernetes.io/instance: myzk
@@ -16,15 +16,15 @@ metadata:
 spec:
   podSelector:
     matchLabels:
-      app: zookeeper
-      release: myzk
+      app: "zookeeper"
+      release: "myzk"
   policyTypes: [Ingress]
   ingress:
     - from: # the servers; only they need the ports of the ensemble
         - podSelector:
             matchLabels:
-              app: zookeeper
-              release: myzk
+              app: "zookeeper"
+              release: "myzk"
       ports:
         - port: 2181
         - port: 2888
@@ -41,7 +41,7 @@ spec:
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: myzk-zookeeper
+  name: "myzk-zookeeper"
   labels:
     app: zookeeper
     app.kubernetes.io/instance: myzk
@@ -54,8 +54,24 @@ spec:
   maxUnavailable: 1 # a drain evicts one server at a time, for any number of servers
   selector:
     matchLabels:
-      app: zookeeper
-      release: myzk
+      app: "zookeeper"
+      release: "myzk"
+---
+# Source: zk-bootstrap/templates/rollback-check.yaml
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: myzk-zookeeper-static-size
+  labels:
+    app: zookeeper
+    app.kubernetes.io/instance: myzk
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: zookeeper
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: zk-bootstrap-0.1.0
+    release: myzk
+data:
+  servers: "3"
 ---
 # Source: zk-bootstrap/templates/service-headless.yaml
 # Gives the servers the names under which they find each other.
@@ -75,8 +91,8 @@ spec:
   clusterIP: None
   publishNotReadyAddresses: true # servers must find each other before they are ready
   selector:
-    app: zookeeper
-    release: myzk
+    app: "zookeeper"
+    release: "myzk"
   ports:
     # Before the first start the servers ask each other for their state on the client port.
     - name: client
@@ -94,7 +110,7 @@ spec:
 apiVersion: v1
 kind: Service
 metadata:
-  name: myzk-zookeeper
+  name: "myzk-zookeeper"
   labels:
     app: zookeeper
     app.kubernetes.io/instance: myzk
@@ -106,8 +122,8 @@ metadata:
 spec:
   type: ClusterIP
   selector:
-    app: zookeeper
-    release: myzk
+    app: "zookeeper"
+    release: "myzk"
   ports:
     - name: client
       port: 2181
@@ -117,7 +133,7 @@ spec:
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: myzk-zookeeper
+  name: "myzk-zookeeper"
   labels:
     app: zookeeper
     app.kubernetes.io/instance: myzk
@@ -138,8 +154,8 @@ spec:
     whenScaled: Retain
   selector:
     matchLabels:
-      app: zookeeper
-      release: myzk
+      app: "zookeeper"
+      release: "myzk"
   template:
     metadata:
       labels:
@@ -149,6 +165,7 @@ spec:
         release: myzk
     spec:
       enableServiceLinks: false # a Service called zk-client would set ZK_CLIENT_PORT=tcp://...
+      serviceAccountName: "default"
       automountServiceAccountToken: false # the server does not use the Kubernetes API
       terminationGracePeriodSeconds: 30
       securityContext:
@@ -173,8 +190,8 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
           labelSelector:
             matchLabels:
-              app: zookeeper
-              release: myzk
+              app: "zookeeper"
+              release: "myzk"
       containers:
         - name: zookeeper
           image: zk-bootstrap:0.1.0
@@ -228,8 +245,8 @@ spec:
             timeoutSeconds: 5
             failureThreshold: 2
           volumeMounts:
-            - name: datadir
-              mountPath: /var/lib/zookeeper
+            - name: "datadir"
+              mountPath: "/var/lib/zookeeper"
             - { name: conf, mountPath: /opt/zookeeper/conf }
             - { name: logs, mountPath: /var/log/zookeeper }
             - { name: tmp, mountPath: /tmp }
@@ -237,15 +254,15 @@ spec:
       volumes: # everything that a server writes apart from its data; a restart does not need it
         - name: client-users
           secret:
-            secretName: zk-users
+            secretName: "zk-users"
             defaultMode: 288 # 0440, for fsGroup, the group of the server
-            items: [{ key: users.txt, path: users.txt }]
+            items: [{ key: "users.txt", path: "users.txt" }]
         - { name: conf, emptyDir: { medium: Memory, sizeLimit: 16Mi } } # has the keys and passwords that the server reads
         - { name: logs, emptyDir: {} }
         - { name: tmp, emptyDir: {} }
   volumeClaimTemplates:
     - metadata:
-        name: datadir
+        name: "datadir"
       spec:
         accessModes: [ReadWriteOnce]
         resources:
@@ -258,9 +275,10 @@ apiVersion: v1
 kind: Pod
 metadata:
   name: myzk-zookeeper-test
-  labels: # not those that select the servers
-    app.kubernetes.io/instance: myzk
+  labels:
     app.kubernetes.io/component: test
+    app.kubernetes.io/instance: myzk
+    sidecar.istio.io/inject: "false"
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -294,3 +312,73 @@ spec:
         readOnlyRootFilesystem: true
         capabilities:
           drop: [ALL]
+---
+# Source: zk-bootstrap/templates/rollback-check.yaml
+# helm rollback renders no templates, so it skips the chart's validation. It runs this hook of the target revision while
+# the ConfigMap of the current revision is still in place.
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: myzk-zookeeper-rollback
+  labels:
+    app: zookeeper
+    app.kubernetes.io/instance: myzk
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: zookeeper
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: zk-bootstrap-0.1.0
+    release: myzk
+  annotations:
+    helm.sh/hook: pre-rollback
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-output-log-policy: hook-failed
+spec:
+  backoffLimit: 0
+  activeDeadlineSeconds: 120
+  ttlSecondsAfterFinished: 3600
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/component: rollback
+        app.kubernetes.io/instance: myzk
+        sidecar.istio.io/inject: "false"
+    spec:
+      restartPolicy: Never
+      enableServiceLinks: false
+      automountServiceAccountToken: false
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 1000
+        seccompProfile:
+          type: RuntimeDefault
+      containers:
+        - name: check
+          image: zk-bootstrap:0.1.0
+          imagePullPolicy: IfNotPresent
+          terminationMessagePolicy: FallbackToLogsOnError
+          command:
+            - bash
+            - -c
+            - |
+              # Rejects a rollback that removes more servers than a static ensemble can lose in one step.
+              [[ -n $STATIC_SERVERS ]] || exit 0 # dynamic members leave the ensemble before their pods stop
+              removable=0
+              [[ $TARGET_MEMBERSHIP != static ]] || removable=1
+              ((STATIC_SERVERS - TARGET_SERVERS > removable)) || exit 0
+              echo "zk-bootstrap: error: rolling back from $STATIC_SERVERS static servers to $TARGET_SERVERS would lose the quorum; nothing was changed"
+              echo "  fix: run helm rollback without a revision to cancel this attempt, upgrade with membership=dynamic, wait for the rollout, then roll back again. If the ensemble never ran with $STATIC_SERVERS servers, add --no-hooks instead"
+              exit 1
+          env:
+            - { name: TARGET_MEMBERSHIP, value: static }
+            - { name: TARGET_SERVERS, value: "3" }
+            - name: STATIC_SERVERS
+              valueFrom:
+                configMapKeyRef: { name: myzk-zookeeper-static-size, key: servers, optional: true }
+          resources:
+            requests: { cpu: 10m, memory: 32Mi }
+            limits: { memory: 64Mi }
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]

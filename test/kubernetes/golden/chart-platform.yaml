@@ -4,7 +4,7 @@
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
-  name: myzk-zookeeper
+  name: "myzk-zookeeper"
   labels:
     app: zookeeper
     app.kubernetes.io/instance: myzk
@@ -20,15 +20,15 @@ metadata:
 spec:
   podSelector:
     matchLabels:
-      app: zookeeper
-      release: myzk
+      app: "zookeeper"
+      release: "myzk"
   policyTypes: [Ingress]
   ingress:
     - from: # the servers; only they need the ports of the ensemble
         - podSelector:
             matchLabels:
-              app: zookeeper
-              release: myzk
+              app: "zookeeper"
+              release: "myzk"
       ports:
         - port: 2181
         - port: 2888
@@ -49,7 +49,7 @@ spec:
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: myzk-zookeeper
+  name: "myzk-zookeeper"
   labels:
     app: zookeeper
     app.kubernetes.io/instance: myzk
@@ -66,14 +66,14 @@ spec:
   maxUnavailable: 1 # a drain evicts one server at a time, for any number of servers
   selector:
     matchLabels:
-      app: zookeeper
-      release: myzk
+      app: "zookeeper"
+      release: "myzk"
 ---
 # Source: zk-bootstrap/templates/service-account.yaml
 apiVersion: v1
 kind: ServiceAccount
 metadata:
-  name: myzk-zookeeper
+  name: "myzk-zookeeper"
   labels:
     app: zookeeper
     app.kubernetes.io/instance: myzk
@@ -87,6 +87,7 @@ metadata:
   annotations:
     example.com/owner: storage
     example.com/role: zookeeper
+    helm.sh/resource-policy: keep
 automountServiceAccountToken: false # the pods say whether they mount it
 ---
 # Source: zk-bootstrap/templates/role.yaml
@@ -94,7 +95,7 @@ automountServiceAccountToken: false # the pods say whether they mount it
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
-  name: myzk-zookeeper
+  name: "myzk-zookeeper"
   labels:
     app: zookeeper
     app.kubernetes.io/instance: myzk
@@ -107,17 +108,18 @@ metadata:
     team: storage
   annotations:
     example.com/owner: storage
+    helm.sh/resource-policy: keep
 rules:
   - apiGroups: [apps]
     resources: [statefulsets]
-    resourceNames: [myzk-zookeeper]
+    resourceNames: ["myzk-zookeeper"]
     verbs: [get]
 ---
 # Source: zk-bootstrap/templates/role.yaml
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
-  name: myzk-zookeeper
+  name: "myzk-zookeeper"
   labels:
     app: zookeeper
     app.kubernetes.io/instance: myzk
@@ -130,13 +132,14 @@ metadata:
     team: storage
   annotations:
     example.com/owner: storage
+    helm.sh/resource-policy: keep
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
-  name: myzk-zookeeper
+  name: "myzk-zookeeper"
 subjects:
   - kind: ServiceAccount
-    name: myzk-zookeeper
+    name: "myzk-zookeeper"
 ---
 # Source: zk-bootstrap/templates/service-headless.yaml
 # Gives the servers the names under which they find each other.
@@ -162,8 +165,8 @@ spec:
   ipFamilyPolicy: PreferDualStack
   ipFamilies: ["IPv6","IPv4"]
   selector:
-    app: zookeeper
-    release: myzk
+    app: "zookeeper"
+    release: "myzk"
   ports:
     # Before the first start the servers ask each other for their state on the client port.
     - name: client
@@ -181,7 +184,7 @@ spec:
 apiVersion: v1
 kind: Service
 metadata:
-  name: myzk-zookeeper
+  name: "myzk-zookeeper"
   labels:
     app: zookeeper
     app.kubernetes.io/instance: myzk
@@ -204,8 +207,8 @@ spec:
     - 192.0.2.0/24
     - 2001:db8::/32
   selector:
-    app: zookeeper
-    release: myzk
+    app: "zookeeper"
+    release: "myzk"
   ports:
     - name: client
       port: 2181
@@ -215,7 +218,7 @@ spec:
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: myzk-zookeeper
+  name: "myzk-zookeeper"
   labels:
     app: zookeeper
     app.kubernetes.io/instance: myzk
@@ -240,8 +243,8 @@ spec:
     whenScaled: Retain
   selector:
     matchLabels:
-      app: zookeeper
-      release: myzk
+      app: "zookeeper"
+      release: "myzk"
   template:
     metadata:
       labels:
@@ -253,7 +256,7 @@ spec:
         team: storage
     spec:
       enableServiceLinks: false # a Service called zk-client would set ZK_CLIENT_PORT=tcp://...
-      serviceAccountName: myzk-zookeeper
+      serviceAccountName: "myzk-zookeeper"
       automountServiceAccountToken: true # the server has another token, api-access
       terminationGracePeriodSeconds: 60
       imagePullSecrets:
@@ -355,8 +358,8 @@ spec:
             timeoutSeconds: 5
             failureThreshold: 2
           volumeMounts:
-            - name: datadir
-              mountPath: /var/lib/zookeeper
+            - name: "datadir"
+              mountPath: "/var/lib/zookeeper"
             - { name: conf, mountPath: /opt/zookeeper/conf }
             - { name: logs, mountPath: /var/log/zookeeper }
             - { name: tmp, mountPath: /tmp }
@@ -375,7 +378,7 @@ spec:
         - { name: tmp, emptyDir: {} }
   volumeClaimTemplates:
     - metadata:
-        name: datadir
+        name: "datadir"
         labels:
           tier: data
         annotations:
@@ -392,11 +395,12 @@ apiVersion: v1
 kind: Pod
 metadata:
   name: myzk-zookeeper-test
-  labels: # not those that select the servers
+  labels:
+    app.kubernetes.io/component: test
+    app.kubernetes.io/instance: myzk
+    sidecar.istio.io/inject: "false"
     stage: test
     team: storage
-    app.kubernetes.io/instance: myzk
-    app.kubernetes.io/component: test
   annotations:
     example.com/owner: storage
     helm.sh/hook: test
@@ -433,3 +437,81 @@ spec:
         readOnlyRootFilesystem: true
         capabilities:
           drop: [ALL]
+---
+# Source: zk-bootstrap/templates/rollback-check.yaml
+# helm rollback renders no templates, so it skips the chart's validation. It runs this hook of the target revision while
+# the ConfigMap of the current revision is still in place.
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: myzk-zookeeper-rollback
+  labels:
+    app: zookeeper
+    app.kubernetes.io/instance: myzk
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: zookeeper
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: zk-bootstrap-0.1.0
+    release: myzk
+    stage: test
+    team: storage
+  annotations:
+    example.com/owner: storage
+    helm.sh/hook: pre-rollback
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-output-log-policy: hook-failed
+spec:
+  backoffLimit: 0
+  activeDeadlineSeconds: 120
+  ttlSecondsAfterFinished: 3600
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/component: rollback
+        app.kubernetes.io/instance: myzk
+        sidecar.istio.io/inject: "false"
+        stage: test
+        team: storage
+    spec:
+      restartPolicy: Never
+      enableServiceLinks: false
+      automountServiceAccountToken: false
+      imagePullSecrets:
+        - name: registry
+        - name: mirror
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 1000
+        seccompProfile:
+          type: RuntimeDefault
+      containers:
+        - name: check
+          image: mirror.example:5000/team/zookeeper:3.9@sha256:0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f0f
+          imagePullPolicy: IfNotPresent
+          terminationMessagePolicy: FallbackToLogsOnError
+          command:
+            - bash
+            - -c
+            - |
+              # Rejects a rollback that removes more servers than a static ensemble can lose in one step.
+              [[ -n $STATIC_SERVERS ]] || exit 0 # dynamic members leave the ensemble before their pods stop
+              removable=0
+              [[ $TARGET_MEMBERSHIP != static ]] || removable=1
+              ((STATIC_SERVERS - TARGET_SERVERS > removable)) || exit 0
+              echo "zk-bootstrap: error: rolling back from $STATIC_SERVERS static servers to $TARGET_SERVERS would lose the quorum; nothing was changed"
+              echo "  fix: run helm rollback without a revision to cancel this attempt, upgrade with membership=dynamic, wait for the rollout, then roll back again. If the ensemble never ran with $STATIC_SERVERS servers, add --no-hooks instead"
+              exit 1
+          env:
+            - { name: TARGET_MEMBERSHIP, value: auto }
+            - { name: TARGET_SERVERS, value: "3" }
+            - name: STATIC_SERVERS
+              valueFrom:
+                configMapKeyRef: { name: myzk-zookeeper-static-size, key: servers, optional: true }
+          resources:
+            requests: { cpu: 10m, memory: 32Mi }
+            limits: { memory: 64Mi }
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]

@@ -4,7 +4,7 @@
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
-  name: zk
+  name: "zk"
   labels:
     app: zookeeper
     app.kubernetes.io/instance: myzk
@@ -16,15 +16,15 @@ metadata:
 spec:
   podSelector:
     matchLabels:
-      app: zookeeper
-      release: myzk
+      app: "zookeeper"
+      release: "myzk"
   policyTypes: [Ingress]
   ingress:
     - from: # the servers; only they need the ports of the ensemble
         - podSelector:
             matchLabels:
-              app: zookeeper
-              release: myzk
+              app: "zookeeper"
+              release: "myzk"
       ports:
         - port: 2181
         - port: 2888
@@ -42,7 +42,7 @@ spec:
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: zk
+  name: "zk"
   labels:
     app: zookeeper
     app.kubernetes.io/instance: myzk
@@ -55,8 +55,24 @@ spec:
   maxUnavailable: 1 # a drain evicts one server at a time, for any number of servers
   selector:
     matchLabels:
-      app: zookeeper
-      release: myzk
+      app: "zookeeper"
+      release: "myzk"
+---
+# Source: zk-bootstrap/templates/rollback-check.yaml
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: zk-static-size
+  labels:
+    app: zookeeper
+    app.kubernetes.io/instance: myzk
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: zookeeper
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: zk-bootstrap-0.1.0
+    release: myzk
+data:
+  servers: "3"
 ---
 # Source: zk-bootstrap/templates/service-headless.yaml
 # Gives the servers the names under which they find each other.
@@ -76,8 +92,8 @@ spec:
   clusterIP: None
   publishNotReadyAddresses: true # servers must find each other before they are ready
   selector:
-    app: zookeeper
-    release: myzk
+    app: "zookeeper"
+    release: "myzk"
   ports:
     # Before the first start the servers ask each other for their state on the client port.
     - name: client
@@ -98,7 +114,7 @@ spec:
 apiVersion: v1
 kind: Service
 metadata:
-  name: zk
+  name: "zk"
   labels:
     app: zookeeper
     app.kubernetes.io/instance: myzk
@@ -110,8 +126,8 @@ metadata:
 spec:
   type: LoadBalancer
   selector:
-    app: zookeeper
-    release: myzk
+    app: "zookeeper"
+    release: "myzk"
   ports:
     - name: secure-client
       port: 12281
@@ -121,7 +137,7 @@ spec:
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: zk
+  name: "zk"
   labels:
     app: zookeeper
     app.kubernetes.io/instance: myzk
@@ -142,8 +158,8 @@ spec:
     whenScaled: Retain
   selector:
     matchLabels:
-      app: zookeeper
-      release: myzk
+      app: "zookeeper"
+      release: "myzk"
   template:
     metadata:
       labels:
@@ -153,6 +169,7 @@ spec:
         release: myzk
     spec:
       enableServiceLinks: false # a Service called zk-client would set ZK_CLIENT_PORT=tcp://...
+      serviceAccountName: "default"
       automountServiceAccountToken: false # the server does not use the Kubernetes API
       terminationGracePeriodSeconds: 30
       securityContext:
@@ -177,8 +194,8 @@ spec:
           whenUnsatisfiable: ScheduleAnyway
           labelSelector:
             matchLabels:
-              app: zookeeper
-              release: myzk
+              app: "zookeeper"
+              release: "myzk"
       containers:
         - name: zookeeper
           image: zk-bootstrap:0.1.0
@@ -245,8 +262,8 @@ spec:
             timeoutSeconds: 5
             failureThreshold: 2
           volumeMounts:
-            - name: datadir
-              mountPath: /var/lib/zookeeper
+            - name: "datadir"
+              mountPath: "/var/lib/zookeeper"
             - { name: conf, mountPath: /opt/zookeeper/conf }
             - { name: logs, mountPath: /var/log/zookeeper }
             - { name: tmp, mountPath: /tmp }
@@ -259,38 +276,38 @@ spec:
       volumes: # everything that a server writes apart from its data; a restart does not need it
         - name: tls
           secret:
-            secretName: zk-tls
+            secretName: "zk-tls"
             defaultMode: 288 # 0440, for fsGroup, the group of the server
         - name: quorum-tls
           secret:
-            secretName: zk-quorum-tls
+            secretName: "zk-quorum-tls"
             defaultMode: 288 # 0440, for fsGroup, the group of the server
         - name: tls-passphrase
           secret:
-            secretName: zk-passphrase
+            secretName: "zk-passphrase"
             defaultMode: 288 # 0440, for fsGroup, the group of the server
-            items: [{ key: passphrase, path: passphrase }]
+            items: [{ key: "passphrase", path: "passphrase" }]
         - name: quorum-password
           secret:
-            secretName: zk-logins
+            secretName: "zk-logins"
             defaultMode: 288 # 0440, for fsGroup, the group of the server
-            items: [{ key: password, path: password }]
+            items: [{ key: "password", path: "password" }]
         - name: quorum-users
           secret:
-            secretName: zk-logins
+            secretName: "zk-logins"
             defaultMode: 288 # 0440, for fsGroup, the group of the server
-            items: [{ key: others, path: others }]
+            items: [{ key: "others", path: "others" }]
         - name: client-users
           secret:
-            secretName: zk-logins
+            secretName: "zk-logins"
             defaultMode: 288 # 0440, for fsGroup, the group of the server
-            items: [{ key: users, path: users }]
+            items: [{ key: "users", path: "users" }]
         - { name: conf, emptyDir: { medium: Memory, sizeLimit: 16Mi } } # has the keys and passwords that the server reads
         - { name: logs, emptyDir: {} }
         - { name: tmp, emptyDir: {} }
   volumeClaimTemplates:
     - metadata:
-        name: datadir
+        name: "datadir"
       spec:
         accessModes: [ReadWriteOnce]
         resources:
@@ -303,9 +320,10 @@ apiVersion: v1
 kind: Pod
 metadata:
   name: zk-test
-  labels: # not those that select the servers
-    app.kubernetes.io/instance: myzk
+  labels:
     app.kubernetes.io/component: test
+    app.kubernetes.io/instance: myzk
+    sidecar.istio.io/inject: "false"
   annotations:
     helm.sh/hook: test
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -352,10 +370,80 @@ spec:
   volumes:
     - name: tls
       secret:
-        secretName: zk-tls
+        secretName: "zk-tls"
         defaultMode: 288 # 0440, for fsGroup, the group of the server
     - name: tls-passphrase
       secret:
-        secretName: zk-passphrase
+        secretName: "zk-passphrase"
         defaultMode: 288 # 0440, for fsGroup, the group of the server
-        items: [{ key: passphrase, path: passphrase }]
+        items: [{ key: "passphrase", path: "passphrase" }]
+---
+# Source: zk-bootstrap/templates/rollback-check.yaml
+# helm rollback renders no templates, so it skips the chart's validation. It runs this hook of the target revision while
+# the ConfigMap of the current revision is still in place.
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: zk-rollback
+  labels:
+    app: zookeeper
+    app.kubernetes.io/instance: myzk
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: zookeeper
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: zk-bootstrap-0.1.0
+    release: myzk
+  annotations:
+    helm.sh/hook: pre-rollback
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-output-log-policy: hook-failed
+spec:
+  backoffLimit: 0
+  activeDeadlineSeconds: 120
+  ttlSecondsAfterFinished: 3600
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/component: rollback
+        app.kubernetes.io/instance: myzk
+        sidecar.istio.io/inject: "false"
+    spec:
+      restartPolicy: Never
+      enableServiceLinks: false
+      automountServiceAccountToken: false
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 1000
+        seccompProfile:
+          type: RuntimeDefault
+      containers:
+        - name: check
+          image: zk-bootstrap:0.1.0
+          imagePullPolicy: IfNotPresent
+          terminationMessagePolicy: FallbackToLogsOnError
+          command:
+            - bash
+            - -c
+            - |
+              # Rejects a rollback that removes more servers than a static ensemble can lose in one step.
+              [[ -n $STATIC_SERVERS ]] || exit 0 # dynamic members leave the ensemble before their pods stop
+              removable=0
+              [[ $TARGET_MEMBERSHIP != static ]] || removable=1
+              ((STATIC_SERVERS - TARGET_SERVERS > removable)) || exit 0
+              echo "zk-bootstrap: error: rolling back from $STATIC_SERVERS static servers to $TARGET_SERVERS would lose the quorum; nothing was changed"
+              echo "  fix: run helm rollback without a revision to cancel this attempt, upgrade with membership=dynamic, wait for the rollout, then roll back again. If the ensemble never ran with $STATIC_SERVERS servers, add --no-hooks instead"
+              exit 1
+          env:
+            - { name: TARGET_MEMBERSHIP, value: static }
+            - { name: TARGET_SERVERS, value: "3" }
+            - name: STATIC_SERVERS
+              valueFrom:
+                configMapKeyRef: { name: zk-static-size, key: servers, optional: true }
+          resources:
+            requests: { cpu: 10m, memory: 32Mi }
+            limits: { memory: 64Mi }
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]

@@ -266,6 +266,7 @@ spec:
         metadata:
           labels:
             app.kubernetes.io/component: backup
+            sidecar.istio.io/inject: "false"
         spec:
           affinity:
             podAffinity:
@@ -322,6 +323,7 @@ spec:
           - name: backups
             persistentVolumeClaim:
               claimName: zk-backups
+      ttlSecondsAfterFinished: 60
   schedule: 17 2 * * *
   startingDeadlineSeconds: 3600
   successfulJobsHistoryLimit: 1

@@ -142,6 +142,7 @@ spec:
         runAsUser: 1000
         seccompProfile:
           type: RuntimeDefault
+      serviceAccountName: default
       terminationGracePeriodSeconds: 30
       topologySpreadConstraints:
       - labelSelector:

@@ -1,10 +1,11 @@
 {{/* How the number of servers is changed: ZK_MEMBERSHIP, and what a pod needs to know that it leaves for good. */}}
 
-{{/* Of the StatefulSet that this release has in the cluster, as YAML: its replicas, ZK_REPLICAS and ZK_MEMBERSHIP. Empty at
+{{/* Of the StatefulSet that this release has in the cluster, as YAML: its replicas, PVC templates, ZK_REPLICAS and ZK_MEMBERSHIP. Empty at
 an installation, and where Helm only renders, as Argo CD lets it. */}}
 {{- define "zk.running" -}}
 {{- with lookup "apps/v1" "StatefulSet" .Release.Namespace (include "zk.fullname" .) -}}
 replicas: {{ .spec.replicas }}
+claims: {{ get .spec "volumeClaimTemplates" | default list | toJson }}
 {{- range .spec.template.spec.containers }}
 {{- if eq .name "zookeeper" }}
 {{- range .env }}
@@ -54,10 +55,25 @@ changed without it, it stays what it was at the first start. */}}
 {{/* spec.replicas. An upgrade must not undo what an autoscaler has chosen. */}}
 {{- define "zk.replicas" -}}
 {{- $running := include "zk.running" . | fromYaml -}}
-{{- if and (dig "enabled" false .Values.autoscaling) (hasKey $running "replicas") -}}
+{{- if and .Values.autoscaling.enabled (hasKey $running "replicas") -}}
 {{- int $running.replicas -}}
 {{- else -}}
 {{- int .Values.servers -}}
+{{- end -}}
+{{- end -}}
+
+{{/* A dynamic member needs up to 60 seconds to leave. Earlier charts defaulted to 30, so a lower value is raised
+rather than rejected unless membership is set explicitly. */}}
+{{- define "zk.gracePeriod" -}}
+{{- $seconds := default 30 .Values.terminationGracePeriodSeconds | int -}}
+{{- eq (include "zk.membership" .) "static" | ternary $seconds (max $seconds 60) -}}
+{{- end -}}
+
+{{/* Annotations of the ServiceAccount, Role and RoleBinding. On a rollback to a static revision, Helm would delete them
+while terminating pods still need them to leave the ensemble. */}}
+{{- define "zk.keepAccess" -}}
+{{- if ne (include "zk.membership" .) "static" -}}
+helm.sh/resource-policy: keep
 {{- end -}}
 {{- end -}}
 
@@ -85,7 +101,7 @@ changed without it, it stays what it was at the first start. */}}
 {{- if $v.bootstrapServers }}
 {{- template "zk.problem" (list (printf "bootstrapServers is %d, which has no effect with membership: static" (int $v.bootstrapServers)) "remove it, or set membership: dynamic") }}
 {{- end }}
-{{- if dig "enabled" false $v.autoscaling }}
+{{- if $v.autoscaling.enabled }}
 {{- template "zk.problem" (list "autoscaling.enabled needs membership: dynamic; with a static member list the new pods would be in no list" "set membership: dynamic, and when all pods have it, autoscaling.enabled") }}
 {{- end }}
 {{- else if and $v.membership $v.terminationGracePeriodSeconds (lt (int $v.terminationGracePeriodSeconds) 60) }}

@@ -18,18 +18,25 @@
 {{- include "zk.fullname" . }}-headless
 {{- end -}}
 
+{{/* A CronJob name has at most 52 characters. The hash keeps truncated names distinct. */}}
+{{- define "zk.backupName" -}}
+{{- $name := include "zk.fullname" . -}}
+{{- if gt (len $name) 45 }}{{ $name = printf "%s-%s" (trunc 38 $name) (sha256sum $name | trunc 6) }}{{ end -}}
+{{- $name }}-backup
+{{- end -}}
+
 {{/* The labels that select the pods. */}}
 {{- define "zk.selector" -}}
-app: {{ include "zk.name" . }}
-release: {{ .Release.Name }}
+app: {{ include "zk.name" . | quote }}
+release: {{ .Release.Name | quote }}
 {{- end -}}
 
 {{/* The labels of the pods that are not the operator's. None changes with the version of the chart: that would restart
 the pods. */}}
 {{- define "zk.ownPodLabels" -}}
 {{ include "zk.selector" . }}
-app.kubernetes.io/name: {{ include "zk.name" . }}
-app.kubernetes.io/instance: {{ .Release.Name }}
+app.kubernetes.io/name: {{ include "zk.name" . | quote }}
+app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- end -}}
 
 {{- define "zk.ownLabels" -}}
@@ -41,6 +48,14 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 
 {{- define "zk.podLabels" -}}
 {{- mergeOverwrite (deepCopy .Values.commonLabels) .Values.podLabels (include "zk.ownPodLabels" . | fromYaml) | toYaml -}}
+{{- end -}}
+
+{{/* Labels of a pod that runs to completion; takes (list ROOT COMPONENT). No Service selects them. An Istio sidecar
+would keep the pod running, and a namespace can inject one whatever the istio value is. */}}
+{{- define "zk.jobLabels" -}}
+{{- $root := first . -}}
+{{- $own := dict "app.kubernetes.io/instance" $root.Release.Name "app.kubernetes.io/component" (last .) "sidecar.istio.io/inject" "false" -}}
+{{- mergeOverwrite (deepCopy $root.Values.commonLabels) $own | toYaml -}}
 {{- end -}}
 
 {{/* Labels and annotations of an object; a list of the root, and of those of this object alone, which win: nothing
@@ -64,12 +79,12 @@ true
 {{- end -}}
 {{- end -}}
 
-{{/* The account of the pods; empty for the default account of the namespace. */}}
+{{/* Never empty: if serviceAccountName is removed, Kubernetes restores it from the deprecated serviceAccount field. */}}
 {{- define "zk.serviceAccount" -}}
 {{- if include "zk.createsAccount" . -}}
 {{- default (include "zk.fullname" .) .Values.serviceAccount.name -}}
 {{- else -}}
-{{- .Values.serviceAccount.name -}}
+{{- default "default" .Values.serviceAccount.name -}}
 {{- end -}}
 {{- end -}}
 

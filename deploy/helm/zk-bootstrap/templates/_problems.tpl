@@ -60,6 +60,7 @@ ZK_CONF_DIR: "remove it: a volume is mounted at the default"
 {{- include "zk.membershipProblems" . -}}
 {{- include "zk.secretProblems" . -}}
 {{- include "zk.volumeProblems" . -}}
+{{- include "zk.claimChangeProblems" . -}}
 {{- include "zk.otherNameProblems" . -}}
 {{- $v := .Values -}}
 {{- $servers := int $v.servers -}}

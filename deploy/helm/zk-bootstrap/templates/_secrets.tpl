@@ -61,10 +61,10 @@ variable names a file. Each is a separate folder: a file that is mounted by itse
   {{- toYaml .source | nindent 2 }}
   {{- else }}
   secret:
-    secretName: {{ .secret }}
+    secretName: {{ .secret | quote }}
     defaultMode: 288 # 0440, for fsGroup, the group of the server
     {{- with get . "key" }}
-    items: [{ key: {{ . }}, path: {{ . }} }]
+    items: [{ key: {{ . | quote }}, path: {{ . | quote }} }]
     {{- end }}
   {{- end }}
 {{- end -}}

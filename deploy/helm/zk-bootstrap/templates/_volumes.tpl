@@ -2,14 +2,14 @@
 other places. */}}
 
 {{- define "zk.dataMounts" -}}
-- name: {{ .Values.persistence.claimName }}
-  mountPath: {{ .Values.persistence.mountPath }}
+- name: {{ .Values.persistence.claimName | quote }}
+  mountPath: {{ .Values.persistence.mountPath | quote }}
   {{- with .Values.storageSubPath }}
-  subPath: {{ . }}
+  subPath: {{ . | quote }}
   {{- end }}
 {{- if .Values.persistence.logs.enabled }}
-- name: {{ .Values.persistence.logs.claimName }}
-  mountPath: {{ .Values.persistence.logs.mountPath }}
+- name: {{ .Values.persistence.logs.claimName | quote }}
+  mountPath: {{ .Values.persistence.logs.mountPath | quote }}
 {{- end }}
 {{- end -}}
 
@@ -17,7 +17,7 @@ other places. */}}
 {{- define "zk.claim" -}}
 {{- $v := (first .).Values -}}
 - metadata:
-    name: {{ index . 1 }}
+    name: {{ index . 1 | quote }}
     {{- with $v.storageLabels }}
     labels:
       {{- toYaml . | nindent 6 }}
@@ -29,7 +29,7 @@ other places. */}}
   spec:
     accessModes: [{{ $v.storageAccessMode }}]
     {{- with index . 3 }}
-    storageClassName: {{ . }}
+    storageClassName: {{ eq . "-" | ternary "" . | quote }}
     {{- end }}
     resources:
       requests:
@@ -74,5 +74,53 @@ other places. */}}
 {{- end }}
 {{- if and $p.logs.enabled (not (include "zk.quantityBytes" $p.logs.storage | int64)) }}
 {{- template "zk.problem" (list (printf "persistence.logs.storage: expected a quantity such as 10Gi, got %q" (toString $p.logs.storage)) "persistence.logs.storage: 10Gi") }}
+{{- end }}
+{{- end -}}
+
+{{/* Kubernetes forbids changes to volumeClaimTemplates. Rejecting them here avoids a failed, half-applied revision. */}}
+{{- define "zk.claimChangeProblems" -}}
+{{- with $running := include "zk.running" . | fromYaml }}
+{{- $claims := $.Values.persistence.enabled | ternary (include "zk.claims" $ | fromYamlArray) list }}
+{{- $name := include "zk.fullname" $ }}
+{{- $kubectl := printf "kubectl -n %s" $.Release.Namespace }}
+{{- /* Without the StatefulSet, the chart cannot look these up. */}}
+{{- $pinned := printf "membership=%s" (include "zk.membership" $) }}
+{{- if ne $pinned "membership=static" }}
+{{- $pinned = printf "%s,bootstrapServers=%s,servers=%s" $pinned (include "zk.bootstrapServers" $) (include "zk.replicas" $) }}
+{{- end }}
+{{- $recreate := printf "run %s delete statefulset %s --cascade=orphan (the pods keep running) and repeat this upgrade with --set %s" $kubectl $name $pinned }}
+{{- $oldNames := list }}{{ range $running.claims }}{{ $oldNames = append $oldNames .metadata.name }}{{ end }}
+{{- $newNames := list }}{{ range $claims }}{{ $newNames = append $newNames .metadata.name }}{{ end }}
+{{- if not (deepEqual $oldNames $newNames) }}
+{{- template "zk.problem" (list (printf "persistence changes the PVC templates from %v to %v; the existing data would not move" $oldNames $newNames) "restore the previous persistence values, or restore a backup into a new release") }}
+{{- else }}
+{{- range $index, $new := $claims }}
+{{- $old := index $running.claims $index }}
+{{- $prefix := eq $index 0 | ternary "" "persistence.logs." }}
+{{- $from := $old.spec.resources.requests.storage }}
+{{- $to := $new.spec.resources.requests.storage }}
+{{- $fromBytes := include "zk.quantityBytes" $from | int64 }}
+{{- $toBytes := include "zk.quantityBytes" $to | int64 }}
+{{- if and $toBytes (lt $toBytes $fromBytes) }}
+{{- template "zk.problem" (list (printf "%sstorage changes from %v to %v, but a PVC cannot shrink" $prefix $from $to) (printf "set %sstorage: %v" $prefix $from)) }}
+{{- else if and $fromBytes (gt $toBytes $fromBytes) }}
+{{- $pvcs := list }}
+{{- range until (int $running.replicas) }}{{ $pvcs = append $pvcs (printf "%s-%s-%d" $new.metadata.name $name .) }}{{ end }}
+{{- template "zk.problem" (list (printf "%sstorage changes from %v to %v, but the PVC template of a StatefulSet is immutable" $prefix $from $to) (printf "expand the PVCs with %s patch pvc %s -p '%s', then %s" $kubectl (join " " $pvcs) (dict "spec" (pick $new.spec "resources") | toJson) $recreate)) }}
+{{- end }}
+{{- range $value, $path := dict
+  (print $prefix "storageClass") (list "spec" "storageClassName")
+  "storageAccessMode" (list "spec" "accessModes")
+  "storageLabels" (list "metadata" "labels")
+  "storageAnnotations" (list "metadata" "annotations")
+}}
+{{- $before := dig (first $path) (last $path) nil $old | toJson }}
+{{- $after := dig (first $path) (last $path) nil $new | toJson }}
+{{- if ne $before $after }}
+{{- template "zk.problem" (list (printf "%s changes from %s to %s for %s, but the PVC template of a StatefulSet is immutable" $value $before $after $new.metadata.name) (printf "restore the previous value; or, to apply it to future PVCs only, %s" $recreate)) }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- end }}
 {{- end }}
 {{- end -}}

@@ -1,14 +1,15 @@
-{{- if dig "enabled" false .Values.autoscaling -}}
+{{- include "zk.defaults" . -}}
+{{- if .Values.autoscaling.enabled -}}
 apiVersion: autoscaling/v2
 kind: HorizontalPodAutoscaler
 metadata:
-  name: {{ include "zk.fullname" . }}
+  name: {{ include "zk.fullname" . | quote }}
   {{- include "zk.metadata" (list . dict dict) | nindent 2 }}
 spec:
   scaleTargetRef:
     apiVersion: apps/v1
     kind: StatefulSet
-    name: {{ include "zk.fullname" . }}
+    name: {{ include "zk.fullname" . | quote }}
   minReplicas: {{ int .Values.autoscaling.minReplicas }}
   maxReplicas: {{ int .Values.autoscaling.maxReplicas }}
   metrics:

@@ -1,12 +1,14 @@
+{{- include "zk.defaults" . -}}
 {{- with .Values.backup }}
 {{- if .enabled -}}
 {{- $fullname := include "zk.fullname" $ }}
+{{- $name := include "zk.backupName" $ }}
 {{- $pod := printf "%s-%d" $fullname (int .ordinal) }}
 {{- $persistence := $.Values.persistence }}
 apiVersion: batch/v1
 kind: CronJob
 metadata:
-  name: {{ $fullname }}-backup
+  name: {{ $name }}
   {{- include "zk.metadata" (list $ dict dict) | nindent 2 }}
 spec:
   schedule: {{ quote .schedule }}
@@ -17,11 +19,11 @@ spec:
   jobTemplate:
     spec:
       backoffLimit: 2
+      ttlSecondsAfterFinished: 60 # a finished pod blocks the deletion of the server's PVC
       template:
         metadata:
-          labels: # no Service may select it
-            app.kubernetes.io/component: backup
-            app.kubernetes.io/instance: {{ $.Release.Name }}
+          labels:
+            {{- include "zk.jobLabels" (list $ "backup") | nindent 12 }}
         spec:
           restartPolicy: Never
           enableServiceLinks: false
@@ -54,7 +56,7 @@ spec:
                 - topologyKey: kubernetes.io/hostname
                   labelSelector:
                     matchLabels:
-                      statefulset.kubernetes.io/pod-name: {{ $pod }}
+                      statefulset.kubernetes.io/pod-name: {{ $pod | quote }}
           {{- with $.Values.tolerations }}
           tolerations:
             {{- toYaml . | nindent 12 }}
@@ -67,9 +69,9 @@ spec:
               command: [zk-backup, --output=/backups, --keep={{ int .retain }}]
               env:
                 - { name: ZK_HOST_NAME, value: {{ $pod }} }
-                {{- range $name := list "ZK_DATA_DIR" "ZK_DATA_LOG_DIR" }}
-                {{- with get $.Values.settings $name }}
-                - { name: {{ $name }}, value: {{ quote . }} }
+                {{- range $variable := list "ZK_DATA_DIR" "ZK_DATA_LOG_DIR" }}
+                {{- with get $.Values.settings $variable }}
+                - { name: {{ $variable }}, value: {{ quote . }} }
                 {{- end }}
                 {{- end }}
               resources:
@@ -81,34 +83,34 @@ spec:
                 capabilities:
                   drop: [ALL]
               volumeMounts:
-                - name: {{ $persistence.claimName }}
-                  mountPath: {{ $persistence.mountPath }}
+                - name: {{ $persistence.claimName | quote }}
+                  mountPath: {{ $persistence.mountPath | quote }}
                   readOnly: true
                   {{- with $.Values.storageSubPath }}
-                  subPath: {{ . }}
+                  subPath: {{ . | quote }}
                   {{- end }}
                 {{- if $persistence.logs.enabled }}
-                - { name: {{ $persistence.logs.claimName }}, mountPath: {{ $persistence.logs.mountPath }}, readOnly: true }
+                - { name: {{ $persistence.logs.claimName | quote }}, mountPath: {{ $persistence.logs.mountPath | quote }}, readOnly: true }
                 {{- end }}
                 - { name: backups, mountPath: /backups }
           volumes:
-            - name: {{ $persistence.claimName }}
+            - name: {{ $persistence.claimName | quote }}
               persistentVolumeClaim: { claimName: {{ $persistence.claimName }}-{{ $pod }} }
             {{- if $persistence.logs.enabled }}
-            - name: {{ $persistence.logs.claimName }}
+            - name: {{ $persistence.logs.claimName | quote }}
               persistentVolumeClaim: { claimName: {{ $persistence.logs.claimName }}-{{ $pod }} }
             {{- end }}
             - name: backups
-              persistentVolumeClaim: { claimName: {{ .claimName }} }
+              persistentVolumeClaim: { claimName: {{ .claimName | quote }} }
 {{- if $.Values.metrics.prometheusRule.enabled }}
 ---
 # From kube-state-metrics.
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
-  name: {{ $fullname }}-backup
+  name: {{ $name }}
   {{- with $.Values.metrics.prometheusRule.namespace }}
-  namespace: {{ . }}
+  namespace: {{ . | quote }}
   {{- end }}
   {{- include "zk.metadata" (list $ $.Values.metrics.prometheusRule.labels dict) | nindent 2 }}
 spec:
@@ -118,14 +120,14 @@ spec:
         - alert: ZooKeeperBackupOld
           expr: |
             time() - max(
-              kube_cronjob_status_last_successful_time{namespace="{{ $.Release.Namespace }}", cronjob="{{ $fullname }}-backup"}
-              or kube_cronjob_created{namespace="{{ $.Release.Namespace }}", cronjob="{{ $fullname }}-backup"}
+              kube_cronjob_status_last_successful_time{namespace="{{ $.Release.Namespace }}", cronjob="{{ $name }}"}
+              or kube_cronjob_created{namespace="{{ $.Release.Namespace }}", cronjob="{{ $name }}"}
             ) > {{ mul 3600 (int .alertAfterHours) }}
           labels:
             severity: warning
           annotations:
             summary: The last backup of {{ $fullname }} is older than {{ int .alertAfterHours }} hours
-            description: {{ printf "Jobs of the CronJob %s-backup fail, or do not start. kubectl -n %s describe job has the reason." $fullname $.Release.Namespace }}
+            description: {{ printf "Backup jobs are failing or not starting. Run kubectl -n %s create job backup-now --from=cronjob/%s and follow its log." $.Release.Namespace $name }}
 {{- end }}
 {{- end }}
 {{- end }}

@@ -1,3 +1,4 @@
+{{- include "zk.defaults" . -}}
 {{- with .Values.metrics.dashboard }}
 {{- if .enabled -}}
 # The dashboard of deploy/monitoring/dashboard.json.
@@ -6,7 +7,7 @@ kind: ConfigMap
 metadata:
   name: {{ include "zk.fullname" $ }}-dashboard
   {{- with .namespace }}
-  namespace: {{ . }}
+  namespace: {{ . | quote }}
   {{- end }}
   {{- include "zk.metadata" (list $ .labels .annotations) | nindent 2 }}
 data:

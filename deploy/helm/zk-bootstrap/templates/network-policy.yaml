@@ -1,9 +1,10 @@
+{{- include "zk.defaults" . -}}
 {{- if .Values.networkPolicy.enabled -}}
 # Restricts access to the servers, if the network plugin enforces policies.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
-  name: {{ include "zk.fullname" . }}
+  name: {{ include "zk.fullname" . | quote }}
   {{- include "zk.metadata" (list . dict dict) | nindent 2 }}
 spec:
   podSelector:

@@ -1,7 +1,8 @@
+{{- include "zk.defaults" . -}}
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: {{ include "zk.fullname" . }}
+  name: {{ include "zk.fullname" . | quote }}
   {{- include "zk.metadata" (list . dict dict) | nindent 2 }}
 spec:
   {{- if kindIs "invalid" .Values.minAvailable }}

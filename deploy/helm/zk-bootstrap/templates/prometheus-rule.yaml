@@ -1,8 +1,11 @@
+{{- include "zk.defaults" . -}}
 {{- with .Values.metrics.prometheusRule }}
 {{- if .enabled -}}
 # The alerts of deploy/monitoring/alerts.yaml; those of volumes are for the claims of this release.
-{{- $claims := printf "datadir-%s-[0-9]+" (include "zk.fullname" $) }}
-{{- $alerts := $.Files.Get "files/alerts.yaml" | replace "data(dir)?-.*(zk|zookeeper).*-[0-9]+" $claims }}
+{{- $volumes := $.Values.persistence.claimName }}
+{{- with $.Values.persistence.logs }}{{ if .enabled }}{{ $volumes = printf "(%s|%s)" $volumes .claimName }}{{ end }}{{ end }}
+{{- $claims := printf "%s-%s-[0-9]+" $volumes (include "zk.fullname" $) }}
+{{- $alerts := $.Files.Get "files/alerts.yaml" | replace "data(dir|logdir)?-.*(zk|zookeeper).*-[0-9]+" $claims }}
 {{- $alerts = $alerts | replace "docs/troubleshooting.md" .runbookUrl }}
 {{- with $.Values.observers }}
 {{- $alerts = $alerts | replace "(kube_statefulset_replicas)" (printf "(kube_statefulset_replicas - %d)" (int .)) }}
@@ -10,9 +13,9 @@
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
-  name: {{ include "zk.fullname" $ }}
+  name: {{ include "zk.fullname" $ | quote }}
   {{- with .namespace }}
-  namespace: {{ . }}
+  namespace: {{ . | quote }}
   {{- end }}
   {{- include "zk.metadata" (list $ .labels dict) | nindent 2 }}
 spec:

@@ -1,26 +1,27 @@
+{{- include "zk.defaults" . -}}
 {{- if ne (include "zk.membership" .) "static" -}}
 # A pod that ends reads spec.replicas of its StatefulSet, and leaves the ensemble when it is beyond them.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
-  name: {{ include "zk.fullname" . }}
-  {{- include "zk.metadata" (list . dict dict) | nindent 2 }}
+  name: {{ include "zk.fullname" . | quote }}
+  {{- include "zk.metadata" (list . dict (include "zk.keepAccess" . | fromYaml)) | nindent 2 }}
 rules:
   - apiGroups: [apps]
     resources: [statefulsets]
-    resourceNames: [{{ include "zk.fullname" . }}]
+    resourceNames: [{{ include "zk.fullname" . | quote }}]
     verbs: [get]
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
-  name: {{ include "zk.fullname" . }}
-  {{- include "zk.metadata" (list . dict dict) | nindent 2 }}
+  name: {{ include "zk.fullname" . | quote }}
+  {{- include "zk.metadata" (list . dict (include "zk.keepAccess" . | fromYaml)) | nindent 2 }}
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
-  name: {{ include "zk.fullname" . }}
+  name: {{ include "zk.fullname" . | quote }}
 subjects:
   - kind: ServiceAccount
-    name: {{ include "zk.serviceAccount" . }}
+    name: {{ include "zk.serviceAccount" . | quote }}
 {{- end }}

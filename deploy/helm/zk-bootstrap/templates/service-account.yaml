@@ -1,8 +1,9 @@
+{{- include "zk.defaults" . -}}
 {{- if include "zk.createsAccount" . -}}
 apiVersion: v1
 kind: ServiceAccount
 metadata:
-  name: {{ include "zk.serviceAccount" . }}
-  {{- include "zk.metadata" (list . dict .Values.serviceAccount.annotations) | nindent 2 }}
+  name: {{ include "zk.serviceAccount" . | quote }}
+  {{- include "zk.metadata" (list . dict (merge (include "zk.keepAccess" . | fromYaml) .Values.serviceAccount.annotations)) | nindent 2 }}
 automountServiceAccountToken: false # the pods say whether they mount it
 {{- end }}

@@ -1,3 +1,4 @@
+{{- include "zk.defaults" . -}}
 # Gives the servers the names under which they find each other.
 apiVersion: v1
 kind: Service

@@ -1,17 +1,18 @@
+{{- include "zk.defaults" . -}}
 {{- with .Values.metrics.serviceMonitor }}
 {{- if .enabled -}}
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:
-  name: {{ include "zk.fullname" $ }}
+  name: {{ include "zk.fullname" $ | quote }}
   {{- with .namespace }}
-  namespace: {{ . }}
+  namespace: {{ . | quote }}
   {{- end }}
   {{- include "zk.metadata" (list $ .labels dict) | nindent 2 }}
 spec:
   {{- if .namespace }}
   namespaceSelector:
-    matchNames: [{{ $.Release.Namespace }}]
+    matchNames: [{{ $.Release.Namespace | quote }}]
   {{- end }}
   selector:
     matchLabels:

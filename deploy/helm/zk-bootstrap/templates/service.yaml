@@ -1,8 +1,9 @@
+{{- include "zk.defaults" . -}}
 # For clients. It routes to ready servers only, which are those that serve.
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ include "zk.fullname" . }}
+  name: {{ include "zk.fullname" . | quote }}
   {{- include "zk.metadata" (list . dict .Values.service.annotations) | nindent 2 }}
 spec:
   type: {{ .Values.service.type }}

@@ -1,10 +1,11 @@
+{{- include "zk.defaults" . -}}
 {{- with include "zk.problems" . }}{{ fail (printf "\n%s\n" (trim .)) }}{{ end -}}
 {{- $membership := include "zk.membership" . -}}
 {{- $isStatic := eq $membership "static" -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: {{ include "zk.fullname" . }}
+  name: {{ include "zk.fullname" . | quote }}
   {{- include "zk.metadata" (list . dict dict) | nindent 2 }}
 spec:
   serviceName: {{ include "zk.headless" . }} # gives the pods the names under which the servers find each other
@@ -42,13 +43,11 @@ spec:
       {{- end }}
     spec:
       enableServiceLinks: false # a Service called zk-client would set ZK_CLIENT_PORT=tcp://...
-      {{- with include "zk.serviceAccount" . }}
-      serviceAccountName: {{ . }}
-      {{- end }}
+      serviceAccountName: {{ include "zk.serviceAccount" . | quote }}
       automountServiceAccountToken: {{ .Values.serviceAccount.automountToken }} # {{ $isStatic | ternary "the server does not use the Kubernetes API" "the server has another token, api-access" }}
-      terminationGracePeriodSeconds: {{ default ($isStatic | ternary 30 60) .Values.terminationGracePeriodSeconds | int }}
+      terminationGracePeriodSeconds: {{ include "zk.gracePeriod" . }}
       {{- with .Values.priorityClassName }}
-      priorityClassName: {{ . }}
+      priorityClassName: {{ . | quote }}
       {{- end }}
       {{- with include "zk.imagePullSecrets" . | trim }}
       {{- . | nindent 6 }}
@@ -212,7 +211,7 @@ spec:
         - { name: logs, emptyDir: {} }
         - { name: tmp, emptyDir: {} }
         {{- if not .Values.persistence.enabled }}
-        - { name: {{ .Values.persistence.claimName }}, emptyDir: { sizeLimit: {{ .Values.storage }} } } # ends with the pod, and the data with it
+        - { name: {{ .Values.persistence.claimName | quote }}, emptyDir: { sizeLimit: {{ .Values.storage }} } } # ends with the pod, and the data with it
         {{- end }}
         {{- with .Values.extraVolumes }}
         {{- toYaml . | nindent 8 }}

@@ -11,10 +11,12 @@ spec:
   jobTemplate:
     spec:
       backoffLimit: 2
+      ttlSecondsAfterFinished: 60 # a finished pod blocks the deletion of the server's PVC
       template:
         metadata:
           labels: # no Service may select it
             app.kubernetes.io/component: backup
+            sidecar.istio.io/inject: 'false' # a sidecar would keep the pod running
         spec:
           restartPolicy: Never
           enableServiceLinks: false

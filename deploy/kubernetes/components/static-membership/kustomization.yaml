@@ -18,7 +18,7 @@ patches:
       spec:
         template:
           spec:
-            serviceAccountName: null
+            serviceAccountName: default # if removed, Kubernetes restores it from the deprecated serviceAccount field
             terminationGracePeriodSeconds: 30
             containers:
               - name: zookeeper

@@ -1,18 +1,12 @@
+{{- include "zk.defaults" . -}}
 {{- $hasTls := or .Values.tls.client.secretName .Values.tls.client.volume -}}
 # helm test: a quorum serves, and a client session through each server reads, creates, sets and deletes.
 apiVersion: v1
 kind: Pod
 metadata:
   name: {{ include "zk.fullname" . }}-test
-  labels: # not those that select the servers
-    {{- with .Values.commonLabels }}
-    {{- toYaml . | nindent 4 }}
-    {{- end }}
-    app.kubernetes.io/instance: {{ .Release.Name }}
-    app.kubernetes.io/component: test
-    {{- if .Values.istio }}
-    sidecar.istio.io/inject: 'false' # a sidecar would keep the pod running
-    {{- end }}
+  labels:
+    {{- include "zk.jobLabels" (list . "test") | nindent 4 }}
   annotations:
     {{- with .Values.commonAnnotations }}
     {{- toYaml . | nindent 4 }}

@@ -1,0 +1,157 @@
+// Upgrades and rollbacks of an installed release, and values that must survive YAML rendering.
+import { cpSync, readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { describe, expect, it } from 'vitest';
+import { parse } from 'yaml';
+import {
+  chart,
+  find,
+  helmTemplate,
+  helmUpgrade,
+  type Manifest,
+  manifestsOf,
+  notesWith,
+} from '../support/kubernetes/kubernetes.ts';
+import { temporaryFolder } from '../support/process/run.ts';
+
+const released = join(import.meta.dirname, 'released-values');
+const readYaml = (path: string): Manifest => parse(readFileSync(path, 'utf8'));
+const backup = { enabled: true, claimName: 'backups' };
+
+async function render(...args: Parameters<typeof helmTemplate>): Promise<readonly Manifest[]> {
+  const { status, stdout, stderr } = await helmTemplate(...args);
+  if (status !== 0) throw new Error(stderr);
+  return manifestsOf(stdout);
+}
+
+const statefulSetWith = async (values: object) => find(await render(values), 'StatefulSet');
+
+function leaves(value: unknown, path = ''): readonly (readonly [string, unknown])[] {
+  const entries = value && typeof value === 'object' && !Array.isArray(value) ? Object.entries(value) : [];
+  return entries.length > 0
+    ? entries.flatMap(([key, inner]) => leaves(inner, `${path}.${key}`))
+    : [[path, value]];
+}
+
+describe.each(readdirSync(released))('the complete values of release %s', (file) => {
+  it.each([
+    {},
+    { membership: 'static', servers: 1, persistence: { enabled: false } },
+    { backup, autoscaling: { enabled: true }, metrics: { enabled: true, dashboard: { enabled: true } } },
+  ])('render like the current defaults with --reuse-values and %j', async (values) => {
+    using copy = temporaryFolder();
+    cpSync(chart, copy.path, { recursive: true });
+    cpSync(join(released, file), join(copy.path, 'values.yaml'));
+    expect(await render(values, undefined, copy.path)).toEqual(await render(values));
+  });
+
+  it('render like the current defaults as a values file', async () => {
+    expect(await render(readYaml(join(released, file)))).toEqual(await render({}));
+  });
+});
+
+it('files/added-values.yaml has every default that the first release lacks', () => {
+  const first = new Map(leaves(readYaml(join(released, 'f2a7b08.yaml'))));
+  const current = leaves(readYaml(`${chart}/values.yaml`));
+  const added = current.filter(([path, value]) => value !== null && !first.has(path));
+  expect(new Map(leaves(readYaml(`${chart}/files/added-values.yaml`)))).toEqual(new Map(added));
+});
+
+it('a default that is removed with null stays removed', async () => {
+  const dashboard = { enabled: true, labels: { grafana_dashboard: null } };
+  const all = await render({ metrics: { enabled: true, dashboard }, networkPolicy: { metrics: null } });
+  expect(JSON.stringify(find(all, 'NetworkPolicy'))).not.toContain('7000');
+  expect(find(all, 'ConfigMap').metadata.labels).not.toHaveProperty('grafana_dashboard');
+});
+
+it('auto membership raises a short grace period, with a warning', async () => {
+  const values = { terminationGracePeriodSeconds: 30 };
+  expect((await statefulSetWith(values)).spec.template.spec.terminationGracePeriodSeconds).toBe(60);
+  expect(await notesWith(values)).toContain('terminationGracePeriodSeconds was raised from 30 to 60');
+});
+
+describe('a change to the PVC templates', () => {
+  const logs = (storage: string) => ({ persistence: { logs: { enabled: true, storage } } });
+
+  it.each<[object, object, string]>([
+    [{}, { storage: '20Gi' }, 'patch pvc datadir-myzk-zookeeper-0 datadir-myzk-zookeeper-1 datadir-'],
+    [{ membership: 'dynamic' }, { storage: '20Gi' }, '--set membership=dynamic,bootstrapServers=3,servers=3'],
+    [{}, { storage: '5Gi' }, 'fix: set storage: 10Gi'],
+    [logs('1Gi'), logs('2Gi'), 'persistence.logs.storage changes from 1Gi to 2Gi'],
+    [{}, logs('1Gi'), 'from [datadir] to [datadir datalogdir]'],
+    [{}, { storageClass: 'fast' }, 'storageClass changes from null to "fast"'],
+    [{}, { storageAccessMode: 'ReadWriteOncePod' }, 'storageAccessMode changes'],
+    [{}, { storageLabels: { tier: 'data' } }, 'storageLabels changes'],
+  ])('from %j to %j is rejected with a fix', async (before, after, text) => {
+    const outcome = await helmUpgrade(after, await statefulSetWith(before));
+    expect(outcome).toMatchObject({ status: 1, stderr: expect.stringContaining(text) });
+  });
+
+  const ephemeral = { servers: 1, persistence: { enabled: false } };
+  it.each([
+    [{}, { storage: '10240Mi' }],
+    [ephemeral, { ...ephemeral, storage: '20Gi' }],
+  ])('from %j to %j is no change', async (before, after) => {
+    expect(await helmUpgrade(after, await statefulSetWith(before))).toMatchObject({ status: 0 });
+  });
+});
+
+describe('a rollback', () => {
+  it.each([
+    ['dynamic', 5, 'static', 3, 0],
+    ['static', 5, 'static', 4, 0],
+    ['static', 3, 'dynamic', 3, 0],
+    ['static', 3, 'static', 5, 0],
+    ['static', 5, 'static', 3, 1],
+    ['static', 4, 'dynamic', 3, 1],
+  ])('from %s %i to %s %i exits with %i', async (membership, servers, toMembership, toServers, code) => {
+    const current = await render({ membership, servers });
+    const target = await render({ membership: toMembership, servers: toServers });
+    const { command, env } = find(target, 'Job').spec.template.spec.containers[0];
+    const resolve = ({ configMapKeyRef: { name, key } }: Manifest) =>
+      current.find(({ metadata }) => metadata.name === name)?.data[key];
+    const variables = env.map(({ name, value, valueFrom }: Manifest) => [name, value ?? resolve(valueFrom)]);
+    const options = { env: Object.fromEntries(variables), reject: false };
+    expect((await execa(command[0], command.slice(1), options)).exitCode).toBe(code);
+  });
+
+  it.each(['ServiceAccount', 'Role', 'RoleBinding'])('keeps the %s for terminating pods', async (kind) => {
+    expect(find(await render({}), kind).metadata.annotations).toEqual({ 'helm.sh/resource-policy': 'keep' });
+  });
+});
+
+it('names that look like numbers stay strings', async () => {
+  const name = '2024';
+  const monitor = { enabled: true, namespace: name };
+  const values = {
+    fullnameOverride: 'zk',
+    ...{ nameOverride: name, storageSubPath: name, storageClass: name, priorityClassName: name },
+    persistence: { claimName: name },
+    serviceAccount: { create: true, name },
+    auth: { users: { secretName: name, key: name } },
+    backup: { enabled: true, claimName: name },
+    metrics: { enabled: true, serviceMonitor: monitor, prometheusRule: monitor, dashboard: monitor },
+  };
+  expect(JSON.stringify(await render(values, name)).match(/"[^"]+":\[?2024\b/g)).toBeNull();
+});
+
+it('storageClass "-" disables dynamic provisioning', async () => {
+  const { spec } = await statefulSetWith({ storageClass: '-' });
+  expect(spec.volumeClaimTemplates[0].spec.storageClassName).toBe('');
+});
+
+it('long names give distinct CronJob names of at most 52 characters', async () => {
+  const nameOf = async (end: string) =>
+    find(await render({ backup, fullnameOverride: end.padStart(52, 'z') }), 'CronJob').metadata.name;
+  expect(await nameOf('a')).toHaveLength(52);
+  expect(await nameOf('a')).not.toBe(await nameOf('b'));
+});
+
+it('the disk alerts cover both volumes, whatever their names', async () => {
+  const all = await render({
+    metrics: { enabled: true, prometheusRule: { enabled: true } },
+    persistence: { claimName: 'data', logs: { enabled: true, claimName: 'wal' } },
+  });
+  expect(JSON.stringify(find(all, 'PrometheusRule'))).toContain('(data|wal)-myzk-zookeeper-[0-9]+');
+});
