@@ -1,7 +1,6 @@
 // The account the server runs as: looks it up in the password file, and drops root's privileges to it.
 import { readFileSync } from 'node:fs';
 import { errorCode, OperationalError, type Problem, status } from '../problem.ts';
-import type { Owner } from './folders.ts';
 
 declare global {
   namespace NodeJS {
@@ -10,6 +9,11 @@ declare global {
       initgroups?(user: string, extraGroup: number): void;
     }
   }
+}
+
+export interface Owner {
+  readonly uid: number;
+  readonly gid: number;
 }
 
 export interface ServerAccount extends Owner {

@@ -15,11 +15,7 @@ import {
 import { dirname, join, resolve } from 'node:path';
 import { errorCode, OperationalError, type Problem, status } from '../problem.ts';
 import { explainWriteFailure } from './access.ts';
-
-export interface Owner {
-  readonly uid: number;
-  readonly gid: number;
-}
+import { actAs, type Owner } from './accounts.ts';
 
 const asFolder = constants.O_RDONLY | constants.O_DIRECTORY | constants.O_NOFOLLOW;
 /** Without O_NONBLOCK the opening of a FIFO would wait for a writer. */
@@ -34,8 +30,14 @@ const mostLinks = 40;
  */
 export function makeFolder(path: string, owner: Owner | undefined): void {
   attempt(path, () => {
-    if (owner === undefined) makeWithParents(path);
-    else withHandles((open) => giveFolder(openPath(path, owner, open), owner, open));
+    if (owner === undefined) return makeWithParents(path);
+    try {
+      withHandles((open) => giveFolder(openPath(path, owner, open), owner, open));
+    } catch (error) {
+      // Without CAP_DAC_OVERRIDE, or on NFS, root cannot enter a directory that is private to the owner.
+      if (error instanceof OperationalError || errorCode(error) !== 'EACCES') throw error;
+      actAs(owner, () => makeWithParents(path));
+    }
   });
 }
 
@@ -92,12 +94,21 @@ function openPath(path: string, owner: Owner, open: Open): number {
       reached = '/';
       continue;
     }
-    if (stats === undefined) mkdirSync(below(folder, name));
+    if (stats === undefined) createAs(owner, below(folder, name));
     folder = open(below(folder, name), asFolder);
     reached = join(reached, name);
     if (stats === undefined) give(folder, owner);
   }
   return folder;
+}
+
+/** As the owner where possible, because root may lack CAP_CHOWN or be squashed by NFS. */
+function createAs(owner: Owner, path: string): void {
+  try {
+    actAs(owner, () => mkdirSync(path));
+  } catch {
+    mkdirSync(path);
+  }
 }
 
 function stepsOf(path: string): string[] {

@@ -54,6 +54,12 @@ describe('serves', () => {
     ],
     ['as an arbitrary user with group 0', { user: '1000670000:0' }, '1000670000'],
     ['as 1000 without capabilities and new privileges', { user: '1000', ...noPrivileges }, '1000'],
+    ['as zookeeper where root may not chown', { capDrop: ['CHOWN'] }, '1000'],
+    [
+      'as zookeeper where root may not enter the volume',
+      { capDrop: ['CHOWN', 'DAC_OVERRIDE'], tmpfs: ['/var/lib/zookeeper:uid=1000,mode=700'] },
+      '1000',
+    ],
     [
       'under all of these at once',
       { user: '1000670000:0', isReadOnly: true, tmpfs: inMemory('gid=0,mode=775'), ...noPrivileges },
