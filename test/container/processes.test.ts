@@ -160,8 +160,8 @@ describe('with a restart policy', () => {
   };
   /** Ends it as the kernel does: another process takes what memory there is, and the server is the one to go. */
   const exhaust = async (server: Container) => {
-    const script = 'echo 1000 >/proc/1/oom_score_adj; exec tail /dev/zero';
-    await server.exec(['sh', '-c', script]);
+    const script = 'echo 1000 >/proc/1/oom_score_adj; text=x; while :; do text+=$text; done';
+    await server.exec(['bash', '-c', script]);
   };
 
   const engineTime = () => docker(['info', '--format', '{{.SystemTime}}']);
