@@ -1,6 +1,7 @@
-# Four images of one build:
+# Build targets:
 #   docker build .                      ZooKeeper with the toolkit, /opt/zookeeper and /opt/zk-bootstrap
-#   docker build --target compat .      the same, with the paths that manifests of other images name
+#   docker build --target compat .      replaces the official ZooKeeper image and Bitnami's
+#   docker build --target confluent .   replaces confluentinc/cp-zookeeper
 #   docker build --target toolkit .     only /opt/zk-bootstrap, to COPY --from into your own image with glibc
 #   docker build --target official .    the official ZooKeeper image with the toolkit
 # If npm needs your own settings or certificates, pass them as secrets, which are not stored in the images:
@@ -23,7 +24,7 @@ RUN npm run build \
  && mkdir /zk-bootstrap \
  && cp -r bin dist LICENSE /zk-bootstrap \
  # The API for tests of applications is for the package.
- && find /zk-bootstrap/dist '(' -name '*.d.ts' -o -name index.js -o -type d -empty ')' -delete \
+ && find /zk-bootstrap/dist '(' -name '*.d.*ts' -o -name 'index.*js' -o -type d -empty ')' -delete \
  && chmod -R u=rwX,go=rX /zk-bootstrap
 
 # Node without symbols is a seventh smaller. An image without strip keeps them.
@@ -60,10 +61,6 @@ ENV PATH=/opt/zk-bootstrap/bin:$PATH \
     ZK_DATA_DIR=/data \
     ZK_DATA_LOG_DIR=/datalog \
     ZK_LOG_DIR=/logs \
-    ZOO_CONF_DIR= \
-    ZOO_DATA_DIR= \
-    ZOO_DATA_LOG_DIR= \
-    ZOO_LOG_DIR= \
     ZOO_TICK_TIME= \
     ZOO_INIT_LIMIT= \
     ZOO_SYNC_LIMIT= \
@@ -125,9 +122,23 @@ RUN install -d -o zookeeper -g 0 -m 775 /data /datalog /logs /bitnami/zookeeper/
  && bin=/opt/zk-bootstrap/bin scripts=/opt/bitnami/scripts/zookeeper \
  && for name in /docker-entrypoint.sh /entrypoint.sh /run.sh $scripts/entrypoint.sh $scripts/run.sh \
       /etc/confluent/docker/run /etc/confluent/docker/launch; do ln -s $bin/zk-entrypoint $name; done \
+ # Scripts call ../docker-entrypoint.sh from the working directory.
+ && ln -s $bin/zk-entrypoint /opt/docker-entrypoint.sh \
  && ln -s $bin/zk-gen-config $scripts/setup.sh \
  && ln -s $bin/zk-gen-config /etc/confluent/docker/configure \
  && ln -s $bin/zk-ok $scripts/healthcheck.sh
+COPY --chmod=755 docker/compat/ /usr/local/bin/
+# For startup scripts. src/dialects/image-environment.ts distinguishes these values from the operator's.
+ENV ZOO_CONF_DIR=/conf \
+    ZOO_DATA_DIR=/data \
+    ZOO_DATA_LOG_DIR=/datalog \
+    ZOO_LOG_DIR=/logs
 VOLUME /data /datalog /logs
+
+# Compose reattaches Confluent's anonymous volumes only if the image declares the same paths. compat cannot declare
+# them: they would hide the data in a volume that is mounted at /var/lib/zookeeper.
+FROM compat AS confluent
+RUN install -d -o zookeeper -g 0 -m 775 /var/lib/zookeeper/data /var/lib/zookeeper/log /etc/zookeeper/secrets
+VOLUME /var/lib/zookeeper/data /var/lib/zookeeper/log /etc/zookeeper/secrets
 
 FROM server AS final

@@ -12,6 +12,7 @@ import {
   type JvmEnvironment,
   scriptFlags,
 } from './jvm-flags.ts';
+import type { LoginModule } from './login-modules.ts';
 
 /** The settings, and the machine that the server runs on. */
 export interface MachineFacts {
@@ -27,6 +28,8 @@ export interface MachineFacts {
   readonly classArchive: ClassArchive | undefined;
   /** Whether the metrics provider of the extra lines is installed; undefined when there is none, or that is unknown. */
   readonly hasMetricsProvider: boolean | undefined;
+  /** Modules that the operator's JAAS file requires and no installed jar contains. */
+  readonly missingLoginModules?: readonly LoginModule[];
   readonly jvmEnvironment: JvmEnvironment;
   readonly environmentScript: EnvironmentScript | undefined;
   /** The container's memory limit, undefined when there is none. */

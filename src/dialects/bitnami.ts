@@ -3,12 +3,13 @@
 import type { Line } from '../ensemble/server-lines.ts';
 import type { Result } from '../settings/kind.ts';
 import { type Dialect, line, mebibytes, portsAndRole, type Variable, zkServerVariables } from './dialect.ts';
+import { layouts } from './layout.ts';
 
 const isYes = (text: string) => /^(?:yes|true|1)$/i.test(text);
 const yesOrNo = (text: string): Result<string> => ({ ok: true, value: String(isYes(text)) });
 
 const expectedMembers =
-  'members separated by commas, semicolons or blanks, all HOST:SERVER_PORT:ELECTION_PORT or all with ::ID behind it, in one line';
+  'members separated by commas, semicolons or spaces, all HOST:SERVER_PORT:ELECTION_PORT or all followed by ::ID, on one line';
 
 const memberPattern = new RegExp(`^([\\w.-]{1,253}|\\[[0-9a-f:.]+\\])(${portsAndRole})$`, 'i');
 
@@ -35,7 +36,7 @@ const flag = { convert: yesOrNo, example: 'yes', isDecisive: true } as const;
 
 const security = (what: string): Variable => ({
   becomes: 'security',
-  what: `switches on ${what}`,
+  what: `enables ${what}`,
   isOff: (text) => !isYes(text),
   off: 'no',
   isDecisive: true,
@@ -43,7 +44,7 @@ const security = (what: string): Variable => ({
 /** Without it, older releases do not start unless authentication is switched on. */
 const openAccess: Variable = {
   becomes: 'security',
-  what: 'asks for authentication',
+  what: 'requires authentication',
   isOff: isYes,
   off: 'yes',
   isDecisive: true,
@@ -59,7 +60,6 @@ function tlsStores(scope: string): Record<string, Variable> {
   );
 }
 
-const dataFolder = '/bitnami/zookeeper/data';
 const localAdminServer: readonly Line[] = [
   ['admin.enableServer', 'false'],
   ['admin.serverAddress', '127.0.0.1'],
@@ -82,8 +82,7 @@ export const bitnami: Dialect = {
   },
   // The newest releases, which read ALLOW_EMPTY_PASSWORD, switch the admin server off.
   defaultLines: (isGiven) => [
-    ['dataDir', dataFolder],
-    ['dataLogDir', dataFolder],
+    ...Object.entries(layouts.bitnami),
     ...(isGiven('ALLOW_EMPTY_PASSWORD') ? localAdminServer : []),
   ],
   // The owner of its files, which then can go back to it.

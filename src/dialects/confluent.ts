@@ -2,6 +2,7 @@
 import type { Line } from '../ensemble/server-lines.ts';
 import type { Result } from '../settings/kind.ts';
 import { type Dialect, javaBoolean, line, portsAndRole, type Variable } from './dialect.ts';
+import { layouts } from './layout.ts';
 
 const memberPattern = new RegExp(`^(?:[\\w.-]{1,253}|\\[[0-9a-f:.]+\\])${portsAndRole}$`, 'i');
 const expectedMembers = 'members separated by semicolons, each HOST:SERVER_PORT:ELECTION_PORT';
@@ -32,7 +33,7 @@ const ignored: Variable = { becomes: 'ignored', isDecisive: true };
 
 const security = (what: string): Variable => ({
   becomes: 'security',
-  what: `switches on ${what}`,
+  what: `enables ${what}`,
   isOff: (text) => text.toLowerCase() === 'false',
   off: 'false',
   isDecisive: true,
@@ -64,10 +65,7 @@ export const confluent: Dialect = {
   writesAlways: true,
   members: { variable: 'ZOOKEEPER_SERVERS', isDecisive: () => true },
   jvmVariables: ['KAFKA_OPTS'],
-  defaultLines: () => [
-    ['dataDir', '/var/lib/zookeeper/data'],
-    ['dataLogDir', '/var/lib/zookeeper/log'],
-  ],
+  defaultLines: () => Object.entries(layouts.confluent),
   constants: {},
   differences: [
     { setting: 'purgeInterval', there: '0' },

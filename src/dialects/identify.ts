@@ -17,7 +17,7 @@ export interface Machine {
     | {
         readonly path: string;
         readonly myId: string | undefined;
-        /** The transaction logs are beside the snapshots, and there are none in the folder that is theirs by default. */
+        /** The transaction logs belong in the data directory instead of the image's default directory. */
         readonly keepsLogsWithSnapshots: boolean;
       }
     | undefined;

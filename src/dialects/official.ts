@@ -8,7 +8,7 @@ const host = String.raw`(?:\[[0-9a-f:.]+\]|[\w.-]{1,253})`;
 const memberPattern = new RegExp(`^${host}${portsAndRole}(?:;(?:(?:${host}:)?\\d{1,5})?){0,2}$`, 'i');
 
 const expectedMembers =
-  'members separated by blanks, each server.ID=HOST:SERVER_PORT:ELECTION_PORT;CLIENT_PORT';
+  'members separated by spaces, each server.ID=HOST:SERVER_PORT:ELECTION_PORT;CLIENT_PORT';
 
 /** Words of key=value; the last of two with one key counts, as in a Properties file. */
 function lines(text: string, expected: string): Result<readonly Line[]> {
@@ -81,7 +81,7 @@ export const official: Dialect = {
     ZOO_4LW_COMMANDS_WHITELIST: line('4lw.commands.whitelist'),
     ZOO_CFG_EXTRA: {
       becomes: 'lines',
-      read: (text) => lines(text, 'words of key=value separated by blanks'),
+      read: (text) => lines(text, 'key=value pairs separated by spaces'),
       example: 'snapCount=50000 globalOutstandingLimit=2000',
       isDecisive: true,
     },

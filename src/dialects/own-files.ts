@@ -86,7 +86,7 @@ export function flagsNotGiven(path: string): Problem {
     id: 'flags-not-given',
     severity: 'warning',
     subject: path,
-    message: `${path} is used as it is, and zk-gen-config cannot give the server -Dzookeeper.db.autocreate=false; a server that lost its volume could vote`,
+    message: `${path} is user-supplied, so zk-gen-config cannot pass -Dzookeeper.db.autocreate=false; a server that lost its volume could vote`,
     fix: 'start the server with zk-entrypoint instead',
   };
 }
@@ -102,7 +102,7 @@ function flagsDropped(path: string): Problem {
     id: 'java-env-drops-flags',
     severity: 'error',
     subject: path,
-    message: `${path} sets SERVER_JVMFLAGS without what it has; the server would start without -Dzookeeper.db.autocreate=false, and vote with an empty volume`,
+    message: `${path} overwrites SERVER_JVMFLAGS; the server would start without -Dzookeeper.db.autocreate=false, and vote with an empty volume`,
     fix: `write JVMFLAGS="$JVMFLAGS ..." in it instead, or SERVER_JVMFLAGS="$SERVER_JVMFLAGS ..."`,
   };
 }
@@ -122,7 +122,7 @@ function checkLine([key, value]: ExtraLine, path: string, version: string | unde
   switch (found.kind) {
     case 'jvm':
       return idle(
-        'has no effect: the server reads it from a flag of the JVM alone',
+        'has no effect: the server reads it only from a JVM flag',
         `remove the line and set ${table.jvmFlags.env}=-D${found.property}=${value}`,
       );
     case 'newer':
@@ -132,9 +132,9 @@ function checkLine([key, value]: ExtraLine, path: string, version: string | unde
     case 'unknown':
       return found.nearest === undefined
         ? idle(
-            'is read by no ZooKeeper; it becomes a system property, which only a plug-in would read',
+            'is not a ZooKeeper key; it becomes a system property, which only a plug-in would read',
             'check its spelling',
           )
-        : idle('is read by no ZooKeeper', `write ${found.nearest}=${value} in ${path}`);
+        : idle('is not a ZooKeeper key', `write ${found.nearest}=${value} in ${path}`);
   }
 }

@@ -10,8 +10,8 @@ export function refuseBeside(path: string, { title }: Dialect, shownBy: readonly
     id: 'existing-zoo-cfg',
     severity: 'error',
     subject: path,
-    message: `${path} was not written by this toolkit, so it is used as it is; but because of ${names} the image before was the ${title} image, which wrote its configuration from variables at every start`,
-    fix: `move ${path} away, or unset the variables of the ${title} image`,
+    message: `the user-supplied ${path} conflicts with ${names}: the ${title} image always generated its configuration from variables`,
+    fix: `remove ${path}, or unset the ${title} variables`,
   };
 }
 
@@ -20,8 +20,8 @@ export function contradicted(path: string, given: readonly string[]): Problem {
     id: 'existing-zoo-cfg',
     severity: 'error',
     subject: path,
-    message: `${path} was not written by this toolkit, so it is used as it is; but ${given.join(', ')} ${given.length > 1 ? 'are' : 'is'} given too, which the file has otherwise or not at all`,
-    fix: `write it to ${path} and unset the variable; or, to have the file written from the settings, move it away`,
+    message: `${given.join(', ')} ${given.length > 1 ? 'conflict' : 'conflicts'} with the user-supplied ${path}, where the value is missing or different`,
+    fix: `add the value to ${path} and unset the variable, or remove the file so that it is generated`,
   };
 }
 
@@ -30,7 +30,7 @@ export function incomplete(path: string, missing: readonly string[]): Problem {
     id: 'zoo-cfg-incomplete',
     severity: 'error',
     subject: path,
-    message: `${path} has no ${missing.join(' and no ')}; the server would not start, or serve nobody`,
+    message: `${path} has no ${missing.join(' and no ')}; the server would not start or would not accept clients`,
     fix: `add ${missing.map((key) => `${key}=${examples[key]}`).join(', ')} to ${path}`,
   };
 }
@@ -60,19 +60,18 @@ export function unprotected(path: string): Problem {
     id: 'zoo-cfg-unprotected',
     severity: 'error',
     subject: path,
-    message: `${path} has db.autocreate=true, which overrules the flag of this toolkit; a server that lost its volume could outvote those that have the data`,
+    message: `${path} has db.autocreate=true, which disables data loss protection; a server that lost its volume could outvote those that have the data`,
     fix: `remove db.autocreate from ${path}`,
   };
 }
 
 export function adopted(path: string, idle: readonly string[]): Problem {
-  const others =
-    idle.length > 0 ? `; beside it ${idle.join(', ')} ${idle.length > 1 ? 'have' : 'has'} no effect` : '';
+  const others = idle.length > 0 ? `; ${idle.join(', ')} ${idle.length > 1 ? 'have' : 'has'} no effect` : '';
   return {
     id: 'zoo-cfg-adopted',
     severity: 'note',
     subject: path,
-    message: `${path} was not written by this toolkit and is used as it is, with -Dzookeeper.db.autocreate=false${others}`,
-    fix: 'none needed; docs/migrating.md has what is checked, and what can be given as well',
+    message: `using the user-supplied ${path} unchanged, with -Dzookeeper.db.autocreate=false${others}`,
+    fix: 'none needed; zk-gen-config --explain shows the settings read from the file',
   };
 }

@@ -52,8 +52,8 @@ function open(
     id: 'security-not-supported',
     severity: 'error',
     subject: name,
-    message: `${name}=${redact(text)} ${what} in the ${title} image, which the variable does not do here; everybody could connect to the server`,
-    fix: `configure it with ${table.tlsDir.env}, ${table.quorumTlsDir.env}, ${table.saslUsers.env} or ${table.quorumPassword.env} (docs/tls.md), then ${name}=${off}; without that, ${name}=${off} only if everybody may connect`,
+    message: `${name}=${redact(text)} ${what} in the ${title} image, but is not supported here; the server would run unprotected`,
+    fix: `configure it with ${table.tlsDir.env}, ${table.quorumTlsDir.env}, ${table.saslUsers.env} or ${table.quorumPassword.env}, then set ${name}=${off}`,
   };
 }
 
@@ -63,8 +63,8 @@ export function secureOnly({ members: { variable }, title }: Dialect): Problem {
     id: 'security-not-supported',
     severity: 'error',
     subject: variable,
-    message: `${variable} has no client port, so the ${title} image served TLS clients alone; everybody could connect to the plain port, ${table.clientPort.default}`,
-    fix: `add ;${table.clientPort.default} to each member, and set ${table.tlsDir.env}, with which the plain port listens on loopback only (docs/tls.md)`,
+    message: `${variable} has no client port, so the ${title} image served only TLS clients; any client could now connect to plaintext port ${table.clientPort.default}`,
+    fix: `add ;${table.clientPort.default} to each member, and set ${table.tlsDir.env}, which restricts the plaintext port to loopback`,
   };
 }
 
@@ -77,7 +77,7 @@ function refusedText(
     id: 'variable-misleads-server',
     severity: 'error',
     subject: name,
-    message: `${name} is ${quote(text)}, but ${quote(unless)} is written; ${consequence}`,
+    message: `${name} is ${quote(text)}, but the generated file is ${quote(unless)}; ${consequence}`,
     fix: `unset ${name}`,
   };
 }
@@ -106,7 +106,7 @@ export function notRead(names: readonly string[]): Problem {
     severity: 'warning',
     subject,
     message: `${subject} ${names.length > 1 ? 'belong' : 'belongs'} to another image and ${names.length > 1 ? 'have' : 'has'} no effect`,
-    fix: `use the settings of docs/settings.md instead, or, to have the variables of that image read, ${table.dialect.env}`,
+    fix: `use the equivalent ZK_ variables, or set ${table.dialect.env} to official, bitnami or confluent`,
   };
 }
 
@@ -116,8 +116,8 @@ export function withoutEffect(names: readonly string[], { title }: Dialect): Pro
     id: 'foreign-variables-ignored',
     severity: 'note',
     subject,
-    message: `${subject}: without effect here, or already in the ${title} image`,
-    fix: 'none needed; docs/migrating.md has the reason for each',
+    message: `ignoring ${subject} while replacing the ${title} image`,
+    fix: 'none needed; you can remove the variables after the migration',
   };
 }
 
@@ -128,7 +128,7 @@ export function different(dialect: Dialect, shownBy: readonly string[], words: r
     id: 'dialect-differs',
     severity: 'note',
     subject,
-    message: `${subject} is ${dialect.name}${reason}: the variables of the ${dialect.title} image are read; safer than there: ${words.join(', ')}`,
-    fix: 'none needed; a setting that is given has its value, as docs/migrating.md shows',
+    message: `${subject} is ${dialect.name}${reason}: reading the ${dialect.title} image's variables; changed defaults: ${words.join(', ')}`,
+    fix: 'none needed; to restore a previous default, set it explicitly',
   };
 }

@@ -8,6 +8,7 @@ import { collectLines, settingOf } from './collect.ts';
 import { type Dialect, type DialectName, zkServerVariables } from './dialect.ts';
 import { identify, type Machine } from './identify.ts';
 import { serverVariables, wordsOfJvm } from './jvm-words.ts';
+import { layouts } from './layout.ts';
 import { adopt, type OwnZooCfg, outrankedSettings } from './own-zoo-cfg.ts';
 import { refuseBeside } from './own-zoo-cfg-problems.ts';
 import {
@@ -103,11 +104,16 @@ function translateBeside(zooCfg: OwnZooCfg, variables: Variables): Draft {
 }
 
 function translateFrom(dialect: Dialect, variables: Variables): Draft {
-  const { given, shownBy, texts, refusedOnes } = variables;
+  const { given, shownBy, texts, refusedOnes, layout } = variables;
   const { title } = dialect;
   const { lines, refusals, idle } = collectLines(dialect, texts, given.environment);
   const settled = settle(lines, title);
   const found = new Map([...settled.settings, ...wordsOfJvm(texts, title), ...variables.origins]);
+  if (layout && layout !== layouts[dialect.name] && found.get('dataDir')?.source === 'default') {
+    for (const name of ['dataDir', 'dataLogDir'] as const)
+      if (found.get(name)?.source === 'default')
+        found.set(name, originOf(table[name].env, layout[name], [], undefined));
+  }
   const list = dialect.members.variable;
   return {
     translated: { settings: found, variables: {} },
@@ -179,7 +185,7 @@ function overriddenBy(given: Given, origins: Origins): readonly string[] {
 function differences({ differences: all }: Dialect, given: Given, origins: Origins): readonly string[] {
   return all
     .filter(({ setting }) => !origins.has(setting) && !givenOrigin(setting, given))
-    .map(({ setting, there }) => `${rowOf(setting).env}=${defaultText(rowOf(setting))} (there ${there})`);
+    .map(({ setting, there }) => `${rowOf(setting).env}=${defaultText(rowOf(setting))} (was ${there})`);
 }
 
 function rowOf(name: SettingName): Row {

@@ -33,8 +33,8 @@ export function unknownVariables(environment: Environment): readonly Problem[] {
         id: 'unknown-variable',
         severity: 'warning',
         subject: name,
-        message: `${name} is ${isOwn ? 'not a setting' : 'no variable of another image'} and has no effect`,
-        fix: like === undefined ? 'remove it; docs/settings.md lists every variable' : `use ${like} instead`,
+        message: `${name} is ${isOwn ? 'not a setting' : 'not a variable of a supported image'} and has no effect`,
+        fix: like === undefined ? 'remove it, or check its spelling' : `use ${like} instead`,
       };
     });
 }

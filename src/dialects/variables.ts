@@ -3,9 +3,12 @@
 import type { Problem } from '../problem.ts';
 import type { Given, Origin, Translated } from '../settings/given.ts';
 import { type SettingName, table } from '../settings/table.ts';
+import type { Host } from '../system/host.ts';
 import { type Choice, chooseDialect } from './choose.ts';
 import { type Refusals, refused } from './collect.ts';
 import type { Dialect } from './dialect.ts';
+import { hasOfficialDirectories, withoutImageDirectories } from './image-environment.ts';
+import type { Storage } from './layout.ts';
 import { refusedVariables } from './reports.ts';
 import { originOf } from './settle.ts';
 import { type Text, textsOf } from './texts.ts';
@@ -22,11 +25,17 @@ export interface Variables extends Choice {
   readonly refusedOnes: readonly Problem[];
 }
 
-export function readVariables(given: Given): Variables {
-  const choice = chooseDialect(given);
+export function readVariables(raw: Given, host: Host, storage: Storage): Variables {
+  const choice = chooseDialect(raw, host, storage);
   const { dialect } = choice;
+  const given = { ...raw, environment: withoutImageDirectories(raw.environment, storage) };
   const texts = dialect ? textsOf(dialect, given) : [];
   const single = dialect ? readSingle(dialect, texts) : { origins: new Map(), refusals: new Map() };
+  // A volume does not imply that this image has the other image's configuration and log directories.
+  if (choice.isInferred && !hasOfficialDirectories(raw.environment)) {
+    for (const name of ['confDir', 'logDir'] as const)
+      if (single.origins.get(name)?.source === 'default') single.origins.delete(name);
+  }
   return {
     ...choice,
     given,
@@ -40,7 +49,7 @@ export function readVariables(given: Given): Variables {
 function readSingle(
   dialect: Dialect,
   texts: readonly Text[],
-): { readonly origins: ReadonlyMap<SettingName, Origin>; readonly refusals: Refusals } {
+): { readonly origins: Map<SettingName, Origin>; readonly refusals: Refusals } {
   const origins = new Map<SettingName, Origin>();
   const refusals = new Map<SettingName, Problem>();
   const assume = (setting: SettingName, text: string) =>

@@ -26,6 +26,7 @@ import { findInstallation, hasClass } from '../zookeeper/installation.ts';
 import { readClassArchive } from '../zookeeper/read-class-archive.ts';
 import type { Facts } from './facts.ts';
 import { readIfThere } from './named-files.ts';
+import { missingLoginModules } from './read-login-modules.ts';
 import { readSettings } from './read-settings.ts';
 
 declare const TOOLKIT_VERSION: string;
@@ -49,7 +50,7 @@ export function gather(
   const { classArchive } = values;
   const provider = metricsProviderOf(settings);
   const account = uid === 0 ? findAccount(values.user) : undefined;
-  const facts: Facts = {
+  const found: Facts = {
     ...start,
     host,
     unknownVariables: [...translation.problems, ...unknownVariables(environment)],
@@ -76,6 +77,7 @@ export function gather(
     toolkit: TOOLKIT_VERSION,
     time: new Date().toISOString(),
   };
+  const facts = { ...found, missingLoginModules: missingLoginModules(found, environment) };
   const begins =
     given.values.membership === 'auto' && stateOf(start.volume).history?.membership !== 'dynamic';
   return begins && againstDynamic(situationOf(facts)).length > 0 ? withStaticList(facts) : facts;

@@ -3,6 +3,8 @@
 // the server may be on the volume.
 import { join } from 'node:path';
 import type { Machine } from '../dialects/identify.ts';
+import { noStorage, type Storage } from '../dialects/layout.ts';
+import { checkLayout } from '../dialects/layout-problems.ts';
 import type { OwnFiles } from '../dialects/own-files.ts';
 import type { OwnZooCfg } from '../dialects/own-zoo-cfg.ts';
 import { type Draft, type Translation, translate, untranslated } from '../dialects/translate.ts';
@@ -11,13 +13,16 @@ import { isGenerated, isReplaceable } from '../dialects/zoo-cfg-author.ts';
 import { fullNameOf, readNames } from '../ensemble/identity.ts';
 import { withSingleServer } from '../ensemble/single-server.ts';
 import { isLinkToVolume } from '../membership/stored/read.ts';
+import type { Given } from '../settings/given.ts';
 import { resolve, type Settings } from '../settings/resolve.ts';
 import { byteOrderMark, readBytes } from '../system/files.ts';
 import type { Host } from '../system/host.ts';
-import { hasData } from '../volume/contents.ts';
+import { hasData, type Volume } from '../volume/contents.ts';
+import { parseHistory } from '../volume/history.ts';
 import { readVolume } from '../volume/read.ts';
 import { readProperties } from '../zookeeper/properties.ts';
 import { readIfThere, readNamedFile, readNamedFiles } from './named-files.ts';
+import { readStorage } from './read-storage.ts';
 
 export interface ReadSettings {
   readonly settings: Settings;
@@ -33,18 +38,32 @@ export function readSettings(
   host: Host,
 ): ReadSettings {
   const given = { flags, environment, files: readNamedFiles(environment) };
-  const variables = readVariables(given);
-  const { confDir } = resolve({ ...given, translated: variables.translated }).values;
-  const { draft, ownFiles } = translateBeside(readOwnFiles(confDir), variables);
+  const storage = readStorage();
+  const { variables, draft, ownFiles } = detectImage(given, host, storage);
   const translation = draft
-    ? draft.complete(lookAround(host, resolve({ ...given, translated: draft.translated })))
+    ? draft.complete(lookAround(host, resolve({ ...given, translated: draft.translated }), storage))
     : untranslated(variables);
+  const settings = withSingleServer(resolve({ ...given, translated: translation }), host);
+  const isDefault = !ownFiles && !variables.problem && settings.origins.dataDir?.source === 'default';
+  const layoutProblems = isDefault ? checkLayout(settings.values, variables, storage) : [];
   return {
-    settings: withSingleServer(resolve({ ...given, translated: translation }), host),
+    settings: { ...settings, problems: [...settings.problems, ...layoutProblems] },
     ownSettings: resolve(given),
     translation,
     ownFiles,
   };
+}
+
+/** A user-supplied zoo.cfg names its own directories, so data and mounts must not select a dialect that overlooks it. */
+function detectImage(given: Given, host: Host, storage: Storage) {
+  const withFiles = (variables: Variables) => {
+    const { confDir } = resolve({ ...given, translated: variables.translated }).values;
+    return { variables, ...translateBeside(readOwnFiles(confDir), variables) };
+  };
+  const detected = withFiles(readVariables(given, host, storage));
+  if (detected.ownFiles || !detected.variables.isInferred) return detected;
+  const byVariables = withFiles(readVariables(given, host, noStorage));
+  return byVariables.ownFiles ? byVariables : detected;
 }
 
 /** What is in the conf folder, unless this toolkit has written it. */
@@ -90,17 +109,26 @@ function entriesOf(text: string) {
 const nowhere = { hostName: undefined, volume: undefined };
 
 /** The host and the volume, where the settings have them. */
-function lookAround(host: Host, settings: Settings): Machine {
+function lookAround(host: Host, settings: Settings, storage: Storage): Machine {
   const { dataDir, dataLogDir } = settings.values;
   const names = readNames(host, settings);
   const { volume } = readVolume(dataDir, dataLogDir);
-  const hasOwnLogs = hasData(readVolume(dataLogDir, dataLogDir).volume);
+  const logs = storage(dataLogDir);
+  // Transaction logs outside the only mounted volume would be lost with the container.
+  const hasOneVolume = storage(dataDir).mount.kind === 'explicit' && logs.mount.kind !== 'explicit';
+  const sharesVolume = hasOneVolume && !logs.isManaged && !mayHaveSeparateLogs(volume);
   return {
     hostName: fullNameOf(names),
     volume: {
       path: dataDir,
       myId: volume.myId,
-      keepsLogsWithSnapshots: volume.misplaced === 'transaction logs' && !hasOwnLogs,
+      keepsLogsWithSnapshots: !logs.hasData && (volume.misplaced === 'transaction logs' || sharesVolume),
     },
   };
+}
+
+/** False for an empty volume, and if the history shows that the last start had no separate log directory. */
+function mayHaveSeparateLogs(volume: Volume): boolean {
+  const history = parseHistory(volume.history);
+  return hasData(volume) && !(history?.volumeId && history.started.before.logFolderMs === null);
 }

@@ -1,135 +1,165 @@
-// The problems of moving from another image: its variables, its configuration file, the places of its data.
+// Problems of migrating from another image: its variables, its configuration file and its data directories.
 import type { ProblemPages } from './page.ts';
 
 export const dialects = {
   'dialect-ambiguous': {
     severity: 'error',
-    title: 'The variables belong to more than one image',
+    title: 'The environment variables belong to more than one image',
     meaning:
-      'Whichever ran before ignored half of them. With all of them the ids or the members could differ from those of the volume.',
-    fix: 'Set ZK_DIALECT to the image that ran before: official, bitnami or confluent. The variables that it ignored are then ignored here, and named in a note. Or remove them. ZK_DIALECT=none reads none of them.',
+      'The previous image ignored some of them, and the volumes do not show which. Applying all of them could change the server ID or the member list.',
+    fix: "Set ZK_DIALECT to the previous image (official, bitnami or confluent), or remove the other image's variables. ZK_DIALECT=none ignores all of them.",
   },
   'dialect-differs': {
     severity: 'note',
-    title: 'The variables of another image are read, as that image reads them',
-    meaning:
-      'The note names those that show which image it is, and the defaults that stay those of this toolkit.',
-    fix: 'Nothing to do. To have another value than the default, set the variable of the image or that of this toolkit, such as ZK_PURGE_INTERVAL=0; docs/migrating.md lists what differs.',
+    title: "Another image's environment variables are in use",
+    meaning: "The note shows how the image was detected, and which defaults differ from that image's.",
+    fix: 'Nothing to do. To restore a previous default, set it explicitly, for example ZK_PURGE_INTERVAL=0. If the wrong image was detected, set ZK_DIALECT.',
   },
   'foreign-variables-ignored': {
     severity: 'note',
-    title: 'Variables of another image have no effect',
+    title: "Some of another image's variables have no effect",
     meaning:
-      'That image did not read them either, what they control does not exist here or is switched off, or a variable of this toolkit gives the same setting.',
-    fix: 'Nothing to do. Remove them from the manifest after the move.',
+      'The previous image also ignored them, the feature is unavailable or disabled, or a ZK_ variable overrides them.',
+    fix: 'Nothing to do. You can remove them after the migration.',
   },
   'foreign-variables-not-read': {
     severity: 'warning',
-    title: 'Variables of another image (ZOO_..., ZOOKEEPER_..., KAFKA_...) are set and not read',
+    title: "Another image's variables (ZOO_..., ZOOKEEPER_..., KAFKA_...) are ignored",
     meaning:
-      'ZK_REPLICAS, ZK_SERVERS or ZK_MY_ID is set, or none of them shows which image is meant. So the settings have their defaults.',
-    fix: 'Set the settings of this toolkit instead and remove the variables. Or set ZK_DIALECT to the image whose variables they are; docs/migrating.md has the procedure.',
+      'Either ZK_REPLICAS, ZK_SERVERS or ZK_MY_ID is set, or the previous image could not be detected.',
+    fix: 'Replace them with ZK_ variables, or set ZK_DIALECT to official, bitnami or confluent.',
   },
   'foreign-file-unreadable': {
     severity: 'warning',
-    title: 'The file that NAME_FILE of the Bitnami image names cannot be read',
-    meaning: 'As in that image, NAME or its default counts.',
-    fix: 'Check the path, and that the ConfigMap or Secret is mounted and readable for the user of the container; or unset NAME_FILE.',
+    title: 'The file in a Bitnami NAME_FILE variable cannot be read',
+    meaning: 'As in the Bitnami image, NAME or its default is used instead.',
+    fix: "Check the path, and that the container's user can read the mounted ConfigMap or Secret. Otherwise unset NAME_FILE.",
   },
   'security-not-supported': {
     severity: 'error',
-    title: 'A variable of another image asks for TLS or SASL, which it does not switch on here',
-    without: 'the server starts open: everybody who reaches the port can read and write everything.',
-    fix: 'Configure the same here, as docs/tls.md shows: ZK_TLS_DIR and ZK_QUORUM_TLS_DIR for certificates as PEM files, ZK_SASL_USERS and ZK_QUORUM_PASSWORD for passwords; then set the variable to the text that the message names, or remove it. Key stores are lines of ZK_EXTRA_CONFIG (ssl.keyStore.location and so on) with ZK_SECURE_CLIENT_PORT.',
+    title: "Another image's TLS or SASL variable is not supported",
+    without: 'the server starts without authentication or encryption.',
+    fix: 'Configure PEM certificates with ZK_TLS_DIR and ZK_QUORUM_TLS_DIR, and passwords with ZK_SASL_USERS and ZK_QUORUM_PASSWORD. Then disable or remove the variable. To keep Java keystores, set ZK_SECURE_CLIENT_PORT and add ssl.keyStore.location and related keys to ZK_EXTRA_CONFIG.',
+  },
+  'login-module-not-found': {
+    severity: 'error',
+    title: 'The JAAS file requires a Kafka login module that is not installed',
+    meaning: "The Confluent image includes Kafka's jars. This image includes only ZooKeeper's.",
+    without: 'the server exits with "No LoginModule found".',
+    fix: 'Replace the class name with org.apache.zookeeper.server.auth.DigestLoginModule in the section that the message names. Keep the options. Clients need no change, because ZooKeeper uses DIGEST-MD5 with either module.',
   },
   'variable-misleads-server': {
     severity: 'error',
-    title: 'ZOOCFG makes zkServer.sh read another file than the zoo.cfg of this toolkit',
-    fix: 'Unset ZOOCFG. The name of the file makes no difference to the server.',
+    title: 'ZOOCFG makes zkServer.sh ignore the generated zoo.cfg',
+    fix: 'Unset ZOOCFG.',
   },
   'id-differs-from-volume': {
     severity: 'error',
-    title: 'The id in a variable of another image is not the id on the volume',
+    title: "The server ID in another image's variable does not match myid on the volume",
     meaning:
-      'The official and the Bitnami image ran with the id of the volume and ignored the variable; the Confluent image overwrote myid.',
-    without: 'two servers can run with one id, and acknowledge writes that get lost.',
-    fix: 'Find out which server the volume belongs to. If it is that of another server, attach the right one. If this server has always run with the volume, set the variable to the id in myid.',
+      'The official and Bitnami images used myid and ignored the variable. The Confluent image overwrote myid.',
+    without: 'two servers can run with the same ID and lose acknowledged writes.',
+    fix: 'If the volume belongs to another server, attach the correct volume. If this server has always used it, set the variable to the ID in myid.',
   },
   'wildcard-of-other-member': {
     severity: 'error',
-    title: 'Another server has 0.0.0.0 as its host',
-    meaning: 'It can stand for the server itself, in its own list only.',
+    title: "A peer's host in the member list is 0.0.0.0",
+    meaning: 'A server can use 0.0.0.0 only for its own entry.',
     without:
-      'the server connects to itself instead, and an ensemble of three tolerates no loss, or never has a leader.',
-    fix: 'Give all servers the same list with the names of all; or each its own list, with 0.0.0.0 for itself only.',
+      'the server connects to itself instead of the peer, and the ensemble loses its fault tolerance or never elects a leader.',
+    fix: "Replace 0.0.0.0 with the peer's hostname.",
   },
   'existing-zoo-cfg': {
     severity: 'error',
-    title: 'There is a zoo.cfg of your own, and settings that it contradicts',
+    title: 'Settings conflict with a user-supplied zoo.cfg',
     meaning:
-      'A zoo.cfg that this toolkit has not written is used as it is. Either a setting has another value than the file, or the variables are those of the Confluent image, which writes its configuration from them at every start.',
-    fix: 'Decide for one of the two. To keep the file, write the value into it and unset the setting. To have the file written from settings, move it away; then the members are in ZK_SERVERS or ZK_REPLICAS, and keys without a setting in ZK_EXTRA_CONFIG. The settings of the heap, the JVM, the id, the user and the ensemble state are used beside a file.',
+      'A user-supplied zoo.cfg is never modified. Either a setting differs from the file, or Confluent variables are set; that image always generated its configuration.',
+    fix: 'To keep the file, add the value to it and unset the setting. To generate the file, remove it, set ZK_SERVERS or ZK_REPLICAS, and move keys that have no setting to ZK_EXTRA_CONFIG. Heap, JVM, server ID, user and ensemble state settings can be combined with a file.',
   },
   'zoo-cfg-adopted': {
     severity: 'note',
-    title: 'A zoo.cfg of your own is used as it is',
+    title: 'A user-supplied zoo.cfg is used unchanged',
     meaning:
-      'Nothing in the conf folder is changed. Members, ports and folders are checked against the volume like settings, and the flag -Dzookeeper.db.autocreate=false keeps a server that lost its volume from voting.',
-    fix: 'Nothing to do. The variables that the message names have no effect beside the file and can be removed. zk-gen-config --explain shows every setting that the file gives.',
+      'Its members, ports and directories are validated against the volume. The flag -Dzookeeper.db.autocreate=false prevents a server that lost its volume from voting.',
+    fix: 'Nothing to do. You can remove the variables that the note lists. zk-gen-config --explain shows the settings read from the file.',
   },
   'zoo-cfg-incomplete': {
     severity: 'error',
-    title: 'A zoo.cfg of your own lacks a key',
+    title: 'A user-supplied zoo.cfg lacks a required key',
     meaning:
-      'ZooKeeper does not start without dataDir, nor with several servers without initLimit and syncLimit. Without clientPort, or a client port behind the semicolon of the own server line, it listens for no client.',
+      "ZooKeeper requires dataDir, and an ensemble also requires initLimit and syncLimit. The client port must be in clientPort or after the semicolon in this server's line.",
     fix: 'Add the key to the file.',
   },
   'zoo-cfg-unprotected': {
     severity: 'error',
-    title: 'A zoo.cfg of your own has db.autocreate=true, which lets empty servers vote',
-    without: 'servers that lost their volumes can outvote the one that has the data, which is then deleted.',
-    fix: 'Remove the line. It goes before the flag of the JVM that this toolkit adds.',
+    title: 'A user-supplied zoo.cfg sets db.autocreate=true, which lets empty servers vote',
+    without: 'servers that lost their volumes can outvote the server with the data, which causes data loss.',
+    fix: 'Remove the line. It overrides the JVM flag that protects the data.',
   },
   'zoo-cfg-keys-without-effect': {
     severity: 'warning',
-    title: 'The installed ZooKeeper does not read some keys of a zoo.cfg of your own',
-    meaning: 'They are misspelt, belong to a newer or an older version, or work only as flags of the JVM.',
-    fix: 'Correct or remove them. A key that works only as a flag goes into ZK_JVM_FLAGS, such as -Djute.maxbuffer=4194304.',
+    title: 'ZooKeeper ignores some keys in a user-supplied zoo.cfg',
+    meaning: 'They are misspelled, belong to a different version, or work only as JVM flags.',
+    fix: 'Correct or remove them. Put JVM flags, such as -Djute.maxbuffer=4194304, in ZK_JVM_FLAGS.',
   },
   'zoo-cfg-encoding': {
     severity: 'error',
-    title: 'A zoo.cfg of your own begins with a byte-order mark, or is in UTF-16',
-    meaning: 'Windows saves files like that.',
-    without: 'the server does not find its keys, or not the first one.',
-    fix: 'Save the file as UTF-8 without a byte-order mark. Files that a variable NAME_FILE names may have one.',
+    title: 'A user-supplied zoo.cfg has a byte-order mark or is encoded as UTF-16',
+    meaning: 'Some Windows tools save files this way.',
+    without: 'the server misreads the first key or the whole file.',
+    fix: 'Save the file as UTF-8 without a byte-order mark. Files in NAME_FILE variables may have one.',
   },
   'java-env-drops-flags': {
     severity: 'error',
-    title: 'A java.env of your own sets SERVER_JVMFLAGS anew, and so drops the flags that protect the volume',
-    without:
-      'the server starts without db.autocreate=false, and with another heap than the one that is shown.',
-    fix: 'Set JVMFLAGS in java.env, which comes after the flags of this toolkit, or keep what SERVER_JVMFLAGS has: SERVER_JVMFLAGS="$SERVER_JVMFLAGS -XX:+UseG1GC". Or remove java.env, and give the flags in ZK_JVM_FLAGS.',
+    title: 'A user-supplied java.env overwrites SERVER_JVMFLAGS',
+    without: 'the server starts without db.autocreate=false and without the configured heap size.',
+    fix: 'Append to the variable (SERVER_JVMFLAGS="$SERVER_JVMFLAGS -XX:+UseG1GC") or set JVMFLAGS instead. Alternatively, remove java.env and use ZK_JVM_FLAGS.',
   },
   'flags-not-given': {
     severity: 'warning',
-    title: 'A server with a zoo.cfg of your own is not protected without zk-entrypoint',
+    title: 'A user-supplied zoo.cfg needs zk-entrypoint for data loss protection',
     meaning:
-      'zk-gen-config writes nothing beside such a file; zk-entrypoint gives the flags in the environment of the server. Without them an empty volume votes.',
-    fix: 'Start the server with zk-entrypoint (zk-entrypoint zkServer.sh start-foreground). Or add db.autocreate=false to the file.',
+      'zk-gen-config does not write to a directory with such a file, so it cannot pass JVM flags. Without them, a server with an empty volume can vote.',
+    fix: 'Start the server with zk-entrypoint, or add db.autocreate=false to the file.',
   },
   'sasl-users-missing': {
     severity: 'warning',
-    title: 'The data is restricted to SASL users that the server does not have',
+    title: 'ACLs in the data refer to SASL users that are not configured',
     meaning:
-      'Bitnami sets such an access control list on the root node when it starts with ZOO_ENABLE_AUTH. Clients get NoAuth wherever a node is restricted. Only the first megabyte of the newest snapshot is read, and neither one that is compressed by snappy nor a JAAS file of your own.',
-    fix: 'Give the server the same users: ZK_SASL_USERS_FILE with lines of NAME:PASSWORD, or a JAAS file with the section Server, named by -Djava.security.auth.login.config=FILE in ZK_JVM_FLAGS. To lift the restriction, set the lists anew as one of those users, or start once with skipACL=yes in ZK_EXTRA_CONFIG, which ignores every list.',
+      'The Bitnami image sets such an ACL on the root znode when ZOO_ENABLE_AUTH is on. Clients get NoAuth on restricted znodes. The check reads the first megabyte of the latest snapshot, and is skipped for snappy snapshots and custom JAAS files.',
+    fix: 'Add the users to ZK_SASL_USERS_FILE as NAME:PASSWORD lines, or pass a JAAS file with -Djava.security.auth.login.config=FILE in ZK_JVM_FLAGS. To remove the restriction, reset the ACLs as one of those users, or temporarily set skipACL=yes in ZK_EXTRA_CONFIG, which disables all ACL checks.',
   },
   'data-in-other-folder': {
     severity: 'error',
-    title: 'The data folder is empty, and a folder that another image uses, or one above or below, has data',
-    meaning: 'Most likely the volume is mounted where another image has it.',
-    without:
-      'the server starts on an empty folder that is on no volume; when all do, they form a new, empty ensemble.',
-    fix: 'Mount the volume so that version-2 is in the data folder, or set ZK_DATA_DIR to the folder that the message names (and ZK_DATA_LOG_DIR, where the transaction logs are beside the snapshots). Only if the data in the other folder is not to be used, set ZK_ENSEMBLE_STATE=new for the first start.',
+    title: 'The data directory is empty, but another directory contains ZooKeeper data',
+    meaning: "The volume is probably mounted at another image's path, or one level too high or too low.",
+    without: 'the server starts empty. If all servers do, they form a new, empty ensemble.',
+    fix: 'Mount the volume so that version-2 is in the data directory, or set ZK_DATA_DIR and ZK_DATA_LOG_DIR to the existing directories. To ignore the data and start empty, set ZK_ENSEMBLE_STATE=new for one startup.',
+  },
+  'data-directory-ambiguous': {
+    severity: 'error',
+    title: 'The data directories of two images both contain data',
+    without: 'the server might serve stale data.',
+    fix: 'Compare the modification times in both version-2 directories. Set ZK_DATA_DIR and ZK_DATA_LOG_DIR to the directories with the current data, or unmount the other volume.',
+  },
+  'unused-data-directory': {
+    severity: 'warning',
+    title: 'A second directory contains ZooKeeper data that the server does not use',
+    meaning: 'The server keeps the directory that it already runs on, or that its settings select.',
+    fix: 'Set ZK_DATA_DIR and ZK_DATA_LOG_DIR to the directories with the current data, or unmount the other volume.',
+  },
+  'data-not-on-volume': {
+    severity: 'warning',
+    title: 'A volume is mounted, but the data directory is not on it',
+    meaning:
+      'The data is in the container or in an anonymous volume, which `docker compose down` or deleting the pod discards. Existing data is never moved automatically.',
+    fix: 'Save the data with zk-backup, mount volumes at the directories in the message, and run zk-restore. If the volume is at /var/lib/zookeeper and already contains the data, use the compat image: the anonymous volumes of the confluent image hide it.',
+  },
+  'confluent-volumes-not-attached': {
+    severity: 'warning',
+    title: "The Confluent image's anonymous volumes are not attached",
+    meaning:
+      'Compose reattaches an anonymous volume only if the new image declares the same path. Only the build target confluent declares these paths. The warning does not apply to a new deployment.',
+    fix: 'Do not prune volumes. Find the old ones with `docker volume ls --filter dangling=true` and mount them at /var/lib/zookeeper/data and /var/lib/zookeeper/log. Migrate the remaining servers with the confluent image.',
   },
 } as const satisfies ProblemPages;

@@ -8,6 +8,20 @@ export const generate = {
     title: 'zkServer.sh was not found in ZK_HOME/bin, or on PATH if ZK_HOME is unset',
     fix: 'Set ZK_HOME to the ZooKeeper directory that contains bin and lib, or add that bin directory to PATH.',
   },
+  'configuration-ignored': {
+    severity: 'error',
+    title: 'The installed zkServer.sh would ignore the generated configuration',
+    meaning:
+      'The Debian and Ubuntu packages replace zkEnv.sh with a script that always selects /etc/zookeeper/conf.',
+    without: "the server runs with the package's zoo.cfg and stores its data outside ZK_DATA_DIR.",
+    fix: "Unpack an Apache ZooKeeper release and set ZK_HOME to its directory. For development, zk-local can run Debian's package.",
+  },
+  'java-env-ignored': {
+    severity: 'warning',
+    title: 'The installed zkServer.sh does not read java.env',
+    meaning: 'With the Debian and Ubuntu packages, the heap size, JVM flags and SASL users have no effect.',
+    fix: 'Add the line `. "$ZOOCFGDIR/java.env"` to the end of zkEnv.sh, or set ZK_HOME to an Apache ZooKeeper release.',
+  },
   'java-not-found': {
     severity: 'error',
     title: 'Java was not found in JAVA_HOME/bin, or on PATH if JAVA_HOME is unset',

@@ -202,6 +202,13 @@ export const tls = {
     meaning: 'JVM flags are visible in ps and are often logged.',
     fix: 'For TLS, use ZK_TLS_DIR with PEM files, or ssl.keyStore.passwordPath=FILE in ZK_EXTRA_CONFIG (ZooKeeper 3.8 and later). Move a superDigest to ZK_EXTRA_CONFIG, which sets zoo.cfg to mode 0600. Put other flags in a private file and set JDK_JAVA_OPTIONS=@FILE (Java 9 and later).',
   },
+  'secret-has-whitespace': {
+    severity: 'warning',
+    title: 'A password has leading or trailing whitespace',
+    meaning:
+      'Spaces and tabs are part of the password, so a client that omits them fails to authenticate. Empty lines after a password are ignored.',
+    fix: 'Remove unintended whitespace. Removing spaces or tabs changes the password, so update its clients and the other servers too.',
+  },
   'secret-in-extra-config': {
     severity: 'warning',
     title: 'An extra zoo.cfg entry contains a key store or trust store password',

@@ -45,8 +45,10 @@ function isPassword(text: string): boolean {
 
 export const password: Kind<string> = {
   expected: 'a password that is not blank, without line breaks and without ${',
-  parse: (text) =>
-    isPassword(text) ? { ok: true, value: text } : { ok: false, expected: password.expected },
+  parse(text) {
+    const value = text.replace(/\r?\n\s*$/, '');
+    return isPassword(value) ? { ok: true, value } : { ok: false, expected: password.expected };
+  },
 };
 
 const loginNamePattern = /^(?!.*\$\{)[^\s:"\\\p{Cc}]{1,200}$/u;

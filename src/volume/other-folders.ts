@@ -40,7 +40,7 @@ export function checkOtherFolders(
     id: 'data-in-other-folder',
     severity: 'error',
     subject: path,
-    message: `${path} ${code === undefined ? 'holds data of a server' : `cannot be read (${code}) and may hold the data`}, but ${dataDir}, the folder of ${spelling(settings, 'dataDir')}, holds none; an empty server would start beside the data`,
-    fix: `mount the volume so that its version-2 is in ${dataDir}, or set ${variableFor(settings, 'dataDir')} to ${path}; only if the data is not to be used, ${table.ensembleState.env}=new`,
+    message: `${path} ${code === undefined ? 'contains ZooKeeper data' : `cannot be read (${code}) and may contain data`}, but ${dataDir} (${spelling(settings, 'dataDir')}) is empty; the server would start without the data`,
+    fix: `mount the volume so that its version-2 is in ${dataDir}, or set ${variableFor(settings, 'dataDir')} to ${path}; to ignore the data and start empty, set ${table.ensembleState.env}=new`,
   }));
 }

@@ -1,20 +1,39 @@
 // Finds what is installed: ZooKeeper with its version by the names of its jars, and the Java runtime. Starts no JVM.
-import { readdirSync, readFileSync, realpathSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { findProgram, isExecutable } from '../system/find-program.ts';
-import type { Installation, Java } from './requirements.ts';
+import type { Installation, Java, PackagedEnv } from './requirements.ts';
 import { versionFromJarNames } from './version.ts';
 
 /** @param home the folder of a ZooKeeper release, undefined for the one on PATH */
 export function findInstallation(home: string | undefined, environment: NodeJS.ProcessEnv): Installation {
   const zkServer = findZkServer(home, environment.PATH);
   const javaHome = environment.JAVA_HOME || undefined;
+  const packagedEnv = zkServer === undefined ? undefined : readPackagedEnv(zkServer);
   return {
     zkServer,
+    ...(packagedEnv && { packagedEnv }),
     version: zkServer === undefined ? undefined : readVersion(zkServer),
     java: findJava(javaHome, environment.PATH),
     javaHome,
   };
+}
+
+/** Reads the zkEnv.sh that zkServer.sh sources. Apache's script assigns ZOOCFGDIR only conditionally. */
+function readPackagedEnv(zkServer: string): PackagedEnv | undefined {
+  const path = ['../libexec/zkEnv.sh', 'zkEnv.sh']
+    .map((name) => join(dirname(zkServer), name))
+    .find(existsSync);
+  if (path === undefined) return undefined;
+  try {
+    const text = readFileSync(path, 'utf8');
+    const confDir = /^(?:export )?ZOOCFGDIR=["']?(\/[^\s"']*)/m.exec(text)?.[1];
+    if (confDir === undefined) return undefined;
+    // Older packages spell it /etc/$NAME/conf.
+    return { path, confDir: confDir.replace('$NAME', 'zookeeper'), readsJavaEnv: text.includes('java.env') };
+  } catch {
+    return undefined;
+  }
 }
 
 /** zkServer.sh of the given home, else the one on PATH; undefined when there is none. */

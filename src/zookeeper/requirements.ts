@@ -14,6 +14,14 @@ export interface Installation {
   readonly java: Java | undefined;
   /** JAVA_HOME, where it is set. */
   readonly javaHome: string | undefined;
+  readonly packagedEnv?: PackagedEnv;
+}
+
+/** A zkEnv.sh that hard-codes the configuration directory, as Debian's does. */
+export interface PackagedEnv {
+  readonly path: string;
+  readonly confDir: string;
+  readonly readsJavaEnv: boolean;
 }
 
 export interface Java {
@@ -32,11 +40,28 @@ export function oldestJava(zookeeper: string): number {
 
 /** @param version the ZooKeeper version that is configured for, given or found */
 export function checkInstallation(
-  { zkServer, java, javaHome }: Installation,
+  { zkServer, java, javaHome, packagedEnv }: Installation,
   settings: Settings,
   version: string | undefined,
 ): readonly Problem[] {
-  return [...(zkServer === undefined ? [noZooKeeper(settings)] : []), ...checkJava(java, javaHome, version)];
+  return [
+    ...(zkServer === undefined ? [noZooKeeper(settings)] : []),
+    ...(packagedEnv ? checkPackagedEnv(packagedEnv, settings) : []),
+    ...checkJava(java, javaHome, version),
+  ];
+}
+
+function checkPackagedEnv(
+  { path, confDir, readsJavaEnv }: PackagedEnv,
+  { values }: Settings,
+): readonly Problem[] {
+  const fix = `unpack an Apache ZooKeeper release and set ${table.home.env} to its directory`;
+  if (confDir !== values.confDir) {
+    const message = `${path} always selects ${confDir}; the server would ignore the configuration in ${values.confDir}`;
+    return [{ id: 'configuration-ignored', severity: 'error', subject: path, message, fix }];
+  }
+  const message = `${path} does not read java.env, so the heap size, JVM flags and SASL users have no effect`;
+  return readsJavaEnv ? [] : [{ id: 'java-env-ignored', severity: 'warning', subject: path, message, fix }];
 }
 
 /** @param version the ZooKeeper version that Java is to run */

@@ -53,7 +53,7 @@ describe('a volume of another image', () => {
     const { status, stderr } = await run('zk-gen-config', [], officialIn(folder.path, { ZOO_MY_ID: '1' }));
     expect(status).toBe(78);
     expect(printedIds(stderr)).toEqual(['data-in-other-folder']);
-    expect(stderr).toContain(`${folder.path}/data/data holds data`);
+    expect(stderr).toContain(`${folder.path}/data/data contains`);
   });
 
   it('with transaction logs in a folder of their own is used as it is', async () => {
@@ -104,7 +104,7 @@ describe('a zoo.cfg of somebody else', () => {
     expect(status).toBe(78);
     expect(printedIds(stderr)).toContain('data-in-other-folder');
     expect(stderr).toMatch(
-      /\/data\/data holds data of a server, but \S+\/data, the folder of dataDir in \S+zoo\.cfg/,
+      /\/data\/data contains ZooKeeper data, but \S+\/data \(dataDir in \S+zoo\.cfg/,
     );
   });
 

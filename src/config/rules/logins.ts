@@ -5,10 +5,9 @@ import { table } from '../../settings/table.ts';
 import { refusesPasswordsInFips } from '../../zookeeper/tls-support.ts';
 import { isAtLeast } from '../../zookeeper/version.ts';
 import { findProperty } from '../jvm-flags.ts';
+import { loginProperty } from '../login-modules.ts';
 import { demandsFips } from '../tls.ts';
 import { fipsMode, type Rules } from './rule.ts';
-
-const loginProperty = 'java.security.auth.login.config';
 
 /** Each needs a file of logins, which is made from it. */
 const passwordSettings = ['quorumPassword', 'saslUsers'] as const;
@@ -69,6 +68,17 @@ export const loginRules = {
           : []),
       ];
     },
+  },
+  'login-module-not-found': {
+    severity: 'error',
+    about: [],
+    withOwnFile: 'unchanged',
+    find: ({ missingLoginModules = [] }) =>
+      missingLoginModules.map(({ path, section, className }) => ({
+        subject: path,
+        message: `section ${section} in ${path} requires Kafka's ${className}, which is not installed; the server would fail to start`,
+        fix: 'replace the class name with org.apache.zookeeper.server.auth.DigestLoginModule and keep the options',
+      })),
   },
   'login-file-given-twice': {
     severity: 'error',

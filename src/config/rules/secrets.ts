@@ -19,7 +19,34 @@ function secretElsewhere(property: string): string {
 /** In zoo.cfg; from some version on the password can be in a separate file. */
 const storePassword = /^ssl\.(?:quorum\.)?(?:key|trust)Store\.password$/;
 
+const secretSettings = ['tlsPassphrase', 'quorumPassword', 'quorumOtherUsers', 'saslUsers'] as const;
+
 export const secretRules = {
+  'secret-has-whitespace': {
+    severity: 'warning',
+    about: [...secretSettings],
+    withOwnFile: 'unchanged',
+    find: ({ settings }) =>
+      secretSettings.flatMap((name) => {
+        const subject = spelling(settings, name);
+        const value = settings.values[name] ?? [];
+        const isList = typeof value !== 'string';
+        const findings = (isList ? value : [{ name: '', password: value }])
+          .filter(({ password }) => password !== password.trim())
+          .map((user) => ({
+            subject,
+            message: `the password ${isList ? `of user ${user.name} ` : ''}in ${subject} starts or ends with whitespace, which is part of the password`,
+            fix: 'if this is unintended, remove the whitespace everywhere the password is used',
+          }));
+        if (!isList && value !== settings.origins[name]?.text)
+          findings.push({
+            subject,
+            message: `${subject} ends with empty lines, which are ignored`,
+            fix: 'remove the empty lines',
+          });
+        return findings;
+      }),
+  },
   'secret-in-jvm-flags': {
     severity: 'warning',
     about: [],

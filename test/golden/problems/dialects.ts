@@ -3,7 +3,7 @@ import { flagsNotGiven } from '../../../src/dialects/own-files.ts';
 import { makePlan } from '../../../src/generate/plan.ts';
 import { emptyVolume } from '../../../src/volume/contents.ts';
 import { checkOtherFolders } from '../../../src/volume/other-folders.ts';
-import { factsOfFile, factsOfImage, translated } from '../../support/process/dialects.ts';
+import { factsOfFile, factsOfImage, storageOf, translated } from '../../support/process/dialects.ts';
 import { settingsOf } from '../../support/process/settings.ts';
 import type { ProblemCase } from './case.ts';
 
@@ -24,7 +24,20 @@ const planned =
 const adopted = (environment: Given[0], text: string, javaEnv?: string) => () =>
   makePlan(factsOfFile(environment, text, { javaEnv, version: '3.9.4' })).problems;
 
+const stored = (environment: Given[0], paths: Parameters<typeof storageOf>[0]) => () =>
+  translated(environment, { storage: storageOf(paths) }).layoutProblems;
+
 export const dialectProblems: readonly ProblemCase[] = [
+  { id: 'data-directory-ambiguous', problems: stored({}, { data: ['/data', '/bitnami/zookeeper/data'] }) },
+  {
+    id: 'unused-data-directory',
+    problems: stored({}, { data: ['/data'], managed: ['/var/lib/zookeeper/data'] }),
+  },
+  { id: 'data-not-on-volume', problems: stored({ ZK_REPLICAS: '1' }, { explicit: ['/data'] }) },
+  {
+    id: 'confluent-volumes-not-attached',
+    problems: stored({ ZOOKEEPER_CLIENT_PORT: '2181' }, { anonymous: ['/var/lib/zookeeper'] }),
+  },
   {
     id: 'dialect-ambiguous',
     problems: problemsOf({ ZOO_MY_ID: '2', ZOO_PORT_NUMBER: '2181', ALLOW_ANONYMOUS_LOGIN: 'yes' }),

@@ -16,6 +16,18 @@ const installed = { zkServer: '/opt/zookeeper/bin/zkServer.sh', version: '3.9.4'
 
 const planned = (...facts: Parameters<typeof factsOf>) => makePlan(factsOf(...facts)).problems;
 
+const java = { path: '/usr/bin/java', release: 17, isOpenJ9: false };
+
+const debian = {
+  ...installed,
+  java,
+  packagedEnv: {
+    path: '/usr/share/zookeeper/bin/zkEnv.sh',
+    confDir: '/etc/zookeeper/conf',
+    readsJavaEnv: false,
+  },
+};
+
 export const generateProblems: readonly ProblemCase[] = [
   {
     id: 'zookeeper-not-found',
@@ -27,6 +39,11 @@ export const generateProblems: readonly ProblemCase[] = [
       planned({ ...three, ZK_HOME: '/opt/zk' }, pod, {
         installation: { ...installed, zkServer: undefined, java },
       }),
+  },
+  { id: 'configuration-ignored', problems: () => planned(three, pod, { installation: debian }) },
+  {
+    id: 'java-env-ignored',
+    problems: () => planned({ ...three, ZK_CONF_DIR: '/etc/zookeeper/conf' }, pod, { installation: debian }),
   },
   {
     id: 'java-not-found',
@@ -70,8 +87,6 @@ export const generateProblems: readonly ProblemCase[] = [
   { id: 'lock-not-kept', problems: () => [lockNotKept('/var/lib/zookeeper/data/zk-bootstrap.lock')] },
   { id: 'volume-changed-while-waiting', problems: () => problemsThrown(waitBesideNewData) },
 ];
-
-const java = { path: '/usr/bin/java', release: 17, isOpenJ9: false };
 
 /** The volume is empty when the wait begins, and has data when it is read again. */
 async function waitBesideNewData(): Promise<void> {

@@ -109,6 +109,7 @@ export const tlsProblems: readonly ProblemCase[] = [
     ZK_QUORUM_PASSWORD: 'secret',
     ZK_JVM_FLAGS: '-Djava.security.auth.login.config=/etc/jaas.conf',
   }),
+  planned('secret-has-whitespace', { ZK_QUORUM_PASSWORD: 'secret\n\n' }),
   planned('secret-in-extra-config', {
     ZK_VERSION: '3.9.5',
     ZK_EXTRA_CONFIG: 'ssl.keyStore.location=/tls/store.p12\nssl.keyStore.password=secret',

@@ -51,7 +51,7 @@ export const typedBy: Readonly<Record<string, Readonly<Record<string, readonly s
     Building: [containers, containers, 'takes a registry, and a builder for two architectures'],
     Running: [containers],
     'Three servers with Compose': [compose, compose],
-    'Under restrictions': [containers, containers],
+    'Restricted containers': [containers, containers],
   },
   'docs/kubernetes.md': {
     Install: ['takes a registry, or a cluster of kind', plain, chart],
@@ -69,7 +69,7 @@ export const typedBy: Readonly<Record<string, Readonly<Record<string, readonly s
     'In a container': ['test/container/local.test.ts'],
   },
   'docs/migrating.md': {
-    'The procedure': [containers, clientSide],
+    'Replace the image': [containers, clientSide],
     'From another chart to this one': [otherChart, otherChart],
     'From the incubator chart': [clientSide, clientSide, clientSide, clientSide],
     'From any other image': [containers],

@@ -1,15 +1,19 @@
 // Settings and plans from the variables of another image, as gather makes them.
 
 import type { Machine } from '../../../src/dialects/identify.ts';
+import { type Directory, noStorage, type Storage } from '../../../src/dialects/layout.ts';
+import { checkLayout } from '../../../src/dialects/layout-problems.ts';
 import type { OwnZooCfg } from '../../../src/dialects/own-zoo-cfg.ts';
 import { type Translation, translate, untranslated } from '../../../src/dialects/translate.ts';
 import { unknownVariables } from '../../../src/dialects/unknown-variables.ts';
 import { readVariables } from '../../../src/dialects/variables.ts';
 import { fullNameOf, readNames } from '../../../src/ensemble/identity.ts';
 import type { Facts } from '../../../src/generate/facts.ts';
+import type { Problem } from '../../../src/problem.ts';
 import type { FileText } from '../../../src/settings/given.ts';
 import { resolve, type Settings } from '../../../src/settings/resolve.ts';
 import type { Host } from '../../../src/system/host.ts';
+import { mountOf } from '../../../src/system/mounts.ts';
 import { readProperties } from '../../../src/zookeeper/properties.ts';
 import { factsOf, hostOf, settingsOf } from './settings.ts';
 
@@ -17,6 +21,7 @@ type Texts = Readonly<Record<string, string | undefined>>;
 
 interface Situation {
   readonly zooCfg?: OwnZooCfg;
+  readonly storage?: Storage;
   readonly host?: Host;
   readonly volume?: Machine['volume'];
   readonly files?: Readonly<Record<string, FileText>>;
@@ -26,18 +31,42 @@ interface Situation {
 export interface Translated {
   readonly translation: Translation;
   readonly settings: Settings;
+  readonly layoutProblems: readonly Problem[];
 }
 
 export function translated(
   environment: Texts,
-  { host = hostOf('box', false), volume, files = {}, flags = {}, zooCfg }: Situation = {},
+  {
+    host = hostOf('box', false),
+    volume,
+    files = {},
+    flags = {},
+    zooCfg,
+    storage = noStorage,
+  }: Situation = {},
 ): Translated {
   const names = readNames(host, settingsOf({}));
   const given = { flags: new Map(Object.entries(flags)), environment, files: new Map(Object.entries(files)) };
-  const variables = readVariables(given);
+  const variables = readVariables(given, host, storage);
   const machine = { hostName: fullNameOf(names), volume };
   const translation = translate(variables, zooCfg)?.complete(machine) ?? untranslated(variables);
-  return { translation, settings: resolve({ ...given, translated: translation }) };
+  const settings = resolve({ ...given, translated: translation });
+  return { translation, settings, layoutProblems: checkLayout(settings.values, variables, storage) };
+}
+
+type Paths = Partial<Record<'explicit' | 'anonymous' | 'data' | 'managed' | 'otherFiles', readonly string[]>>;
+
+/** A container's storage, from its mount points and the directories that have each kind of content. */
+export function storageOf({ data = [], managed = [], otherFiles = [], ...volumes }: Paths): Storage {
+  const mounts = (['anonymous', 'explicit'] as const).flatMap((kind) =>
+    (volumes[kind] ?? []).map((path) => ({ path, kind })),
+  );
+  return (path): Directory => ({
+    mount: mountOf(path, mounts),
+    hasData: data.includes(path) || managed.includes(path),
+    isManaged: managed.includes(path),
+    hasOtherFiles: otherFiles.includes(path),
+  });
 }
 
 /** The facts of a server that is started with the variables of another image. */

@@ -58,7 +58,7 @@ describe('what the file gives', () => {
     const { values, problems } = planned(single, { ZK_DATA_DIR: '/other', ZK_DATA_LOG_DIR: '/data' });
     expect(values).toMatchObject({ dataDir: '/data', dataLogDir: '/data' });
     const note = problems.find(({ id }) => id === 'zoo-cfg-adopted');
-    expect(note?.message).toContain('beside it ZK_DATA_DIR=/other has no effect');
+    expect(note?.message).toContain('; ZK_DATA_DIR=/other has no effect');
     expect(errorIds(problems)).toEqual([]);
   });
 
@@ -161,7 +161,7 @@ it('variables that have no effect beside the file are noted together', () => {
   const { values, problems } = planned(single, { ZOO_MY_ID: '1', ZOO_TICK_TIME: '500', ZOO_INIT_LIMIT: '7' });
   expect(values.tickTime).toBe(3000);
   expect(problems.find(({ id }) => id === 'zoo-cfg-adopted')?.message).toMatch(
-    /beside it .*ZOO_TICK_TIME.*ZOO_INIT_LIMIT.* have no effect/,
+    /; .*ZOO_TICK_TIME.*ZOO_INIT_LIMIT.* have no effect/,
   );
 });
 
@@ -315,8 +315,8 @@ it('each value is spelt as where it is from', () => {
 
 it.each<[Readonly<Record<string, string>>, string]>([
   [{ ZOO_SERVER_ID: '1', JMXPORT: '9999' }, 'autocreate=false'],
-  [{ ZOO_LOG_LEVEL: 'WARN' }, 'beside it ZOO_LOG_LEVEL has no effect'],
-  [{ ZOO_TICK_TIME: '1000', JMXPORT: '9999' }, 'beside it ZOO_TICK_TIME has no effect'],
+  [{ ZOO_LOG_LEVEL: 'WARN' }, '; ZOO_LOG_LEVEL has no effect'],
+  [{ ZOO_TICK_TIME: '1000', JMXPORT: '9999' }, '; ZOO_TICK_TIME has no effect'],
 ])('the note beside %j ends with "%s"', (environment, end) => {
   const note = planned(single, environment).problems.find(({ id }) => id === 'zoo-cfg-adopted');
   expect(note?.message.slice(-end.length)).toBe(end);
@@ -349,7 +349,7 @@ it('the fix of a wrong value before a comment is not that value', () => {
 
 it('the refusal beside a dialect that is given names that setting', () => {
   expect(planned(single, { ZK_DIALECT: 'confluent' }).problems).toMatchObject([
-    { id: 'existing-zoo-cfg', message: expect.stringContaining('because of ZK_DIALECT') },
+    { id: 'existing-zoo-cfg', message: expect.stringContaining('conflicts with ZK_DIALECT') },
   ]);
 });
 

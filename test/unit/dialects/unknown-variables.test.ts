@@ -23,7 +23,7 @@ describe('a variable that looks like a setting is reported, with the name that w
 
   it('without a name when none is near', () => {
     expect(unknownVariables({ ZK_QQQQQQQQQQ: '1' })).toMatchObject([
-      { id: 'unknown-variable', fix: expect.stringContaining('docs/settings.md') },
+      { id: 'unknown-variable', fix: expect.stringContaining('remove it') },
     ]);
   });
 });

@@ -53,8 +53,8 @@ it.each<[Texts, string]>([
 });
 
 it.each([
-  ['official', 'ZOO_CFG_EXTRA', '#a=b', 'words of key=value'],
-  ['official', 'ZOO_CFG_EXTRA', 'server.1=a', 'members separated by blanks'],
+  ['official', 'ZOO_CFG_EXTRA', '#a=b', 'key=value pairs'],
+  ['official', 'ZOO_CFG_EXTRA', 'server.1=a', 'members separated by spaces'],
   ['official', 'ZOO_CFG_EXTRA', 'group.1=x', ''],
   ['official', 'ZOO_CFG_EXTRA', 'weight.1=x', ''],
   ['official', 'ZOO_STANDALONE_ENABLED', 'yes', 'true or false'],

@@ -48,7 +48,7 @@ describe('the folder of another image', () => {
         const { plan, problems } = makePlan({ ...facts, otherFoldersWithData: [{ path }] });
         expect(plan).toBeUndefined();
         const found = problems.find(({ id }) => id === 'data-in-other-folder');
-        expect(found?.message).toContain(`${path} holds data of a server, but ${dataDir}`);
+        expect(found?.message).toContain(`${path} contains ZooKeeper data, but ${dataDir}`);
       }
     },
   );

@@ -106,3 +106,13 @@ describe('the Java runtime is read from its file release', () => {
     expect(findInstallation(undefined, { JAVA_HOME: home.path }).java).toEqual({ path: java, ...expected });
   });
 });
+
+it.each([
+  ['ZOOCFGDIR=/etc/zookeeper/conf\n', '/etc/zookeeper/conf'],
+  ['NAME=zookeeper\nZOOCFGDIR=/etc/$NAME/conf\n', '/etc/zookeeper/conf'],
+  ['if [ -z "$ZOOCFGDIR" ]; then\n  ZOOCFGDIR=/conf\nfi\n', undefined],
+])('the zkEnv.sh %j hard-codes the directory %s', (text, confDir) => {
+  using zookeeper = release();
+  writeFileSync(zookeeper.at('bin/zkEnv.sh'), text);
+  expect(findInstallation(zookeeper.at(), {}).packagedEnv?.confDir).toBe(confDir);
+});

@@ -327,6 +327,26 @@ export const ruleCases: Readonly<Record<keyof typeof rules, RuleCase>> = {
     instead: { ZK_USER: 'kafka' },
     machineInstead: { uid: 0, account: { uid: 1001, gid: 1001 } },
   },
+  'login-module-not-found': {
+    given: {},
+    machine: {
+      missingLoginModules: [
+        {
+          path: '/jaas.conf',
+          section: 'Server',
+          className: 'org.apache.kafka.common.security.plain.PlainLoginModule',
+        },
+      ],
+    },
+    subject: '/jaas.conf',
+    instead: {},
+    machineInstead: { missingLoginModules: [] },
+  },
+  'secret-has-whitespace': {
+    given: { ZK_SASL_USERS: 'app:secret \n' },
+    subject: 'ZK_SASL_USERS',
+    instead: { ZK_SASL_USERS: 'app:two words\n\n' },
+  },
   'metrics-provider-not-found': {
     given: { ZK_EXTRA_CONFIG: 'metricsProvider.className=x.Y' },
     machine: { hasMetricsProvider: false },

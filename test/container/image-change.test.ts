@@ -1,0 +1,151 @@
+// Changes only the image in a compose file and reads back what the previous image wrote. Each previous image is the
+// ZooKeeper release with that image's directories, user and VOLUME instruction.
+import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { beforeAll, expect, it } from 'vitest';
+import { baseImages } from '../support/container/base-images.ts';
+import { Container, newName, runContainer, runLabels } from '../support/container/containers.ts';
+import { docker } from '../support/container/docker.ts';
+import { buildImage, imageName } from '../support/container/images.ts';
+import { printedIds, temporaryFolder } from '../support/process/run.ts';
+
+const confluentPaths = ['/var/lib/zookeeper/data', '/var/lib/zookeeper/log'] as const;
+const sources = {
+  official: { target: 'compat', user: '1000:1000', paths: ['/data', '/datalog'], declaresVolumes: true },
+  bitnami: { target: 'compat', user: '1001:0', paths: ['/bitnami/zookeeper/data'], declaresVolumes: false },
+  confluent: { target: 'confluent', user: '1000:1000', paths: confluentPaths, declaresVolumes: true },
+} as const;
+type Source = keyof typeof sources;
+type Environment = Readonly<Record<string, string>>;
+
+const quickJvm = '-XX:+UseSerialGC -XX:TieredStopAtLevel=1';
+const stray = { ALLOW_ANONYMOUS_LOGIN: 'yes' };
+const confluent = { ZOOKEEPER_CLIENT_PORT: '2181' };
+const previousImage = (source: string) => `zk-bootstrap-test/previous-${source}`;
+
+beforeAll(async () => {
+  await buildImage('compat');
+  await buildImage('confluent');
+  const jre = (await baseImages()).find(({ argument }) => argument === 'JRE_IMAGE')?.image;
+  for (const [source, { user, paths, declaresVolumes }] of Object.entries(sources)) {
+    const input = `FROM ${jre}
+COPY --from=${imageName('compat')} /opt/zookeeper /opt/zookeeper
+RUN mkdir -p ${paths.join(' ')} && chown ${user} ${paths.join(' ')}
+RUN printf '%s\\n' clientPort=2181 admin.enableServer=false dataDir=${paths[0]} dataLogDir=${paths.at(-1)} >/zoo.cfg
+${declaresVolumes ? `VOLUME ${paths.join(' ')}` : ''}
+ENV PATH=/opt/zookeeper/bin:$PATH
+USER ${user}
+CMD exec java ${quickJvm} -cp '/opt/zookeeper/lib/*' org.apache.zookeeper.server.quorum.QuorumPeerMain /zoo.cfg`;
+    await docker(['build', '--tag', previousImage(source), '-'], { input });
+  }
+}, 900_000);
+
+/** A compose project with one service. */
+function openService(
+  environment: Environment,
+  kind: 'named' | 'bind' | 'anonymous',
+  paths: readonly string[],
+) {
+  const directory = temporaryFolder();
+  const file = join(directory.path, 'compose.json');
+  const project = newName();
+  const labels = runLabels();
+  const compose = (...args: readonly string[]) =>
+    docker(['compose', '--project-name', project, '--file', file, ...args]);
+  const volumes = paths.map((path, index) => {
+    if (kind !== 'bind') return kind === 'named' ? `volume${index}:${path}` : path;
+    const source = join(directory.path, String(index));
+    mkdirSync(source);
+    chmodSync(source, 0o777);
+    return `${source}:${path}`;
+  });
+  const small = { ZK_HEAP_SIZE: '96m', ZK_JVM_FLAGS: quickJvm, CLIENT_JVMFLAGS: quickJvm };
+  const service = { labels, volumes, network_mode: 'none', environment: { ...environment, ...small } };
+  return {
+    compose,
+    async up(image: string): Promise<Container> {
+      const services = { zookeeper: { ...service, image } };
+      writeFileSync(
+        file,
+        JSON.stringify({ services, volumes: { volume0: { labels }, volume1: { labels } } }),
+      );
+      await compose('up', '--detach');
+      const server = new Container(await compose('ps', '--all', '--quiet'));
+      await server.untilSucceeds([
+        'bash',
+        '-c',
+        'exec 3<>/dev/tcp/127.0.0.1/2181; printf srvr >&3; grep Mode <&3',
+      ]);
+      return server;
+    },
+    async [Symbol.asyncDispose]() {
+      await compose('down', '--volumes', '--timeout', '0');
+      // Only root can remove the server's files.
+      if (kind === 'bind') {
+        const command = ['rm', '-rf', '/host/0', '/host/1'];
+        await runContainer({ image: imageName('compat'), command, volumes: [`${directory.path}:/host`] });
+      }
+      directory[Symbol.dispose]();
+    },
+  };
+}
+
+async function write(server: Container): Promise<void> {
+  expect(await server.exec(['zkCli.sh', '-server', '127.0.0.1', 'create', '/kept', 'yes'])).toMatchObject({
+    status: 0,
+  });
+}
+
+async function hasZnode(server: Container): Promise<boolean> {
+  return /^yes$/m.test((await server.exec(['zookeeper-shell', '127.0.0.1:2181', 'get', '/kept'])).stdout);
+}
+
+it.each<readonly [Source, 'named' | 'bind' | 'anonymous', Environment, readonly string[]]>([
+  ['official', 'named', {}, ['/data']],
+  ['official', 'bind', { ...stray, ZOO_MY_ID: '1' }, ['/data', '/datalog']],
+  ['official', 'anonymous', stray, []],
+  ['bitnami', 'named', stray, ['/bitnami']],
+  ['bitnami', 'bind', stray, ['/bitnami/zookeeper']],
+  ['bitnami', 'anonymous', stray, ['/bitnami/zookeeper']],
+  ['confluent', 'named', confluent, confluentPaths],
+  ['confluent', 'bind', confluent, confluentPaths],
+  ['confluent', 'anonymous', confluent, []],
+])('keeps the data of the %s image in %s volumes, with %j', async (source, kind, environment, paths) => {
+  await using service = openService(environment, kind, paths);
+  await write(await service.up(previousImage(source)));
+  expect(await hasZnode(await service.up(imageName(sources[source].target)))).toBe(true);
+});
+
+it("warns that Compose does not attach Confluent's anonymous volumes to compat", async () => {
+  await using service = openService(confluent, 'anonymous', []);
+  const previous = await service.up(previousImage('confluent'));
+  await write(previous);
+  const detached = await docker(['inspect', '--format', '{{range .Mounts}}{{.Name}} {{end}}', previous.id]);
+  const server = await service.up(imageName('compat'));
+  await docker(['volume', 'rm', ...detached.trim().split(' ')]);
+  expect(await hasZnode(server)).toBe(false);
+  expect(printedIds(await server.logs())).toContain('confluent-volumes-not-attached');
+});
+
+it('stores everything on a new volume at /data, and provides what scripts and health checks use', async () => {
+  await using service = openService({ ZOO_TICK_TIME: '1500' }, 'named', ['/data']);
+  const recreate = async () => {
+    await service.compose('rm', '--stop', '--force', '--volumes');
+    return service.up(imageName('compat'));
+  };
+  // Before the first write there is a snapshot and no transaction log.
+  await service.up(imageName('compat'));
+  await write(await recreate());
+  const server = await recreate();
+  expect(await hasZnode(server)).toBe(true);
+  for (const [script, status] of [
+    [
+      'grep -x tickTime=1500 $ZOO_CONF_DIR/zoo.cfg && ls "$ZOO_DATA_DIR/myid" "$ZOO_DATA_LOG_DIR" "$ZOO_LOG_DIR"',
+      0,
+    ],
+    ['cub zk-ready localhost:1,localhost:2181/kafka 30', 0],
+    ['cub zk-ready localhost:1 0', 1],
+    ['cub kafka-ready 1 30', 64],
+  ] as const)
+    expect(await server.exec(['sh', '-c', script]), script).toMatchObject({ status });
+});

@@ -1,0 +1,133 @@
+import { describe, expect, it } from 'vitest';
+import { storageOf, translated } from '../../support/process/dialects.ts';
+import { hostOf } from '../../support/process/settings.ts';
+
+type Environment = Readonly<Record<string, string>>;
+type Paths = Parameters<typeof storageOf>[0];
+
+const own = '/var/lib/zookeeper/data';
+const bitnami = '/bitnami/zookeeper/data';
+const stray = { ALLOW_ANONYMOUS_LOGIN: 'yes' };
+const confluent = { ZOOKEEPER_CLIENT_PORT: '2181' };
+
+/** The result in a container of the compat image. */
+function inCompat(environment: Environment, paths: Paths, host = hostOf('box', false)) {
+  const image = {
+    ZOO_CONF_DIR: '/conf',
+    ZOO_DATA_DIR: '/data',
+    ZOO_DATA_LOG_DIR: '/datalog',
+    ZOO_LOG_DIR: '/logs',
+  };
+  const storage = storageOf({ anonymous: ['/data', '/datalog', '/var/lib/zookeeper'], ...paths });
+  const { translation, settings, layoutProblems } = translated(
+    { ...image, ...environment },
+    { storage, host },
+  );
+  const ids = [...settings.problems, ...layoutProblems].map(({ id }) => id);
+  return { ...settings.values, dialect: translation.dialect, ids };
+}
+
+describe.each<readonly [Environment, string, string | undefined]>([
+  [{}, '/data', 'official'],
+  [{}, bitnami, 'bitnami'],
+  [{}, own, undefined],
+  [stray, '/data', 'official'],
+  [stray, own, 'bitnami'],
+  [{ ...stray, ZOO_MY_ID: '1' }, '/data', 'official'],
+  [{ ...stray, ZOO_MY_ID: '1' }, bitnami, 'bitnami'],
+  [{ ...stray, ...confluent }, own, 'confluent'],
+  [{ ...confluent, ZOOKEEPER_TICK_TIME: '2000' }, '/data', 'official'],
+  [{ ZOO_MY_ID: '2' }, own, 'official'],
+  // Variables that have an effect are still applied.
+  [{ ZOOKEEPER_CLIENT_PORT: '32181' }, '/data', 'confluent'],
+  [{ ...confluent, KAFKA_OPTS: '-Djava.security.auth.login.config=/jaas' }, '/data', 'confluent'],
+  [{ ZOO_SERVER_ID: '1', ZOO_SERVERS: 'a:2888:3888,b:2888:3888' }, '/data', 'bitnami'],
+])('%j with a volume at %s', (environment, dataDir, dialect) => {
+  it.each<readonly [string, Paths]>([
+    ['that is empty', { explicit: [dataDir] }],
+    ["that is anonymous and has the previous image's data", { data: [dataDir] }],
+    ['after a restart', { explicit: [dataDir], managed: [dataDir] }],
+  ])('%s', (_name, paths) => {
+    expect(inCompat(environment, paths)).toMatchObject({ dataDir, dialect, ids: [] });
+  });
+});
+
+it.each<readonly [string, Environment, Paths, Partial<ReturnType<typeof inCompat>>]>([
+  ['shared variables apply', { ZOO_TICK_TIME: '500' }, {}, { dataDir: '/data', tickTime: 500 }],
+  ['a stray variable is ignored', { ...stray, ZOO_MY_ID: '2' }, {}, { dialect: 'official', myId: 2 }],
+  ['transaction logs count as data', stray, { data: ['/datalog'] }, { dataDir: '/data' }],
+  [
+    'data wins over a mount',
+    {},
+    { managed: [own], explicit: ['/data'] },
+    { dataDir: own, ids: ['data-not-on-volume'] },
+  ],
+  ['the variables choose between mounts', stray, { explicit: ['/data', '/bitnami'] }, { dataDir: bitnami }],
+  [
+    'an unrelated mount is not used',
+    stray,
+    { explicit: ['/data'], otherFiles: ['/data'] },
+    { dataDir: bitnami, ids: [] },
+  ],
+  ['two copies are rejected', stray, { data: ['/data', bitnami] }, { ids: ['data-directory-ambiguous'] }],
+  [
+    'a running server keeps its copy',
+    stray,
+    { data: [bitnami], managed: ['/data'] },
+    { dataDir: '/data', ids: ['unused-data-directory'] },
+  ],
+  [
+    'ZOO_DATA_DIR wins',
+    { ZOO_MY_ID: '2', ZOO_DATA_DIR: '/zk' },
+    { explicit: ['/zk', own] },
+    { dataDir: '/zk' },
+  ],
+  [
+    'ZK_DATA_DIR keeps the default log directory',
+    { ZK_DATA_DIR: '/zk' },
+    {},
+    { dataLogDir: '/var/lib/zookeeper/log' },
+  ],
+  [
+    'a member list is never dropped',
+    { ZOO_MY_ID: '2', ZOOKEEPER_SERVERS: 'a:1:2;b:1:2' },
+    { data: ['/data'] },
+    { ids: ['dialect-ambiguous'] },
+  ],
+  [
+    "Bitnami ignores the image's ZOO_DATA_LOG_DIR",
+    stray,
+    { data: [bitnami], explicit: ['/datalog'] },
+    { dataLogDir: bitnami },
+  ],
+  [
+    'Bitnami keeps logs that are in /datalog',
+    stray,
+    { data: [bitnami, '/datalog'] },
+    { dataLogDir: '/datalog', ids: [] },
+  ],
+  ['Confluent warns about its volumes', confluent, {}, { ids: ['confluent-volumes-not-attached'] }],
+  [
+    'a hidden volume is reported',
+    confluent,
+    { anonymous: [own], explicit: ['/var/lib/zookeeper'] },
+    { ids: ['data-not-on-volume'] },
+  ],
+])('%s', (_name, environment, paths, expected) => {
+  expect(inCompat(environment, paths)).toMatchObject(expected);
+});
+
+it.each([
+  ['zookeeper-6d4cf56db6-x7k2p', own, 'official'],
+  ['zookeeper-6d4cf56db6-24567', '/data', 'official'],
+  ['zk-0', '/data', 'official'],
+  ['zk-0', own, undefined],
+  ['zk-1', '/data', undefined],
+])('pod %s without variables and with a volume at %s has the dialect %s', (name, path, dialect) => {
+  expect(inCompat({}, { explicit: [path] }, hostOf(name, true)).dialect).toBe(dialect);
+});
+
+it('the default image keeps its configuration directory when only the volume is foreign', () => {
+  const { values } = translated({}, { storage: storageOf({ data: ['/data'] }) }).settings;
+  expect(values).toMatchObject({ dataDir: '/data', confDir: '/opt/zookeeper/conf' });
+});
