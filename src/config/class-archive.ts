@@ -74,23 +74,23 @@ function excluded(path: string, obstacle: string): Problem {
     severity: 'note',
     subject: path,
     message: `${path} is not used: ${obstacle}; the server starts more slowly`,
-    fix: `nothing, if that is intended; ${table.classArchive.env}=off ends this note`,
+    fix: `if this is intended, set ${table.classArchive.env}=off to suppress this note`,
   };
 }
 
 /** The first thing that is not as it was when the archive was made. */
 function findDifference(made: ArchiveParts, now: ArchiveParts): string | undefined {
   if (!now.archive) return 'it is missing';
-  if (!isSame(made.archive, now.archive)) return 'it is not the file that was made, by its size or date';
+  if (!isSame(made.archive, now.archive)) return 'its size or modification time has changed';
   if (made.javaRelease !== now.javaRelease || !isSame(made.jvm, now.jvm))
-    return `it was made with ${nameOfJava(made)}, and the runtime is ${nameOfJava(now)}`;
+    return `it was built with ${nameOfJava(made)}, but the runtime is ${nameOfJava(now)}`;
   for (const [path, stamp] of now.jars) {
     const before = made.jars.get(path);
-    if (!before) return `${path} was added since it was made`;
-    if (!isSame(before, stamp)) return `${path} has changed since it was made, by its size or date`;
+    if (!before) return `${path} was added after the archive was built`;
+    if (!isSame(before, stamp)) return `${path} has changed in size or modification time`;
   }
   const removed = [...made.jars.keys()].find((path) => !now.jars.has(path));
-  return removed === undefined ? undefined : `${removed} was removed since it was made`;
+  return removed === undefined ? undefined : `${removed} was removed after the archive was built`;
 }
 
 function isSame(one: FileStamp | undefined, other: FileStamp | undefined): boolean {
@@ -126,13 +126,14 @@ function findObstacle(
   { kind }: ArchiveManifest,
   { jvmFlags, heap, jmxVariable, javaChooser, settings }: ArchiveSituation,
 ): string | undefined {
-  if (javaChooser !== undefined) return `${javaChooser} sets JAVA_HOME, so the server may have another Java`;
+  if (javaChooser !== undefined)
+    return `${javaChooser} sets JAVA_HOME, so the server may use a different Java runtime`;
   const given = jvmFlags.find(({ flag }) => excludingFlags[kind].some((pattern) => pattern.test(flag)));
   if (given) return `${given.from} has ${given.flag}`;
   if (heap && heap.bytes >= wideHeapBytes) {
     const from = heap.given?.from ?? spelling(settings, 'heapSize');
-    return `the heap of ${heap.text} from ${from} is 32 GiB or more, with which the JVM uses pointers of another width`;
+    return `the heap of ${heap.text} from ${from} is 32 GiB or more, which disables compressed pointers`;
   }
-  if (kind === 'aot-cache' && jmxVariable !== undefined) return `${jmxVariable} turns JMX on`;
+  if (kind === 'aot-cache' && jmxVariable !== undefined) return `${jmxVariable} enables JMX`;
   return undefined;
 }

@@ -46,7 +46,7 @@ function repeated(key: string, subject: string): Problem {
     id: 'duplicate-extra-key',
     severity: 'error',
     subject,
-    message: `${subject} has ${key} more than once; the server would take the last one`,
+    message: `${subject} sets ${key} more than once; the server would use the last value`,
     fix: 'keep only one',
   };
 }
@@ -103,7 +103,7 @@ function managed([key, value]: ExtraLine, subject: string, settings: Settings): 
       ? { id: 'setting-in-extra-config', severity: 'warning' }
       : { id: 'managed-key', severity: 'error' }),
     subject,
-    message: `${key} is managed by ${owner}; ${isSame ? `the line in ${subject} is taken for it` : `it cannot be set in ${subject}`}`,
+    message: `${key} is managed by ${owner}; ${isSame ? `the value in ${subject} is applied to that setting` : `it cannot be set in ${subject}`}`,
     fix,
   });
   const ofMembers = memberKeys.find(({ pattern }) => pattern.test(key));
@@ -116,7 +116,7 @@ function managed([key, value]: ExtraLine, subject: string, settings: Settings): 
   );
   if (following) {
     const owner = spelling(settings, following.owner);
-    return problem(owner, `remove the line: it follows from ${owner}; or unset ${owner}`);
+    return problem(owner, `remove the line, which ${owner} generates, or unset ${owner}`);
   }
   for (const [name, row, writtenTo] of rowsByKey.get(key) ?? []) {
     const isGiven = settings.values[name] !== undefined;
@@ -167,7 +167,7 @@ function unfit(
       id: 'client-auth-scheme-ignored',
       severity: 'warning',
       subject,
-      message: `${line} is read by no ZooKeeper; clients without a login still get in`,
+      message: `ZooKeeper ignores ${line}; unauthenticated clients can still connect`,
       fix: `remove the line and set ${table.requireAuth.env}=${value || 'sasl'}`,
     };
   switch (found.kind) {
@@ -195,8 +195,8 @@ function unfit(
             id: 'blanks-in-jvm-flag',
             severity: 'error',
             subject,
-            message: `${line} is set by a JVM flag, which cannot hold the blanks of ${quote(value)}`,
-            fix: 'remove the blanks',
+            message: `${line} is passed as a JVM flag, which cannot contain whitespace: ${quote(value)}`,
+            fix: 'remove the whitespace',
           }
         : undefined;
     case 'unknown':

@@ -71,8 +71,8 @@ export function checkImageHeap(
       id: 'image-heap-exceeds-limit',
       severity: 'warning',
       subject,
-      message: `${subject} asks for ${asked.text}, which is more than the container's memory limit of ${limit} MiB; the heap is ${max.text} instead, so that the kernel does not kill the server`,
-      fix: `raise the memory limit, or set ${table.heapSize.env} to what the data needs within it`,
+      message: `${subject} requests a heap of ${asked.text}, which exceeds the container's memory limit of ${limit} MiB; using ${max.text} to avoid an OOM kill`,
+      fix: `raise the memory limit, or set ${table.heapSize.env} to a size within the limit`,
     },
   ];
 }
@@ -104,7 +104,7 @@ function invalidFlag({ flag, from }: GivenFlag): Problem {
     id: 'invalid-heap-flag',
     severity: 'error',
     subject: from,
-    message: `${from}: expected a heap as the JVM spells it, such as -Xmx512m, got ${quote(flag)}`,
+    message: `${from}: expected a JVM heap flag such as -Xmx512m, got ${quote(flag)}`,
     fix: `correct ${flag}, or remove it and set ${table.heapSize.env}`,
   };
 }
@@ -116,7 +116,7 @@ function shareWithoutLimit(settings: Settings): Problem {
     id: 'heap-share-without-limit',
     severity: 'error',
     subject,
-    message: `${subject}=${share} is a share of the container's memory limit, but there is no limit`,
-    fix: `limit the memory of the container, or set a size for that case, such as "${share} or 2G"`,
+    message: `${subject}=${share} is a percentage of the container's memory limit, but there is no limit`,
+    fix: `set a container memory limit, or add a fixed size to use without one: "${share} or 2G"`,
   };
 }

@@ -47,7 +47,7 @@ function overridden({ flag, from }: GivenFlag): Problem {
     id: 'name-cache-not-set',
     severity: 'note',
     subject: from,
-    message: `${from} has ${flag}, so ${env} has no effect; the JVM caches for 10 seconds that the name of a restarted server is unknown`,
+    message: `${from} sets ${flag}, so ${env} has no effect; the JVM caches failed DNS lookups for 10 seconds`,
     fix: `add the line ${negativeTtl}=0 to that file, and set ${env}=off`,
   };
 }

@@ -11,7 +11,7 @@ export function refusedWarnings(settings: Settings, warnings: readonly Problem[]
     id: 'warnings-refused',
     severity: 'error',
     subject,
-    message: `${subject} refuses what otherwise is a warning: ${ids}`,
-    fix: `follow the fix of each warning, or set ${subject}=false to start with them`,
+    message: `${subject} treats these warnings as errors: ${ids}`,
+    fix: `fix each warning, or set ${subject}=false to start anyway`,
   };
 }

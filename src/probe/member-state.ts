@@ -82,7 +82,7 @@ export function missingMetrics(states: readonly MemberState[]): readonly Problem
       id: 'metrics-missing',
       severity: 'note',
       subject: nameOf(state),
-      message: `${nameOf(state)} does not reply to mntr with metrics (${state.synced.reason}), so their columns are empty`,
+      message: `${nameOf(state)} returned no mntr metrics (${state.synced.reason}), so some columns are empty`,
       fix: `add mntr to 4lw.commands.whitelist (ZK_4LW_COMMANDS_WHITELIST); zk-ok --synced --host ${state.address} prints the reason`,
     }));
 }

@@ -48,7 +48,7 @@ export function readTls(
       'tls-files-unusable',
       subject,
       `${subject}=${path} cannot be used for TLS (${error instanceof Error ? error.message : error})`,
-      'check the passphrase, and that the file has the key of its certificate',
+      'check the passphrase, and that the private key is present and matches the certificate',
     );
   }
 }
@@ -116,7 +116,7 @@ function readStore(subject: string, path: string): StoreContent {
     'tls-store-needs-java',
     subject,
     `${subject}=${path} is a ${format} key store, which only Java reads`,
-    `keytool -importkeystore -srckeystore ${path} -destkeystore ${path}.p12 -deststoretype PKCS12, or PEM files with --ca, --cert and --key`,
+    `run keytool -importkeystore -srckeystore ${path} -destkeystore ${path}.p12 -deststoretype PKCS12, or pass PEM files with --ca, --cert and --key`,
   );
 }
 
@@ -128,7 +128,7 @@ function readFile(subject: string, path: string): Buffer {
       'tls-file-unreadable',
       subject,
       `${subject}=${path} cannot be read (${errorCode(error)})`,
-      `ls -l ${path}, as the user that runs the probe`,
+      `check the path and permissions as the user that runs the probe: ls -l ${path}`,
     );
   }
 }

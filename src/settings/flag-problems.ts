@@ -17,8 +17,8 @@ function unknownWord(program: string, word: string, names: readonly string[]): P
     subject,
     message: isFlag
       ? `${subject} is not a flag of ${program}`
-      : `"${subject}" is not expected: ${program} takes only flags here`,
-    fix: like === undefined ? `${program} --help lists every flag` : `use --${like}`,
+      : `unexpected argument "${subject}": ${program} accepts only flags here`,
+    fix: like === undefined ? `see ${program} --help` : `use --${like}`,
   };
 }
 
@@ -32,7 +32,7 @@ function flagNeedsValue(name: string, example: string, next?: string): Problem {
     message:
       next === undefined
         ? `--${name} needs a value`
-        : `--${name} needs a value, but the next word starts with a hyphen: ${quote(redact(next))}`,
+        : `--${name} needs a value, but the next argument starts with a hyphen: ${quote(redact(next))}`,
     fix: assignment(`--${name}`, value),
   };
 }
@@ -45,7 +45,7 @@ function flagGivenTwice(given: readonly (readonly [name: string, text: string])[
     id: 'flag-given-twice',
     severity: 'error',
     subject: `--${name}`,
-    message: `--${name} is given more than once: ${words.join(' ')}`,
+    message: `--${name} is specified more than once: ${words.join(' ')}`,
     fix: 'keep only one',
   };
 }
@@ -56,7 +56,7 @@ export function renamedFlag(name: string, value: string, successor: string): Pro
     id: 'flag-renamed',
     severity: 'note',
     subject: `--${name}`,
-    message: `--${name} is the earlier name of --${successor}`,
+    message: `--${name} was renamed to --${successor}`,
     fix: assignment(`--${successor}`, value),
   };
 }
@@ -73,7 +73,7 @@ export function unknownSubcommand(
     id: 'unknown-subcommand',
     severity: 'error',
     subject: name,
-    message: `${name} is not a subcommand of ${program}, which are ${names.join(', ')}`,
+    message: `${name} is not a subcommand of ${program}; expected one of ${names.join(', ')}`,
     fix: like === undefined ? otherwise : `use ${program} ${like}`,
   };
 }

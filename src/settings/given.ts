@@ -130,7 +130,7 @@ function unreadable(env: string, path: string, code: string): Problem {
     id: 'file-unreadable',
     severity: 'error',
     subject: `${env}_FILE`,
-    message: `${env}_FILE names the file ${quote(path)}, which cannot be read: ${code}`,
+    message: `${env}_FILE points to ${quote(path)}, which cannot be read: ${code}`,
     fix: `mount a file there that this user can read, or unset ${env}_FILE and set ${env}`,
   };
 }
@@ -144,7 +144,7 @@ function serviceLinkWarnings(environment: Given['environment']): readonly Proble
       id: 'service-link-ignored',
       severity: 'warning',
       subject: env,
-      message: `${env} is ignored: ${quote(text)} is a service link of Kubernetes, to the Service ${serviceOf(env)}`,
+      message: `${env} is ignored: ${quote(text)} is a Kubernetes service link for the Service ${serviceOf(env)}`,
       fix: `set enableServiceLinks: false in the pod spec, or set ${env} in the manifest, which overrides the link`,
     }));
 }

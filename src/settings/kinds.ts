@@ -44,7 +44,7 @@ function isPassword(text: string): boolean {
 }
 
 export const password: Kind<string> = {
-  expected: 'a password that is not blank, without line breaks and without ${',
+  expected: 'a non-blank password without line breaks or ${',
   parse(text) {
     const value = text.replace(/\r?\n\s*$/, '');
     return isPassword(value) ? { ok: true, value } : { ok: false, expected: password.expected };
@@ -54,7 +54,7 @@ export const password: Kind<string> = {
 const loginNamePattern = /^(?!.*\$\{)[^\s:"\\\p{Cc}]{1,200}$/u;
 
 export const loginName = matching(
-  'a user name without blanks, colons, quotes, backslashes and ${',
+  'a username without whitespace, colons, quotes, backslashes or ${',
   loginNamePattern,
   ([name]) => name,
 );
@@ -89,14 +89,14 @@ export const userList: Kind<readonly Login[]> = {
 export type AuthScheme = 'sasl' | 'x509' | 'digest';
 
 export const authSchemes: Kind<readonly AuthScheme[]> = matching(
-  'schemes separated by commas, of sasl, x509, digest',
+  'a comma-separated list of sasl, x509 or digest',
   /^(?:sasl|x509|digest)(?:\s*,\s*(?:sasl|x509|digest))*$/,
   // The pattern leaves no other words.
   ([text]) => [...new Set(text.split(/\s*,\s*/))] as AuthScheme[],
 );
 
 export const superUser = matching(
-  'x509: with the subject of a certificate, or sasl: with a user name',
+  'x509:SUBJECT or sasl:USER',
   /^(x509|sasl):\s*(\P{Cc}+)$/u,
   ([, scheme, name]) => ({
     scheme: scheme === 'x509' ? ('x509' as const) : ('sasl' as const),
@@ -159,7 +159,7 @@ const leastHeap = 2 * 1024 ** 2;
 const size = '([1-9][0-9]{0,14})([kmgt]?)';
 
 export const heap = matching<Heap>(
-  'a size such as 512m or 2G, or a share of the memory limit such as 60% or "60% or 2G"',
+  'a size such as 512m or 2G, or a percentage of the memory limit such as 60% or "60% or 2G"',
   new RegExp(`^(?:${size}|([1-9][0-9]{0,2})%(?: or ${size})?)$`, 'i'),
   ([, count, unit, percent, otherCount, otherUnit]) => {
     if (count !== undefined) {
@@ -190,7 +190,7 @@ export const jvmFlags: Kind<readonly string[]> = {
 };
 
 export const commandWords: Kind<string> = matching(
-  'four-letter words in lower case separated by commas, or *',
+  'comma-separated lowercase four-letter commands, or *',
   /^(?:\*|[a-z]{4}(?:\s*,\s*[a-z]{4})*)$/,
   ([text]) => text.split(/\s*,\s*/).join(', '),
 );
@@ -209,7 +209,7 @@ export const version = matching(
 
 /** The ids of each group; the first is group 1. */
 export const idGroups: Kind<readonly (readonly number[])[]> = matching(
-  'groups separated by spaces or commas, each with its ids separated by colons',
+  'groups of colon-separated IDs, with spaces or commas between groups',
   /^\d{1,3}(?::\d{1,3})*(?:[\s,]+\d{1,3}(?::\d{1,3})*)*$/,
   ([text]) => text.split(/[\s,]+/).map((group) => group.split(':').map(Number)),
 );

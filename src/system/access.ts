@@ -45,11 +45,11 @@ export function explainPermissions(folder: string, nearest: FolderAccess, gid: n
     // The kubelet gives a volume to the fsGroup and lets it write; files of the image stay as they are.
     ...(may(0o030) ? [`fsGroup: ${group}`] : isVolume ? [`fsGroup: ${gid}`] : []),
   ];
-  const context = `set ${words.join(' or ')} in the securityContext of the pod`;
+  const context = `set ${words.join(' or ')} in the pod's securityContext`;
   const mount = `mount a volume at ${folder} with fsGroup: ${gid}`;
   return {
     reason: `: ${path} belongs to ${owner}:${group}, mode ${(mode & 0o7777).toString(8).padStart(4, '0')}`,
-    fix: `${[...(words.length > 0 ? [context] : []), ...(isVolume ? [] : [mount])].join(', or ')}; elsewhere, chown`,
+    fix: `${[...(words.length > 0 ? [context] : []), ...(isVolume ? [] : [mount])].join(', or ')}; outside Kubernetes, use chown`,
   };
 }
 

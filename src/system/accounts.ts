@@ -59,7 +59,7 @@ export function dropPrivileges(
       id: 'cannot-drop-privileges',
       severity: 'error',
       subject,
-      message: `root cannot change to ${subject} (${errorCode(error)}): the container lacks the capabilities SETUID and SETGID`,
+      message: `cannot switch from root to ${subject} (${errorCode(error)}): the container lacks the SETUID and SETGID capabilities`,
       fix: `start the container as this user (runAsUser: ${uid}), or add the capabilities SETUID, SETGID and CHOWN`,
     };
     throw new OperationalError(status.configuration, problem, { cause: error });

@@ -52,8 +52,8 @@ export function resolveCommand(
     id: 'program-not-found',
     severity: 'error',
     subject,
-    message: `${subject}: no such program on PATH`,
-    fix: `give a program of ${environment.PATH || 'a PATH that is not empty'}, or an absolute path`,
+    message: `${subject}: command not found on PATH`,
+    fix: `use an absolute path, or a command on PATH (${environment.PATH || 'currently empty'})`,
   });
 }
 
@@ -109,7 +109,7 @@ function readStart(file: string): string {
         id: 'program-not-found',
         severity: 'error',
         subject: file,
-        message: `${file}: no such program`,
+        message: `${file}: command not found`,
         fix: 'correct the path',
       });
     }

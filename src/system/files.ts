@@ -193,7 +193,7 @@ export function attemptWrite<T>(path: string, act: () => T): T {
       message: `${path} cannot be written by user ${process.getuid?.()} (${code})${failure?.reason ?? ''}`,
       fix:
         failure?.fix ??
-        `make ${dirname(path)} a folder that this user may write (fsGroup in the pod, or chown), or choose another one`,
+        `make ${dirname(path)} writable by this user (the pod's fsGroup, or chown), or choose another directory`,
     };
     throw new OperationalError(status.files, problem, { cause: error });
   }

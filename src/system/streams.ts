@@ -29,7 +29,7 @@ export function writeStdout(text: string, descriptor = 1): boolean {
       id: 'stdout-not-writable',
       severity: 'error',
       subject: 'stdout',
-      message: `stdout cannot be written (${code}); what was printed is not complete`,
+      message: `cannot write to stdout (${code}); the output is truncated`,
       fix: 'free space on the disk, or write to another file',
     });
   }

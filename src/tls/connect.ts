@@ -35,7 +35,7 @@ export function connectionOptions(
       // Loaded here, because a start without certificates must not pay for it.
       const { X509Certificate } = process.getBuiltinModule('node:crypto');
       const x509 = new X509Certificate(raw);
-      if (isWeak(x509)) return refusal('Java refuses the certificate', 'INVALID_PURPOSE');
+      if (isWeak(x509)) return refusal('Java rejects the certificate', 'INVALID_PURPOSE');
       return comparesNames ? nameRefusal(host, describeCertificate(x509)) : undefined;
     },
     refuses: isWeak,

@@ -6,7 +6,7 @@ import type { Flaw } from './certificate.ts';
 import type { Purpose } from './paths.ts';
 
 const openToServer =
-  "let the server's user read it: fsGroup in the pod's securityContext, or defaultMode 0440 and its group";
+  "grant the server user read access: set fsGroup in the pod's securityContext and defaultMode: 0440 on the volume";
 
 /** @param purpose that of the folder which has the flaw */
 export function problemOfFlaw(
@@ -27,9 +27,8 @@ export function problemOfFlaw(
         id: 'certificate-folder-empty',
         severity,
         subject: path,
-        message: `${path} of ${name} ${stateOfFolder[flaw.code] ?? `cannot be opened by user ${uid} (${flaw.code})`}; expected ${files} in it`,
-        fix:
-          flaw.code === 'EACCES' ? openToServer : `mount a Secret with these files at the folder of ${name}`,
+        message: `${path} (${name}) ${stateOfFolder[flaw.code] ?? `cannot be opened by user ${uid} (${flaw.code})`}; it must contain ${files}`,
+        fix: flaw.code === 'EACCES' ? openToServer : `mount a Secret with these files at ${name}`,
       };
     }
     case 'unreadable':
@@ -37,26 +36,26 @@ export function problemOfFlaw(
         id: 'certificate-file-unreadable',
         severity,
         subject: path,
-        message: `${path} of ${name} cannot be read by user ${uid} (${flaw.code})`,
+        message: `${path} (${name}) cannot be read by user ${uid} (${flaw.code})`,
         fix:
           flaw.code === 'EACCES'
             ? openToServer
-            : `mount a Secret with tls.crt, tls.key and ca.crt, or tls-combined.pem and ca.crt, at the folder of ${name}`,
+            : `mount a Secret with tls.crt, tls.key and ca.crt, or tls-combined.pem and ca.crt, at ${name}`,
       };
     case 'not-pem':
       return {
         id: 'certificate-file-damaged',
         severity,
         subject: path,
-        message: `${path} holds no ${flaw.what === 'key' ? 'private key' : 'certificate'} in PEM that can be parsed`,
-        fix: `openssl ${flaw.what === 'key' ? 'pkey' : 'x509'} -noout -in ${path}, and issue it again`,
+        message: `${path} does not contain a valid PEM ${flaw.what === 'key' ? 'private key' : 'certificate'}`,
+        fix: `inspect it with openssl ${flaw.what === 'key' ? 'pkey' : 'x509'} -noout -in ${path}, and reissue it`,
       };
     case 'damaged-key':
       return {
         id: 'certificate-file-damaged',
         severity,
         subject: path,
-        message: `${path} has a private key whose parts do not belong together; what it signs could not be verified`,
+        message: `${path} contains a corrupt private key; its signatures do not verify`,
         fix: 'copy it from its source again, or issue a new key and certificate',
       };
     case 'unknown-extension':
@@ -64,16 +63,16 @@ export function problemOfFlaw(
         id: 'certificate-extension-unknown',
         severity,
         subject: path,
-        message: `${path}: ${flaw.subject} has a critical extension that Java does not know; no other server or client in Java would accept it`,
-        fix: 'issue it without the extension, or with the extension not marked as critical',
+        message: `${path}: certificate ${flaw.subject} has a critical extension that Java does not support; peers and Java clients would reject it`,
+        fix: 'reissue it without the extension, or mark the extension non-critical',
       };
     case 'name-constraint':
       return {
         id: 'certificate-name-not-permitted',
         severity,
         subject: path,
-        message: `${path}: ${flaw.subject} is for ${flaw.name}, a name that a CA of its chain does not permit; every other server and client would refuse it`,
-        fix: 'issue it by a CA whose name constraints permit the names, or without them',
+        message: `${path}: certificate ${flaw.subject} includes ${flaw.name}, which violates a CA's name constraints; peers and clients would reject it`,
+        fix: 'reissue it without that name, or use a CA whose name constraints permit it',
       };
     case 'passphrase':
       return {
@@ -88,7 +87,7 @@ export function problemOfFlaw(
         id: 'key-type-unusable',
         severity,
         subject: path,
-        message: `${path} is a key of type ${flaw.type}, with which ZooKeeper could not open a TLS connection`,
+        message: `${path} has a key type that ZooKeeper does not support: ${flaw.type}`,
         fix: 'issue the certificate with an RSA key of 2048 bits or more, or an EC key on prime256v1',
       };
     case 'unknown-curve':
@@ -96,7 +95,7 @@ export function problemOfFlaw(
         id: 'key-type-unusable',
         severity,
         subject: path,
-        message: `${path}: the key of ${flaw.subject} is on the curve ${flaw.curve}, which Java does not have; ZooKeeper could read no certificate of the file`,
+        message: `${path}: certificate ${flaw.subject} uses the curve ${flaw.curve}, which Java does not support; ZooKeeper could not load the file`,
         fix: 'use a CA with an RSA key of 2048 bits or more, or an EC key on prime256v1',
       };
     case 'key-of-another':
@@ -104,30 +103,30 @@ export function problemOfFlaw(
         id: 'key-of-another-certificate',
         severity,
         subject: path,
-        message: `${path} is not the key of the certificate ${flaw.subject}; every TLS handshake would fail`,
-        fix: 'mount key and certificate of one Secret',
+        message: `${path} does not match the certificate ${flaw.subject}; every TLS handshake would fail`,
+        fix: 'mount the key and certificate from the same Secret',
       };
     case 'signature':
       return {
         id: 'certificate-signature-outdated',
         severity,
         subject: path,
-        message: `${path}: ${flaw.subject} is signed with ${flaw.algorithm}, which Java refuses`,
-        fix: 'issue it again with SHA-256',
+        message: `${path}: certificate ${flaw.subject} is signed with ${flaw.algorithm}, which Java rejects`,
+        fix: 'reissue it with SHA-256',
       };
     case 'no-authority':
       return {
         id: 'authority-missing',
         severity,
         subject: path,
-        message: `${path} gives ${name} no CA to trust (${flaw.code}); no certificate of another side could be checked`,
-        fix: `add the certificates of the CA as ca.crt; ACME issuers write none, so use a CA of your own${purpose === 'client' ? `, or ${table.tlsClientAuth.env}=none` : ''}`,
+        message: `${path} provides no trusted CA for ${name} (${flaw.code}); remote certificates cannot be verified`,
+        fix: `add the CA certificates as ca.crt; ACME issuers do not provide it, so use a private CA${purpose === 'client' ? `, or ${table.tlsClientAuth.env}=none` : ''}`,
       };
   }
 }
 
 const stateOfFolder: Readonly<Record<string, string>> = {
   ENOENT: 'does not exist',
-  ENOTDIR: 'is not a folder',
+  ENOTDIR: 'is not a directory',
   empty: 'has no certificates',
 };

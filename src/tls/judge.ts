@@ -65,8 +65,8 @@ function checkDates(
         id: 'certificate-expired',
         severity: 'error',
         subject,
-        message: `${subject}: ${holder} expired on ${notAfter}; no other server or client would accept it`,
-        fix: 'renew it; with cert-manager, look at the Certificate: kubectl describe certificate',
+        message: `${subject}: certificate ${holder} expired on ${notAfter}; peers and clients would reject it`,
+        fix: 'renew it; with cert-manager, check kubectl describe certificate',
       },
     ];
   if (now < from)
@@ -75,8 +75,8 @@ function checkDates(
         id: 'certificate-not-yet-valid',
         severity: 'error',
         subject,
-        message: `${subject}: ${holder} is valid from ${notBefore}, and here it is ${time}`,
-        fix: 'check the clock of this machine, then that of the CA',
+        message: `${subject}: certificate ${holder} is not valid until ${notBefore}; the current time is ${time}`,
+        fix: 'check the clocks on this machine and on the issuer',
       },
     ];
   const days = Math.floor((to - now) / dayMs);
@@ -86,8 +86,8 @@ function checkDates(
       id: 'certificate-expires-soon',
       severity: 'warning',
       subject,
-      message: `${subject}: ${holder} expires on ${notAfter}, in ${days} days`,
-      fix: 'renew it; with cert-manager, look at the Certificate: kubectl describe certificate',
+      message: `${subject}: certificate ${holder} expires on ${notAfter}, in ${days} days`,
+      fix: 'renew it; with cert-manager, check kubectl describe certificate',
     },
   ];
 }
@@ -100,21 +100,21 @@ function checkIssuer(
 ): Problem {
   const subject = `${folder}/ca.crt`;
   const known = authorities.map((authority) => authority.subject).join('; ');
-  const message = `${subject} does not have the CA ${issuer} of ${holder} in tls.crt; it has ${known}`;
+  const message = `${subject} does not contain the CA ${issuer}, which issued ${holder} in tls.crt; it contains ${known}`;
   return purpose === 'quorum'
     ? {
         id: 'certificate-untrusted',
         severity: 'error',
         subject,
         message,
-        fix: 'mount tls.crt and ca.crt of one Secret; while the CA changes, ca.crt has both',
+        fix: 'mount tls.crt and ca.crt from the same Secret; during CA rotation, ca.crt must contain both CAs',
       }
     : {
         id: 'server-certificate-of-another-authority',
         severity: 'warning',
         subject,
         message,
-        fix: 'give clients, zk-ok --tls included, the CA of the server certificate (--ca), or mount tls.crt and ca.crt of one Secret',
+        fix: 'mount tls.crt and ca.crt from the same Secret, or configure clients and zk-ok (--ca) to trust the issuer',
       };
 }
 
@@ -128,8 +128,8 @@ function checkNames(
   const isAlone = (ensemble?.members.length ?? 0) < 2;
   if (host === undefined || isAlone || isFor(host, certificate)) return [];
   const subject = `${folder}/tls.crt`;
-  const message = `${subject}: ${certificate.subject} is for ${certificate.names.join(', ') || 'no name'}, not for ${host}, the host of this server in its server line`;
-  const fix = `issue it for ${host}, or for *.${host.replace(/^[^.]*\./, '')}`;
+  const message = `${subject}: certificate ${certificate.subject} is valid for ${certificate.names.join(', ') || 'no name'}, not for this server's hostname ${host}`;
+  const fix = `reissue it with the SAN ${host} or *.${host.replace(/^[^.]*\./, '')}`;
   return purpose === 'quorum' && nameCheck !== 'none'
     ? [
         {
@@ -156,8 +156,8 @@ function needsRestart(
       id: 'certificate-needs-restart',
       severity: 'note',
       subject,
-      message: `${subject}: ${holder} expires on ${notAfter}; ZooKeeper ${version} uses a renewed one on the client port only after a restart`,
-      fix: 'restart the servers one by one before that date, or use ZooKeeper 3.7.2, 3.8.5 or newer',
+      message: `${subject}: certificate ${holder} expires on ${notAfter}; ZooKeeper ${version} needs a restart to load a renewed client port certificate`,
+      fix: 'renew it and perform a rolling restart before that date, or use ZooKeeper 3.7.2, 3.8.5 or newer',
     },
   ];
 }
@@ -171,8 +171,8 @@ function sharedAuthority(client: Material, quorum: Material, settings: Settings)
       id: 'authority-shared-with-clients',
       severity: 'warning',
       subject: one,
-      message: `${one} and ${other} trust the same CA, ${shared.subject}; every client certificate of it opens the ports of the quorum`,
-      fix: 'use a separate CA for the quorum: docs/tls.md has the Issuer',
+      message: `${one} and ${other} trust the same CA, ${shared.subject}; any client certificate from it can impersonate a server`,
+      fix: 'issue the quorum certificates from a dedicated CA (with cert-manager, a separate Issuer)',
     },
   ];
 }

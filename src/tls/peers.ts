@@ -74,8 +74,8 @@ export async function checkElectionPorts(
       id: 'peer-takes-no-tls',
       severity: 'error',
       subject,
-      message: `${subject}: this server would dial the others with TLS, and ${peers} takes none; it would never be ready`,
-      fix: `first ${table.quorumTls.env}=accept on every server, then ${table.quorumTls.env}=prefer, then unset it, a rolling restart each (docs/tls.md)`,
+      message: `${subject}: this server would connect with TLS, which is not enabled on ${peers}; it would never become ready`,
+      fix: `enable TLS in three rolling restarts: ${table.quorumTls.env}=accept, then ${table.quorumTls.env}=prefer, then unset it`,
     },
   ];
 }

@@ -34,7 +34,7 @@ const curves = ['prime256v1', 'secp384r1', 'secp521r1'];
 function unusableType(key: KeyObject): string | undefined {
   const { asymmetricKeyType, asymmetricKeyDetails: details } = key;
   const bits = details?.modulusLength ?? 0;
-  if (asymmetricKeyType === 'rsa') return bits >= shortestModulus ? undefined : `RSA of ${bits} bits`;
+  if (asymmetricKeyType === 'rsa') return bits >= shortestModulus ? undefined : `${bits}-bit RSA`;
   if (asymmetricKeyType !== 'ec') return asymmetricKeyType ?? 'unknown';
   const curve = unknownCurve(key);
   return curve === undefined ? undefined : `EC on the curve ${curve}`;

@@ -37,15 +37,15 @@ export async function checkReverseName(
   if (found === undefined || isFor(found.address, own)) return [];
   const { address } = found;
   const subject = `${folder}/tls.crt`;
-  const ignoring = `set ${spelling(settings, 'quorumTlsNames')}=ignore with a CA for the quorum alone`;
+  const ignoring = `set ${spelling(settings, 'quorumTlsNames')}=ignore and use a dedicated quorum CA`;
   if ('code' in found)
     return [
       {
         id: 'reverse-name-unknown',
         severity: 'note',
         subject,
-        message: `${subject}: the name server gives no name for ${address}, the address of this server (${found.code}); the other servers compare it with the certificate, and refuse this one while they get none`,
-        fix: `check the name server, or ${ignoring}`,
+        message: `${subject}: the reverse DNS lookup for this server's address ${address} failed (${found.code}); peers reject this server until it succeeds`,
+        fix: `check the DNS resolver, or ${ignoring}`,
       },
     ];
   const name = found.resolvesBack ? found.name : undefined;
@@ -53,14 +53,14 @@ export async function checkReverseName(
   const given =
     found.name === undefined || found.resolvesBack
       ? (found.name ?? 'no name')
-      : `${found.name}, which does not resolve to it,`;
+      : `${found.name} (which does not resolve back)`;
   return [
     {
       id: 'reverse-name-not-in-certificate',
       severity: 'error',
       subject,
-      message: `${subject}: ${own.subject} is for ${own.names.join(', ')}, and reverse DNS gives ${given} for ${address}, the address of this server; the other servers would refuse it`,
-      fix: `${ignoring}, issue the certificate for ${name ?? address} too, or use ZooKeeper 3.9.4 or newer`,
+      message: `${subject}: certificate ${own.subject} is valid for ${own.names.join(', ')}, but reverse DNS returns ${given} for this server's address ${address}; peers would reject it`,
+      fix: `${ignoring}, add the SAN ${name ?? address} to the certificate, or use ZooKeeper 3.9.4 or newer`,
     },
   ];
 }

@@ -40,8 +40,8 @@ export function checkUsages(
         id: 'certificate-lacks-usage',
         severity: 'error',
         subject,
-        message: `${subject}: ${holder} is not for ${missing.join(' and ')}; ${purpose === 'quorum' ? 'servers' : 'clients'} would refuse it`,
-        fix: `issue it with the usages ${['digital signature', ...needed.map(({ word }) => word)].join(', ')}`,
+        message: `${subject}: certificate ${holder} lacks the usage ${missing.join(' and ')}; ${purpose === 'quorum' ? 'servers' : 'clients'} would reject it`,
+        fix: `reissue it with the usages ${['digital signature', ...needed.map(({ word }) => word)].join(', ')}`,
       },
     ];
   const isAsked = settings.values.tlsClientAuth === 'need' && (ensemble?.members.length ?? 1) > 1;
@@ -51,8 +51,8 @@ export function checkUsages(
       id: 'certificate-cannot-ask-peers',
       severity: 'warning',
       subject,
-      message: `${subject}: ${holder} is not for client auth, so a server with an empty volume cannot ask the others on their secure port; it would wait for ever`,
-      fix: 'issue it with the usages server auth and client auth',
+      message: `${subject}: certificate ${holder} lacks the usage client auth; a server with an empty volume could not query its peers over TLS and would wait indefinitely`,
+      fix: 'reissue it with the usages server auth and client auth',
     },
   ];
 }
@@ -71,13 +71,15 @@ export function checkForOpenSsl(
   const limited = authorities.find(isLimited);
   const between = authorities.filter(({ pem }) => pem !== anchor.pem).length;
   const reasons = [
-    ...(own.usages.includes(anyUsage) && isLimited(own) ? ['it is for any usage, and for none by name'] : []),
-    ...(limited ? [`its CA ${limited.subject} is not for server auth and client auth`] : []),
+    ...(own.usages.includes(anyUsage) && isLimited(own)
+      ? ['it has anyExtendedKeyUsage but not serverAuth or clientAuth']
+      : []),
+    ...(limited ? [`its CA ${limited.subject} does not allow both server auth and client auth`] : []),
     ...(Date.parse(anchor.notAfter) < Date.parse(time)
       ? [`its CA ${anchor.subject} expired on ${anchor.notAfter}`]
       : []),
     ...(between > (anchor.pathLength ?? between)
-      ? [`its CA ${anchor.subject} permits fewer CAs below it`]
+      ? [`the chain exceeds the path length limit of its CA ${anchor.subject}`]
       : []),
   ];
   if (reasons.length === 0) return [];
@@ -87,8 +89,8 @@ export function checkForOpenSsl(
       id: 'certificate-for-java-alone',
       severity: 'warning',
       subject,
-      message: `${subject}: ZooKeeper accepts ${own.subject}, and OpenSSL does not, because ${reasons.join(', and ')}; a server with an empty volume could not ask the others, and clients that are not in Java would refuse it`,
-      fix: 'issue it again with the usages server auth and client auth, by a CA that is valid and not limited',
+      message: `${subject}: Java accepts certificate ${own.subject}, but OpenSSL rejects it because ${reasons.join(', and ')}; startup checks and non-Java clients would fail to connect`,
+      fix: 'reissue it with the usages server auth and client auth, from an unexpired CA whose constraints allow it',
     },
   ];
 }

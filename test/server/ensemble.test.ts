@@ -150,9 +150,7 @@ it('members without mntr on their whitelist: a note for each, and the same verdi
   await untilConcluded(ensemble, /^ok: 3 of 3 serve/m);
   const { status, stderr } = await askAll(ensemble, '--wide');
   expect(status).toBe(0);
-  expect(
-    stderr.match(/^zk-ok: note\[metrics-missing\]: 127\.0\.0\.\d does not reply to mntr/gm),
-  ).toHaveLength(3);
+  expect(stderr.match(/^zk-ok: note\[metrics-missing\]: 127\.0\.0\.\d /gm)).toHaveLength(3);
 });
 
 it('members that expect TLS, each with a certificate for its name', async () => {

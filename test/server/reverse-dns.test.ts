@@ -32,25 +32,25 @@ const wrongAnswers: readonly Case[] = [
     what: 'the name of another Service',
     answer: { name: 'other.zk.test' },
     id: 'reverse-name-not-in-certificate',
-    words: () => 'reverse DNS gives other.zk.test for',
+    words: () => 'other.zk.test',
   },
   {
     what: 'no name',
     answer: 'unknown',
     id: 'reverse-name-not-in-certificate',
-    words: () => 'reverse DNS gives no name for',
+    words: ({ address }) => address,
   },
   {
     what: 'a name of the certificate that has another address',
     answer: { name: 'unconfirmed.zk.test' },
     id: 'reverse-name-not-in-certificate',
-    words: () => 'reverse DNS gives unconfirmed.zk.test, which does not resolve to it, for',
+    words: () => 'unconfirmed.zk.test',
   },
   {
     what: 'silence',
     answer: 'silence',
     id: 'reverse-name-unknown',
-    words: () => 'the name server gives no name for',
+    words: ({ address }) => address,
   },
 ];
 

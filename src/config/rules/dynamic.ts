@@ -33,7 +33,7 @@ export const dynamicRules = {
         ? [
             {
               subject,
-              message: `${assignment(settings, 'membership')} needs ZooKeeper ${dynamicSince} or newer; in ${version} a server that has lost its volume votes with an empty one`,
+              message: `${assignment(settings, 'membership')} needs ZooKeeper ${dynamicSince} or newer; ${version} lets a server with an empty volume vote`,
               fix: `unset ${subject}, or use ZooKeeper ${dynamicSince} or newer`,
             },
           ]
@@ -49,7 +49,7 @@ export const dynamicRules = {
         ? [
             {
               subject: ownFiles.path,
-              message: `${ownFiles.path} is used as it is, but with ${assignment(settings, 'membership')} ZooKeeper writes zoo.cfg itself`,
+              message: `the user-supplied ${ownFiles.path} conflicts with ${assignment(settings, 'membership')}, which lets ZooKeeper rewrite zoo.cfg`,
               fix: `move its keys to ${table.extraConfig.env} and remove the file, or set ${membership}=static`,
             },
           ]
@@ -66,7 +66,7 @@ export const dynamicRules = {
       return [
         {
           subject,
-          message: `${subject} cannot be kept while the members change: the group and the weight of a new one are unknown`,
+          message: `${subject} is not supported with dynamic membership: a new member would have no group or weight`,
           fix: `unset ${subject}, or set ${membership}=static`,
         },
       ];
@@ -99,8 +99,8 @@ export const dynamicRules = {
         ? [
             {
               subject,
-              message: `${assignment(settings, 'requireAuth')} closes the sessions with which zk-member changes the members`,
-              fix: `set ${membership}=static; or set ${subject} to an empty text, or to ${[...requireAuth, 'digest'].join(',')}, which lets in every client that names a digest user`,
+              message: `${assignment(settings, 'requireAuth')} rejects the sessions that zk-member uses to change the membership`,
+              fix: `set ${membership}=static; or set ${subject} to an empty string, or to ${[...requireAuth, 'digest'].join(',')}, which admits any client that sends digest credentials`,
             },
           ]
         : [];
@@ -116,8 +116,8 @@ export const dynamicRules = {
         if (!isDynamic(settings) || !found || found.value === 'true') return [];
         return {
           subject: found.subject,
-          message: `${key} in ${found.subject} locks zk-member out: the password of the one super user is made anew at each start`,
-          fix: `remove it; ${table.superUser.env} names a super user with a certificate or a login; or set ${membership}=static`,
+          message: `${key} in ${found.subject} would replace the superuser password that is generated for zk-member at startup`,
+          fix: `remove it and use ${table.superUser.env} for an x509 or SASL superuser, or set ${membership}=static`,
         };
       });
     },
@@ -134,7 +134,7 @@ export const dynamicRules = {
         ? [
             {
               subject,
-              message: `${assignment(settings, 'clientPortAddress')} would be the address of every member: it is part of the line with which the others add one`,
+              message: `${assignment(settings, 'clientPortAddress')} would apply to every member, because dynamic membership stores it in the shared server lines`,
               fix: `unset ${subject}, or set ${membership}=static`,
             },
           ]
@@ -172,7 +172,7 @@ export const dynamicRules = {
           const subject = spelling(settings, from);
           return {
             subject,
-            message: `${key} in ${subject} has characters that zoo.cfg needs a backslash for, and ZooKeeper leaves that out when it writes the file`,
+            message: `${key} in ${subject} contains characters that need escaping, and ZooKeeper drops the escapes when it rewrites zoo.cfg`,
             fix: `use a value without them, or set ${membership}=static`,
           };
         });

@@ -67,7 +67,7 @@ function whyStatic(situation: Situation): readonly Problem[] {
     id: 'auto-stays-static',
     severity: 'note',
     subject,
-    message: `the member list is static, so another number of servers takes a restart of all: ${message}`,
+    message: `using static membership, so scaling requires a rolling restart: ${message}`,
     fix,
   }));
 }

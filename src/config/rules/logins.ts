@@ -25,8 +25,8 @@ export const loginRules = {
         ? [
             {
               subject,
-              message: `${subject} has the user ${quorumUser}, whose password is ${table.quorumPassword.env}; the server would take one of the two`,
-              fix: `give the new password a new user: ${table.quorumUser.env}=${quorumUser}2 (docs/tls.md, changing the password)`,
+              message: `${subject} repeats the user ${quorumUser}, whose password is set by ${table.quorumPassword.env}; only one password would work`,
+              fix: `use a new username for the new password, such as ${table.quorumUser.env}=${quorumUser}2`,
             },
           ]
         : [];
@@ -52,8 +52,8 @@ export const loginRules = {
           ? [
               {
                 subject,
-                message: `${subject} demands sasl, and no client can log in without ${table.saslUsers.env}`,
-                fix: `set ${table.saslUsers.env}_FILE, or take sasl out of ${subject}`,
+                message: `${subject} requires sasl, but no client can authenticate without ${table.saslUsers.env}`,
+                fix: `set ${table.saslUsers.env}_FILE, or remove sasl from ${subject}`,
               },
             ]
           : []),
@@ -61,8 +61,8 @@ export const loginRules = {
           ? [
               {
                 subject,
-                message: `${subject} demands x509, and no client is asked for a certificate without ${table.tlsDir.env}${tlsClientAuth === 'none' ? ` and with ${table.tlsClientAuth.env}=none` : ''}`,
-                fix: `set ${table.tlsDir.env}, with ${table.tlsClientAuth.env}=need or want, or take x509 out of ${subject}`,
+                message: `${subject} requires x509, but client certificates are not requested without ${table.tlsDir.env}${tlsClientAuth === 'none' ? ` or with ${table.tlsClientAuth.env}=none` : ''}`,
+                fix: `set ${table.tlsDir.env}, with ${table.tlsClientAuth.env}=need or want, or remove x509 from ${subject}`,
               },
             ]
           : []),
@@ -91,7 +91,7 @@ export const loginRules = {
         ? [
             {
               subject: given.from,
-              message: `${given.from} has -D${loginProperty}, which would replace the file that is made from ${spelling(settings, name)}`,
+              message: `${given.from} sets -D${loginProperty}, which overrides the JAAS file generated from ${spelling(settings, name)}`,
               fix: `remove the flag, or unset ${spelling(settings, name)} and keep the users in that file`,
             },
           ]
@@ -109,7 +109,7 @@ export const loginRules = {
         .filter((name) => settings.values[name] !== undefined)
         .map((name) => ({
           subject: spelling(settings, name),
-          message: `${spelling(settings, name)} needs DIGEST-MD5, which ${version === undefined ? 'ZooKeeper' : `ZooKeeper ${version}`} refuses with ${fipsMode}; no login would succeed`,
+          message: `${spelling(settings, name)} needs DIGEST-MD5, which ${version === undefined ? 'ZooKeeper' : `ZooKeeper ${version}`} disables with ${fipsMode}; authentication would always fail`,
           fix: `remove ${fipsMode}, or use certificates instead: ${table.quorumTlsDir.env}, ${table.tlsDir.env}`,
         }));
     },
@@ -128,8 +128,8 @@ export const loginRules = {
         ? [
             {
               subject: dataDir,
-              message: `${dataDir} has nodes that are restricted to the SASL user ${names}${missing.length > 3 ? ' and others' : ''}, that the server does not have; clients would get NoAuth there`,
-              fix: `give the users with their passwords in ${table.saslUsers.env}_FILE, or a JAAS file as -D${loginProperty}=FILE in ${table.jvmFlags.env}`,
+              message: `${dataDir} has znodes restricted to the SASL user ${names}${missing.length > 3 ? ' and others' : ''}, for which no credentials are configured; clients would get NoAuth`,
+              fix: `add the credentials to ${table.saslUsers.env}_FILE, or pass a JAAS file as -D${loginProperty}=FILE in ${table.jvmFlags.env}`,
             },
           ]
         : [];
@@ -154,7 +154,7 @@ export const loginRules = {
         ? [
             {
               subject: java.path,
-              message: `${java.path} is Java ${java.release}, on which ZooKeeper ${version} cannot read the default realm of Kerberos; it would refuse every Kerberos client`,
+              message: `${java.path} is Java ${java.release}, on which ZooKeeper ${version} cannot read the default Kerberos realm; it would reject every Kerberos client`,
               fix: `add ${kerberosExport}ALL-UNNAMED to ${table.jvmFlags.env}, or use ZooKeeper 3.5 or newer`,
             },
           ]

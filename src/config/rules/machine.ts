@@ -23,7 +23,7 @@ export const machineRules = {
         ? [
             {
               subject,
-              message: `${subject}=${settings.origins.user?.text ?? table.user.default} is not a user of this system; the server cannot be started as that user`,
+              message: `${subject}=${settings.origins.user?.text ?? table.user.default}: no such user on this system`,
               fix: `create the user in the image, or set ${table.user.env} to UID:GID, such as 1000:1000, or to root`,
             },
           ]
@@ -41,8 +41,8 @@ export const machineRules = {
         ? [
             {
               subject,
-              message: `${providerKey} in ${subject} names ${quote(provider)}, which is in no jar of the ZooKeeper release; the server would not start`,
-              fix: `put its jar into lib of the release, or remove the line; for Prometheus set ${table.metricsPort.env} instead`,
+              message: `${providerKey} in ${subject} specifies the class ${quote(provider)}, which is not in any installed JAR; the server would not start`,
+              fix: `add its JAR to ZooKeeper's lib directory, or remove the line; for Prometheus, set ${table.metricsPort.env} instead`,
             },
           ]
         : [];

@@ -17,7 +17,7 @@ export const memberRules = {
         ? [
             {
               subject,
-              message: `${subject} gives ${largest.host} the id ${largest.id}, but ids end at ${largestId}; a session id holds the server id in one byte`,
+              message: `${subject} assigns ${largest.host} the ID ${largest.id}, but the maximum is ${largestId}; session IDs store the server ID in one byte`,
               fix: settings.values.members
                 ? 'number the members from 1'
                 : `lower ${spelling(settings, 'ordinalStart')} or ${spelling(settings, 'idOffset')}`,
@@ -35,8 +35,8 @@ export const memberRules = {
         const hosts = members.filter((member) => member.id === id).map(({ host }) => host);
         return {
           subject,
-          message: `${subject} gives the id ${id} to ${hosts.join(' and ')}`,
-          fix: 'give each member its own id',
+          message: `${subject} assigns the ID ${id} to ${hosts.join(' and ')}`,
+          fix: 'assign a unique ID to each member',
         };
       });
     },
@@ -54,7 +54,7 @@ export const memberRules = {
       return duplicates(addresses).map((address) => ({
         subject,
         message: `${subject} has ${address} more than once`,
-        fix: 'give each member its own host or its own ports',
+        fix: 'use a different host or different ports for each member',
       }));
     },
   },
@@ -68,7 +68,7 @@ export const memberRules = {
         .map(({ id, host }) => ({
           subject,
           message: `${subject} has the host ${host} for server ${id}, but this server is ${myId}; it would connect to itself instead`,
-          fix: `give server ${id} its name; only the own entry of a server can be ${host}`,
+          fix: `use the hostname of server ${id}; only a server's own entry can be ${host}`,
         }));
     },
   },

@@ -50,8 +50,8 @@ export const membershipRules = {
         ? [
             {
               subject,
-              message: `reconfigEnabled=true in ${subject} allows changes that do not last; every start writes the members again`,
-              fix: `change the members by ${table.replicas.env} or ${table.members.env} and a rolling restart`,
+              message: `reconfigEnabled=true in ${subject} allows membership changes that the next restart reverts`,
+              fix: `remove it and set ${table.membership.env}=dynamic, or change ${table.replicas.env} or ${table.members.env} with a rolling restart`,
             },
           ]
         : [];

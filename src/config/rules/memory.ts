@@ -64,7 +64,7 @@ export const memoryRules = {
         ? [
             {
               subject: spelling(settings, 'heapSize'),
-              message: `${assignment(settings, 'heapSize')} has no effect; ${given.flag} in ${given.from} comes later on the command line and counts`,
+              message: `${assignment(settings, 'heapSize')} has no effect; ${given.flag} in ${given.from} takes precedence`,
               fix: `keep only one: remove ${given.flag} from ${given.from}, or unset ${spelling(settings, 'heapSize')}`,
             },
           ]

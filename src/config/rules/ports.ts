@@ -51,7 +51,7 @@ export const portRules = {
         return {
           subject: given.at(-1)?.subject ?? '',
           message: `${given.map(({ words }) => words).join(' and ')} are the same port, ${port}`,
-          fix: `give each its own port; the defaults are ${table.clientPort.default}, ${table.serverPort.default} and ${table.electionPort.default}`,
+          fix: `use distinct ports; the defaults are ${table.clientPort.default}, ${table.serverPort.default} and ${table.electionPort.default}`,
         };
       });
     },

@@ -25,7 +25,7 @@ export const quorumRules = {
             {
               subject,
               message: `${subject} makes every member an observer; an ensemble needs members that vote`,
-              fix: 'make at least one member a participant, better three',
+              fix: 'configure at least one voter, preferably three',
             },
           ]
         : [];
@@ -45,8 +45,8 @@ export const quorumRules = {
         ? [
             {
               subject,
-              message: `${subject} leaves one voter; ZooKeeper treats it as a standalone server and refuses the observers`,
-              fix: `make more members participants, or add standaloneEnabled=false to ${table.extraConfig.env} (ZooKeeper 3.5 or newer)`,
+              message: `${subject} leaves one voter; ZooKeeper treats it as a standalone server and rejects the observers`,
+              fix: `add voters, or add standaloneEnabled=false to ${table.extraConfig.env} (ZooKeeper 3.5 or newer)`,
             },
           ]
         : [];
@@ -68,8 +68,8 @@ export const quorumRules = {
         ? [
             {
               subject,
-              message: `${subject} must hold every voter once: ${wrong.map(({ what, ids }) => `${what} ${ids.join(', ')}`).join('; ')}`,
-              fix: `list the ids ${voters.join(', ')}, each once`,
+              message: `${subject} must list every voter exactly once: ${wrong.map(({ what, ids }) => `${what} ${ids.join(', ')}`).join('; ')}`,
+              fix: `list each of the IDs ${voters.join(', ')} once`,
             },
           ]
         : [];
@@ -86,8 +86,8 @@ export const quorumRules = {
         ? [
             {
               subject,
-              message: `${subject} gives weights to ids that are in no group (${ungrouped.join(', ')}); weights count only within a group`,
-              fix: `list the ids in ${spelling(settings, 'groups')}, or unset ${subject}`,
+              message: `${subject} assigns weights to IDs that are not in a group (${ungrouped.join(', ')}); weights apply only within groups`,
+              fix: `list the IDs in ${spelling(settings, 'groups')}, or unset ${subject}`,
             },
           ]
         : [];
@@ -103,7 +103,7 @@ export const quorumRules = {
         ? [
             {
               subject,
-              message: `${subject} has more than one weight for id ${repeated.join(', ')}; only the last one would count`,
+              message: `${subject} has more than one weight for ID ${repeated.join(', ')}; only the last would apply`,
               fix: 'keep only one',
             },
           ]
@@ -120,8 +120,8 @@ export const quorumRules = {
         .filter((ids) => ids.every((id) => weightless.has(id)))
         .map((ids) => ({
           subject,
-          message: `${subject} gives every member of the group ${ids.join(':')} the weight 0; the votes of the group would never count`,
-          fix: 'make the members of the group observers, or give one of them a weight',
+          message: `${subject} assigns weight 0 to every member of group ${ids.join(':')}; the group's votes would be ignored`,
+          fix: "assign a positive weight to one member, or run the group's members as observers",
         }));
     },
   },
@@ -135,8 +135,8 @@ export const quorumRules = {
         ? [
             {
               subject,
-              message: `${subject} makes ${count} voters; they tolerate the loss of ${count / 2 - 1}, as ${count - 1} voters do, and each write waits for one more server`,
-              fix: `use ${count - 1} or ${count + 1} voters; further members can be observers`,
+              message: `${subject} results in ${count} voters; they tolerate the loss of ${count / 2 - 1}, the same as ${count - 1} voters, but need a larger quorum`,
+              fix: `use ${count - 1} or ${count + 1} voters; additional members can be observers`,
             },
           ]
         : [];
@@ -151,7 +151,7 @@ export const quorumRules = {
         ? [
             {
               subject,
-              message: `${subject} makes 2 voters; the loss of either stops both`,
+              message: `${subject} results in 2 voters; the ensemble loses its quorum if either fails`,
               fix: 'use three voters',
             },
           ]
@@ -168,7 +168,7 @@ export const quorumRules = {
         ? [
             {
               subject,
-              message: `${subject} makes ${count} voters; each write waits for ${Math.floor(count / 2) + 1} of them`,
+              message: `${subject} results in ${count} voters; each write waits for ${Math.floor(count / 2) + 1} of them`,
               fix: `use five voters and make the other members observers (${table.observers.env})`,
             },
           ]

@@ -128,7 +128,7 @@ function removedNames(release: number): RegExp {
 function removed({ flag, from }: GivenFlag, last: number, release: number): Finding {
   return {
     subject: flag,
-    message: `${from} has ${flag}, which was removed after Java ${last}; the JVM of Java ${release} would end with an error`,
-    fix: `remove it from ${from}, or build the image with a Java runtime that has it`,
+    message: `${from} has ${flag}, which was removed after Java ${last}; Java ${release} would fail to start`,
+    fix: `remove it from ${from}, or build the image with a Java version that supports it`,
   };
 }

@@ -12,8 +12,8 @@ function secretElsewhere(property: string): string {
   const [, store] = /^zookeeper\.(ssl\.(?:quorum\.)?(?:key|trust)Store\.password)$/.exec(property) ?? [];
   if (store) return `use ${table.tlsDir.env}, or ${store}Path=FILE in ${table.extraConfig.env}`;
   return /superdigest$/i.test(property)
-    ? `move it to ${table.extraConfig.env}: its file is then for the server's user alone`
-    : 'write the flag to a file that only the user of the server can read, and set JDK_JAVA_OPTIONS=@FILE (Java 9 or newer)';
+    ? `move it to ${table.extraConfig.env}; zoo.cfg is then readable only by the server user`
+    : 'write the flag to a file that only the server user can read, and set JDK_JAVA_OPTIONS=@FILE (Java 9 or newer)';
 }
 
 /** In zoo.cfg; from some version on the password can be in a separate file. */
@@ -58,7 +58,7 @@ export const secretRules = {
           const [name = ''] = flag.slice(2).split('=');
           return {
             subject: from,
-            message: `${from} has the secret of ${name}, which every user of this machine can read in the list of processes`,
+            message: `${from} contains the secret ${name}, which is visible to every user in the process list`,
             fix: secretElsewhere(name),
           };
         });
@@ -75,8 +75,8 @@ export const secretRules = {
         .filter(([key, value]) => storePassword.test(key) && value !== '')
         .map(([key]) => ({
           subject,
-          message: `${subject} has the secret of ${key}, which is then in the environment of the container and in zoo.cfg`,
-          fix: `write the password to a file and set ${key}Path=FILE, or use ${table.tlsDir.env} with files in PEM`,
+          message: `${subject} contains the secret ${key}, which exposes it in the container environment and in zoo.cfg`,
+          fix: `write the password to a file and set ${key}Path=FILE, or use ${table.tlsDir.env} with PEM files`,
         }));
     },
   },

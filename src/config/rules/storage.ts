@@ -18,7 +18,7 @@ export const storageRules = {
           .filter((other) => values[data] === values[other])
           .map((other) => ({
             subject: spelling(settings, data),
-            message: `${spelling(settings, data)} and ${spelling(settings, other)} are the same folder, ${values[data]}`,
+            message: `${spelling(settings, data)} and ${spelling(settings, other)} are the same directory, ${values[data]}`,
             fix: `unset ${spelling(settings, data)} for the default (${table[data].default})`,
           })),
       );
@@ -47,7 +47,7 @@ export const storageRules = {
         ? [
             {
               subject: spelling(settings, 'purgeInterval'),
-              message: `${assignment(settings, 'purgeInterval')} turns purging off; the volume fills up with snapshots and transaction logs`,
+              message: `${assignment(settings, 'purgeInterval')} disables purging; snapshots and transaction logs will fill the volume`,
               fix: `${removal(settings, 'purgeInterval')} for the default (${table.purgeInterval.default} hour)`,
             },
           ]
@@ -64,7 +64,7 @@ export const storageRules = {
         ? [
             {
               subject: spelling(settings, 'purgeInterval'),
-              message: `${assignment(settings, 'purgeInterval')} is more hours than ZooKeeper ${version} can count in milliseconds; it would never purge`,
+              message: `${assignment(settings, 'purgeInterval')} overflows the purge timer in ZooKeeper ${version}; purging would never run`,
               fix: `set ${table.purgeInterval.env} to at most ${longestPurgeHours}, or unset it for the default (${table.purgeInterval.default} hour)`,
             },
           ]
@@ -80,7 +80,7 @@ export const storageRules = {
             {
               subject: spelling(settings, 'dataLogDir'),
               message: `${spelling(settings, 'dataLogDir')} is on the same device as ${spelling(settings, 'dataDir')}; every write slows down while a snapshot is written`,
-              fix: 'give the transaction logs their own volume where latency matters',
+              fix: 'if write latency matters, put the transaction logs on a dedicated volume',
             },
           ]
         : [];

@@ -47,7 +47,7 @@ export const timingRules = {
         ? [
             {
               subject: spelling(settings, 'syncLimit'),
-              message: `${assignment(settings, 'syncLimit')} is more than ${assignment(settings, 'initLimit')}; a follower could lag longer than it may take to join`,
+              message: `${assignment(settings, 'syncLimit')} is more than ${assignment(settings, 'initLimit')}; the values may be swapped`,
               fix: `unset both for the defaults (${table.syncLimit.default} and ${table.initLimit.default} ticks)`,
             },
           ]
@@ -65,7 +65,7 @@ export const timingRules = {
             {
               subject: spelling(settings, 'syncLimit'),
               message: `${assignment(settings, 'syncLimit')} is ${seconds} s with ticks of ${tickTime} ms; a dead follower stays in the quorum that long`,
-              fix: `give it in ticks, not milliseconds, or ${removal(settings, 'syncLimit')} for the default (${table.syncLimit.default})`,
+              fix: `specify it in ticks, not milliseconds, or ${removal(settings, 'syncLimit')} for the default (${table.syncLimit.default})`,
             },
           ]
         : [];

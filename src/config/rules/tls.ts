@@ -73,7 +73,7 @@ export const tlsRules = {
         ? [
             {
               subject,
-              message: `${subject}=check has no effect with ${fipsMode}, in which no server compares names`,
+              message: `${subject}=check has no effect with ${fipsMode}, which disables hostname verification`,
               fix: `remove ${fipsMode}, or set ${subject}=ignore`,
             },
           ]
@@ -92,8 +92,8 @@ export const tlsRules = {
         ? [
             {
               subject,
-              message: `${subject}: the servers do not compare the names in the certificates of each other; every certificate of its CA opens the ports of the quorum`,
-              fix: `use ZooKeeper 3.9.4 or newer, a CA for the quorum alone, or ${table.quorumTlsNames.env}=check, which needs reverse DNS that names the pods`,
+              message: `${subject}: hostname verification between servers is disabled; any certificate from the quorum CA is accepted`,
+              fix: `upgrade to ZooKeeper 3.9.4 or newer, use a dedicated quorum CA, or set ${table.quorumTlsNames.env}=check if reverse DNS returns the pod hostnames`,
             },
           ]
         : [];

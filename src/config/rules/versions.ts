@@ -41,7 +41,7 @@ function jsonWithoutLogback(settings: Settings, version: string): readonly Findi
   return [
     {
       subject,
-      message: `${subject}=json needs ZooKeeper 3.8.0 or newer; this is ${version}, whose log4j writes no JSON`,
+      message: `${subject}=json needs ZooKeeper 3.8.0 or newer; this is ${version}, whose log4j cannot write JSON`,
       fix: `unset ${subject}, or use ZooKeeper 3.8.0 or newer`,
     },
   ];
@@ -54,11 +54,11 @@ function newerSchemes(settings: Settings, version: string): readonly Finding[] {
   if (requireAuth === undefined || isSaslAlone || enforcesSchemes(version)) return [];
   const subject = spelling(settings, 'requireAuth');
   // With dynamic membership sasl alone is refused.
-  const older = settings.values.membership === 'dynamic' ? ' to an empty text' : '=sasl';
+  const older = settings.values.membership === 'dynamic' ? ' to an empty string' : '=sasl';
   return [
     {
       subject,
-      message: `${subject}=${requireAuth.join(',')} needs ZooKeeper 3.7.0 or newer; this is ${version}, which can demand sasl alone`,
+      message: `${subject}=${requireAuth.join(',')} needs ZooKeeper 3.7.0 or newer; this is ${version}, which can enforce only sasl`,
       fix: `set ${subject}${older}, or use ZooKeeper 3.7.0 or newer`,
     },
   ];

@@ -15,7 +15,7 @@ export const wordRules = {
         ? [
             {
               subject: spelling(settings, 'commandWhitelist'),
-              message: `${assignment(settings, 'commandWhitelist')} allows dump, wchc and wchp, which list all sessions and watches and stop the server meanwhile`,
+              message: `${assignment(settings, 'commandWhitelist')} allows dump, wchc and wchp, which list all sessions and watches and can stall the server`,
               fix: toDefault(settings),
             },
           ]

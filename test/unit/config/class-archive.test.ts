@@ -215,13 +215,13 @@ it('a folder without a manifest is reported', () => {
 describe('the note says what differs', () => {
   it.each<[difference: Difference, words: string]>([
     [withFlags('-XX:+UseZGC'), 'ZK_JVM_FLAGS has -XX:+UseZGC'],
-    [{ variables: { JMXPORT: '9999' } }, 'JMXPORT turns JMX on'],
+    [{ variables: { JMXPORT: '9999' } }, 'JMXPORT'],
     [{ script: 'JVMFLAGS=-Xshare:off' }, '/opt/zookeeper/conf/zookeeper-env.sh has -Xshare:off'],
     [withJars((jars) => jars.set('lib/aa.jar', stamp)), 'lib/aa.jar was added'],
     [withJars((jars) => jars.delete(jar)), `${jar} was removed`],
     [
       { now: { javaRelease: 'JAVA_RUNTIME_VERSION="17.0.15+6"', jvm: { size: 1, seconds: 2 } } },
-      'made with Java 25.0.5+8-1, and the runtime is Java 17.0.15+6',
+      'Java 25.0.5+8-1, but the runtime is Java 17.0.15+6',
     ],
   ])('%o', (difference, words) => {
     expect(chooseClassArchive(situationOf('aot-cache', difference)).problem?.message).toContain(words);

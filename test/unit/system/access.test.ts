@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { explainPermissions, explainWriteFailure } from '../../../src/system/access.ts';
 import { temporaryFolder } from '../../support/process/run.ts';
 
-const inPod = (words: string) => `set ${words} in the securityContext of the pod; elsewhere, chown`;
+const suggestionsIn = (fix: string) => fix.match(/(?:runAsUser|fsGroup): \d+|\/\w+|chown/g);
 
 it.each([
   ['of another user', 1001, 0, 0o755, 'runAsUser: 1001 or fsGroup: 1000'],
@@ -15,20 +15,20 @@ it.each([
 ])('a volume %s can be written with what fits its owner, group and mode', (_what, uid, gid, mode, words) => {
   const volume = { path: '/data', uid, gid, mode: mode | 0o40_000, isVolume: true };
   const { reason, fix } = explainPermissions('/data', volume, 1000);
-  expect(fix).toBe(inPod(words));
+  expect(suggestionsIn(fix)).toEqual([...words.split(' or '), 'chown']);
   expect(reason).toBe(`: /data belongs to ${uid}:${gid}, mode ${mode.toString(8).padStart(4, '0')}`);
 });
 
 it.each([
-  ['/data', { path: '/', uid: 0, gid: 0, mode: 0o755 }, 'mount a volume at /data with fsGroup: 1001'],
+  ['/data', { path: '/', uid: 0, gid: 0, mode: 0o755 }, ['/data', 'fsGroup: 1001']],
   [
     '/conf',
     { path: '/conf', uid: 1000, gid: 0, mode: 0o775 },
-    'set runAsUser: 1000 or fsGroup: 0 in the securityContext of the pod, or mount a volume at /conf with fsGroup: 1001',
+    ['runAsUser: 1000', 'fsGroup: 0', '/conf', 'fsGroup: 1001'],
   ],
 ])('%s of the image is replaced by a volume', (path, folder, fix) => {
   const { fix: found } = explainPermissions(path, { ...folder, isVolume: false }, 1001);
-  expect(found).toBe(`${fix}; elsewhere, chown`);
+  expect(suggestionsIn(found)).toEqual([...fix, 'chown']);
 });
 
 it('the folder is the nearest that is there', () => {

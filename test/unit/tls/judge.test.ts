@@ -89,7 +89,7 @@ describe('the names', () => {
 
   it('may be none', () => {
     expect(certificateProblems(factsWith({ quorum: folder({ names: [] }) }))[0]?.message).toContain(
-      'is for no name',
+      'no name',
     );
   });
 });

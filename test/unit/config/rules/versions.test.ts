@@ -30,7 +30,7 @@ it.each([
     'a scheme, with dynamic membership',
     '3.6.4',
     { ZK_REQUIRE_AUTH: 'digest', ZK_MEMBERSHIP: 'dynamic' },
-    'set ZK_REQUIRE_AUTH to an empty text',
+    'set ZK_REQUIRE_AUTH to an empty string',
   ],
   ['a log in JSON', '3.7.2', json, 'unset ZK_LOG_FORMAT'],
   ['a log in JSON', '3.8.0', json, undefined],
