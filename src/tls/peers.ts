@@ -7,6 +7,7 @@ import { addressText } from '../ensemble/server-lines.ts';
 import type { Problem } from '../problem.ts';
 import { type Settings, spelling } from '../settings/resolve.ts';
 import { table } from '../settings/table.ts';
+import { deadlineAfter, poll } from '../system/poll.ts';
 
 const timeoutMs = 3_000;
 /** A proxy before a server that is down accepts a connection and closes it at once; ZooKeeper waits for the peer. */
@@ -56,17 +57,13 @@ export async function checkElectionPorts(
 ): Promise<readonly Problem[]> {
   const { quorumTlsDir, quorumTls } = settings.values;
   if (quorumTlsDir === undefined || quorumTls === 'accept') return [];
-  const end = performance.now() + patienceMs;
   let asked = members.filter(({ id }) => id !== myId);
-  for (;;) {
-    const answers = await Promise.all(
-      asked.map(async (member) => ({ member, takes: await check(member.host, member.electionPort) })),
-    );
-    asked = answers.filter(({ takes }) => takes === false).map(({ member }) => member);
-    if (asked.length === 0) return [];
-    if (performance.now() >= end) break;
-    await pause(500);
-  }
+  const allAcceptTls = async (): Promise<boolean> => {
+    const answers = await Promise.all(asked.map(({ host, electionPort }) => check(host, electionPort)));
+    asked = asked.filter((_, index) => answers[index] === false);
+    return asked.length === 0;
+  };
+  if (await poll(allAcceptTls, { deadlineMs: deadlineAfter(patienceMs), intervalMs: 500 })) return [];
   const subject = spelling(settings, 'quorumTlsDir');
   const peers = asked.map(({ host, electionPort }) => addressText({ host, port: electionPort })).join(', ');
   return [
