@@ -13,7 +13,8 @@ export async function completionText(argv: readonly string[], program: Program):
     });
   let output = '';
   await yargs()
-    .scriptName(program.name)
+    // One script completes a command and all its subcommands.
+    .scriptName(program.name.replace(/ .*/, ''))
     .detectLocale(false)
     .parserConfiguration({ 'boolean-negation': false })
     .options(program.takesSettings ? settingOptions() : {})

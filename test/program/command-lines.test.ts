@@ -14,12 +14,16 @@ it.each(programs)('%s -h is --help', async (name) => {
   expect(short.stdout).toBe(long.stdout);
 });
 
-it.each(programs)('%s completion prints a script that bash accepts', async (name) => {
-  const { stdout, status } = await run(name, ['completion']);
-  expect(status).toBe(0);
-  const { stdout: installed } = await execa('bash', ['-c', `${stdout}\ncomplete -p ${name}`]);
-  expect(installed).toMatch(new RegExp(`^complete .*${name}$`));
-});
+it.each([...programs, 'zk-member settle'])(
+  '%s completion prints a script that bash accepts',
+  async (command) => {
+    const [name = '', ...subcommand] = command.split(' ');
+    const { stdout, status } = await run(name, [...subcommand, 'completion']);
+    expect(status).toBe(0);
+    const { stdout: installed } = await execa('bash', ['-c', `${stdout}\ncomplete -p ${name}`]);
+    expect(installed).toMatch(new RegExp(`^complete .*${name}$`));
+  },
+);
 
 it.each([
   ['zk-local st', 'status stop start'],
