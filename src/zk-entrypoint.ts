@@ -5,7 +5,6 @@ import { fileURLToPath } from 'node:url';
 import { hostInAddress } from './ensemble/server-lines.ts';
 import type { Facts } from './generate/facts.ts';
 import { gather } from './generate/gather.ts';
-import { prepareServer } from './generate/prepare-server.ts';
 import type { Plan } from './generate/render.ts';
 import { writeStartFlags } from './membership/reconfig/secrets.ts';
 import { zooCfgPath } from './membership/stored/conf-folder.ts';
@@ -13,6 +12,7 @@ import { OperationalError, status } from './problem.ts';
 import { redact } from './redact.ts';
 import { readCommandLine } from './settings/command-line.ts';
 import type { Values } from './settings/table.ts';
+import { prepareServer } from './startup/pipeline.ts';
 import { handOver } from './system/exec.ts';
 import { logInfo, setLogFormat } from './system/log.ts';
 import { runProgram } from './system/run.ts';
@@ -71,7 +71,7 @@ async function main(argv: readonly string[]): Promise<number> {
     if (end !== status.done) return end ?? status.bug;
     facts = gather(line.flags, process.env, true);
   }
-  const { plan, mode, lockFile = '' } = await prepareServer(name, facts, true);
+  const { plan, mode, lockFile = '' } = await prepareServer(name, facts);
   await leaveSignalsToKernel();
   logStart(plan, facts);
   const { zkServer = 'zkServer.sh' } = facts.installation;

@@ -1,14 +1,15 @@
 // zk-gen-config: from environment, flags and host name to the files of one ZooKeeper server.
+
 import { assignment } from './config/rules/rule.ts';
 import { flagsNotGiven } from './dialects/own-files.ts';
 import { disagreement, factsOfAll, factsOfOrdinal } from './generate/any-member.ts';
 import type { Facts } from './generate/facts.ts';
 import { gather } from './generate/gather.ts';
 import { makePlan } from './generate/plan.ts';
-import { prepareServer } from './generate/prepare-server.ts';
 import { notesOfImages, planOrRefuse, problemsOf } from './generate/refuse.ts';
 import { renewCertificates } from './generate/renew-certificates.ts';
 import { comparison, explanation, files, type Report, type ShownMember } from './generate/views.ts';
+import { writeFiles } from './generate/write.ts';
 import { needsEntrypoint } from './membership/problems.ts';
 import { OperationalError, status } from './problem.ts';
 import type { ProblemId } from './problems/index.ts';
@@ -17,12 +18,14 @@ import { invalidValue } from './settings/kind.ts';
 import { wholeNumber } from './settings/kinds.ts';
 import type { Program } from './settings/program.ts';
 import { nearest } from './settings/suggest.ts';
+import { prepareServer } from './startup/pipeline.ts';
+import { Workspace } from './startup/workspace.ts';
 import { logProblems, setLogFormat } from './system/log.ts';
 import { runProgram } from './system/run.ts';
 import { exitOnSignals } from './system/signals.ts';
 import { writeStdout } from './system/streams.ts';
 import { lockNotKept } from './volume/lock.ts';
-import { volumeNotStarted } from './volume/start.ts';
+import { filesWithoutWait, volumeNotStarted } from './volume/start.ts';
 
 const name = 'zk-gen-config';
 
@@ -135,8 +138,11 @@ async function generate(facts: Facts, waits: boolean): Promise<number> {
       status.configuration,
       needsEntrypoint(assignment(facts.settings, 'membership')),
     );
-  const { plan, lockFile } = await prepareServer(name, facts, waits);
+  const { plan, lockFile } = waits
+    ? await prepareServer(name, facts)
+    : { plan: new Workspace(name, false).configure(facts), lockFile: undefined };
   const { ownFile, volumeStep } = plan;
+  if (!waits) writeFiles(name, filesWithoutWait(volumeStep, facts.volume, facts.settings));
   logProblems(name, [
     ...(ownFile ? [flagsNotGiven(ownFile.path)] : []),
     ...(waits ? [] : volumeNotStarted(volumeStep, facts.volume, facts.settings)),

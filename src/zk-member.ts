@@ -1,12 +1,9 @@
 // zk-member: the members of an ensemble with dynamic membership, seen and changed from one of its servers.
-import { secured } from './bootstrap/secure.ts';
-import { systemEffects } from './bootstrap/wait.ts';
 import { findEnsemble } from './ensemble/ensemble.ts';
 import { readNames } from './ensemble/identity.ts';
 import type { Facts } from './generate/facts.ts';
 import { gather } from './generate/gather.ts';
-import { securePorts } from './generate/peers.ts';
-import { subcommands } from './membership/commands/subcommands.ts';
+import { subcommands as membershipCommands } from './membership/commands/subcommands.ts';
 import { ownServer } from './membership/own-server.ts';
 import { membersAreStatic } from './membership/problems.ts';
 import { readStartFlags } from './membership/reconfig/secrets.ts';
@@ -15,11 +12,16 @@ import { readCommandLine } from './settings/command-line.ts';
 import { unknownSubcommand } from './settings/flag-problems.ts';
 import { subcommandLine } from './settings/program.ts';
 import { spelling } from './settings/resolve.ts';
+import { recover } from './startup/commands/recover.ts';
+import type { RequestCommand } from './startup/commands/request.ts';
+import { resync } from './startup/commands/resync.ts';
+import { effectsOf } from './startup/survey.ts';
 import { logInfo, setLogFormat } from './system/log.ts';
 import { runProgram } from './system/run.ts';
 import { writeStdout } from './system/streams.ts';
 
 const name = 'zk-member';
+const subcommands: Readonly<Record<string, RequestCommand>> = { ...membershipCommands, recover, resync };
 const subcommandNames = Object.keys(subcommands);
 
 type Flags = ReadonlyMap<string, readonly string[]>;
@@ -37,7 +39,7 @@ const program = {
   epilogue: `${name} SUBCOMMAND --help says more. The settings are those of the server: its ZK_* variables, and the flags of zk-gen-config.`,
 };
 
-const forEveryEnsemble = ['status', 'recover'];
+const forEveryEnsemble = ['status', 'recover', 'resync'];
 
 const statuses =
   'Status: 0 done, 1 not done in time, or the members are not the wanted ones, 64 wrong command line, 70 a bug, 74 a file cannot be read, 78 refused.';
@@ -75,8 +77,12 @@ async function main(argv: readonly string[]): Promise<number> {
   const ensemble = findEnsemble(host, settings);
   if (!('members' in ensemble)) throw new OperationalError(status.configuration, ensemble);
   const pod = { host, names: readNames(host, settings), settings, environment: process.env };
-  const { network } = secured(systemEffects, securePorts({ ensemble }, facts));
-  return subcommand.run(ownServer(name, pod, ensemble, network.ask), line.options);
+  const { network } = await effectsOf(facts, ensemble);
+  return subcommand.run(ownServer(name, pod, ensemble, network.ask), line.options, {
+    facts,
+    ensemble,
+    network,
+  });
 }
 
 /** The settings of the server beside this program; flags given here win over those of its start. */

@@ -1,61 +1,51 @@
 // The problems of a server that waits for its peers, except a client port that cannot be opened (listener.ts).
+
+import { descendsFrom, idOf } from '../ensemble/lineage.ts';
 import type { Problem } from '../problem.ts';
 import type { Member } from '../settings/member-list.ts';
-import { table } from '../settings/table.ts';
 import type { Decision } from './decision.ts';
 import { type Awaited, type Candidate, type Obstacle, type PeerState, ranAlone } from './states.ts';
 
+/** In the order of what to fix first. */
 const fixes: Readonly<Record<Obstacle, string>> = {
-  'not-up':
-    'start these servers; if their volumes are lost for good, see docs/operations.md, a majority of the volumes lost',
-  'other-process':
-    'check what listens on the client port at these addresses, and the hosts and ports of the member list',
-  'name-not-found':
-    'start these servers; on Kubernetes check that the headless Service exists, is the serviceName of the StatefulSet and has publishNotReadyAddresses: true',
-  'name-server-fails':
-    'check the name server: the nameserver lines of /etc/resolv.conf, on Kubernetes the DNS pods of kube-system and the network policies',
-  'may-have-data':
-    'wait for an election; if a majority of the volumes is lost, run zk-member recover in the server with the newest data, and restart it (docs/operations.md, a majority of the volumes lost)',
-  'serves-others':
-    'give every server the same member list, one voter more or less at a time (docs/scaling.md)',
-  'serves-alone':
-    'restart that server with the member list of this one; its data is kept, and copied (docs/scaling.md, more servers)',
+  'other-ensemble':
+    'wait until one ensemble is serving; or run zk-member resync --force on the members whose data you do not want to keep',
   'serves-without-choice':
-    'if its data is to be kept, stop the servers that serve and move their data aside; otherwise move aside the data of this volume, so that it copies theirs',
-  'has-other-past':
-    'wait until an ensemble serves; this server then joins it. If none comes to serve, continue from the newest volume: zk-member recover (docs/operations.md, a majority of the volumes lost)',
+    'to keep the serving ensemble, run zk-member resync here; to complete a rename or zk-restore --replace-ensemble, restart all other members',
+  'serves-alone':
+    "restart that server with this server's member list; its data is kept and copied to the others",
+  'serves-others': 'set the same member list on every server; add or remove one voter at a time',
   'added-with-data':
-    'add one voter at a time, or move the data of the added servers aside, so that they copy it (docs/scaling.md)',
+    'add one voter at a time, or run zk-member resync --force on the added servers to set their old data aside',
   'has-other-data':
-    'keep the data of one server, and move that of the others aside, so that they copy it (docs/operations.md, servers that ran alone)',
+    'choose the server whose data to keep, and run zk-member resync --force on the others to set their data aside',
   'has-newer-data':
-    'run zk-member recover in that server instead; or give up what only that one has: zk-member recover --discard-newer in this one',
-  'waits-too': 'look at the log of these servers: it has what they wait for',
+    'run zk-member recover on that server instead; or, to give up the writes that only it has, run zk-member recover --discard-newer here',
+  'may-be-newer':
+    'wait for an election; otherwise compare the zxids that zk-member recover prints on each server, and run zk-member recover --discard-newer on the one with the highest',
+  'not-declared-lost':
+    'start these servers, because they may have newer data; if their volumes are lost, run: zk-member recover --lost=IDS',
+  'has-other-past':
+    'wait until the ensemble is serving; if it cannot, run zk-member recover on the server with the newest data',
+  held: 'run the fix that these servers print in their logs',
+  'may-have-data':
+    'wait for an election; if a majority of the volumes is lost, run zk-member recover on the server with the newest data, and restart it',
+  'name-server-fails':
+    'check DNS: the nameserver lines in /etc/resolv.conf, and on Kubernetes the DNS pods in kube-system and the network policies',
+  'name-not-found':
+    "start these servers; on Kubernetes, check that the headless Service exists, is the StatefulSet's serviceName and has publishNotReadyAddresses: true",
+  'other-process':
+    'check what listens on the client port at these addresses, and the hosts and ports in the member list',
+  'not-up': 'start these servers, with empty volumes if theirs are lost',
+  'waits-too': 'check the logs of these servers to see what they are waiting for',
 };
 
-const asideText = `stop the server and move version-2 of ${table.dataDir.env} and of ${table.dataLogDir.env} aside, keeping them, so that it copies the data (docs/operations.md, servers that ran alone)`;
-
-/** The obstacles in the order of what to fix first. */
-const urgency = [
-  'serves-without-choice',
-  'serves-alone',
-  'serves-others',
-  'added-with-data',
-  'has-other-data',
-  'has-newer-data',
-  'has-other-past',
-  'may-have-data',
-  'name-server-fails',
-  'name-not-found',
-  'other-process',
-  'not-up',
-  'waits-too',
-] as const;
+const keepOne = fixes['has-other-data'];
 
 const contentTexts = {
   empty: 'is empty',
   lost: 'has lost its data',
-  data: 'has data, and its server must not start yet',
+  data: 'has data, but it is not safe to start yet',
 } as const;
 
 /** The note that is printed while this server waits. */
@@ -65,13 +55,14 @@ export function waitingForPeers(
   others: readonly Member[],
 ): Problem {
   const reasons = awaited.map(({ id, reason }) => `${serverName(id, others)}: ${reason}`);
-  const obstacle = urgency.find((one) => awaited.some((peer) => peer.obstacle === one)) ?? 'not-up';
+  const [, fix = ''] =
+    Object.entries(fixes).find(([key]) => awaited.some(({ obstacle }) => obstacle === key)) ?? [];
   return {
     id: 'waiting-for-peers',
     severity: 'note',
     subject: 'volume',
     message: `volume ${contentTexts[content]}; waiting for ${reasons.join('; ')}`,
-    fix: fixes[obstacle],
+    fix,
   };
 }
 
@@ -82,8 +73,27 @@ export function strangerNote(id: number): Problem {
     id: 'unknown-peer',
     severity: 'note',
     subject,
-    message: `${subject} has asked this server, whose member list does not have it; it gets no answer`,
-    fix: 'give every server the same member list, unless the list is being changed',
+    message: `${subject} queried this server but is not in its member list, and gets no reply`,
+    fix: 'set the same member list on every server, unless the list is being changed',
+  };
+}
+
+export function identityMismatch(
+  { id, identity }: Extract<Decision, { kind: 'refuse-identity' }>,
+  self: Candidate,
+  others: readonly Member[],
+): Problem {
+  const subject = serverName(id, others);
+  const [ours, theirs] = [idOf(self.identity), idOf(identity)];
+  const isSuccessor = descendsFrom(self.identity, identity);
+  return {
+    id: 'ensemble-identity-mismatch',
+    severity: 'error',
+    subject,
+    message: `${subject} serves ensemble ${theirs}, but this volume belongs to ensemble ${ours}${isSuccessor ? ', which replaced it' : ''}; ZooKeeper would mix their data`,
+    fix: isSuccessor
+      ? `back up ensemble ${theirs} if clients have written to it, then run zk-member resync --force on its members and restart them`
+      : `if ensemble ${theirs} has the data to keep, set this volume's data aside: zk-member resync --ensemble=${theirs}`,
   };
 }
 
@@ -100,8 +110,8 @@ export function refusal(
       id: 'standalone-volume-in-ensemble',
       severity: 'error',
       subject,
-      message: `${subject} has data, and this volume is of a server that ran alone; ZooKeeper would mix the two`,
-      fix: `choose one of the two; on the other, ${asideText}`,
+      message: `${subject} has data, and this volume comes from a standalone server; ZooKeeper would mix the two`,
+      fix: keepOne,
     };
   }
   if (decision.kind === 'refuse-standalone') {
@@ -109,8 +119,8 @@ export function refusal(
       id: 'peer-ran-alone',
       severity: 'error',
       subject,
-      message: `${subject} has run alone, as a standalone server, and both it and this server have data; what one of them wrote is not on the other, and ZooKeeper would mix the two`,
-      fix: `choose one of the two; on the other, ${asideText}`,
+      message: `${subject} ran as a standalone server, and this server has different data; ZooKeeper would mix the two`,
+      fix: keepOne,
     };
   }
   const theirs = state?.kind === 'waits' ? state.peer.roles : self.roles;
@@ -119,7 +129,7 @@ export function refusal(
     severity: 'error',
     subject,
     message: `${subject} has other members than this server; here: ${rolesText(self.roles)}, there: ${rolesText(theirs)}`,
-    fix: 'give every server the same members: the same list, replicas, domain and ports',
+    fix: 'set the same member list, replicas, domain and ports on every server',
   };
 }
 
@@ -127,7 +137,7 @@ function rolesText({ voters, observers }: Candidate['roles']): string {
   return `voters ${voters.join(' ')}${observers.length > 0 ? ` and observers ${observers.join(' ')}` : ''}`;
 }
 
-function serverName(id: number, others: readonly Member[]): string {
+export function serverName(id: number, others: readonly Member[]): string {
   const host = others.find((other) => other.id === id)?.host;
   return host === undefined ? `server ${id}` : `server ${id} (${host})`;
 }

@@ -1,53 +1,53 @@
-// Waits until the server of a volume may start: does what decide.ts decides from the answers of the other members.
+// Surveys the peers until decide.ts reaches a decision, and keeps them informed in the meantime.
 import { setTimeout as pause } from 'node:timers/promises';
-import { rolesInLines } from '../ensemble/roles.ts';
-import { OperationalError, status } from '../problem.ts';
+import type { EnsembleIdentity } from '../ensemble/lineage.ts';
+import type { StartOutcome } from '../ensemble/start-outcome.ts';
+import { OperationalError, type Problem, status } from '../problem.ts';
 import { infoEntry, problemEntry } from '../system/log.ts';
 import { writeStderr } from '../system/streams.ts';
 import type { LastWrite } from '../zookeeper/last-write.ts';
 import { decide } from './decide.ts';
-import { addressOf, type ExchangeEffects, type ExchangingServer, openExchange } from './exchange.ts';
-import { helloOf } from './hello.ts';
-import { listen } from './listener.ts';
-import { askPeer, systemNetwork } from './peer.ts';
-import { refusal, waitingForPeers } from './problems.ts';
-import { type Candidate, type Content, membersBut, type PeerState } from './states.ts';
+import type { Decision, RestartDecision, StartDecision } from './decision.ts';
+import { outcomeOf } from './outcome.ts';
+import { identityMismatch, refusal, serverName, waitingForPeers } from './problems.ts';
+import { type Candidate, membersBut, type PeerState, type PeerStates, type Self } from './states.ts';
+import {
+  addressOf,
+  type Exchange,
+  type ExchangeEffects,
+  type ExchangingServer,
+  openExchange,
+} from './transport/exchange.ts';
+import { helloOf } from './transport/hello.ts';
+import { listen } from './transport/listener.ts';
+import { askPeer, systemNetwork } from './transport/peer.ts';
 
-/** An undisturbed first start is over before the first note. */
+/** An undisturbed bootstrap is over before the first note. */
 const firstNoteAfterMs = 2_000;
 const noteEveryMs = 10_000;
 
-/** A server that is to start, with its volume. */
-export interface StartingServer extends ExchangingServer {
-  readonly myId: number;
-  readonly content: Content;
-  readonly isChosen: boolean;
-  readonly discardsNewer?: boolean;
-  /** Reads the newest transaction log, for others to compare; undefined without data. */
-  readLastWrite?(): LastWrite | undefined;
-  /** The voters whose decisions the marker keeps; undefined without the marker of a first start. */
-  readonly seen: readonly number[] | undefined;
-  /**
-   * Notes on the volume, durably, which server went on without it.
-   * @returns why the volume is refused then
-   */
-  leaveBehind(by: number): Error;
-  /** Marks the volume for a first start, durably. */
-  mark(seen: readonly number[]): void;
+/** A server and the peers that it queries. */
+export interface Survey extends Pick<ExchangingServer, 'others' | 'members' | 'last' | 'clientPort'> {
+  readonly self: Self;
+  /** Printed with the reasons for waiting. */
+  readonly notes: readonly Problem[];
 }
 
-/**
- * How the server starts. `joined` is also for one that goes on with its data, `following` for one without data that votes
- * from the start beside servers with data.
- */
-export type WaitEnding = 'bootstrapped' | 'joined' | 'following';
-
-/** What the wait needs of the outside. */
-export interface Effects extends ExchangeEffects {
+/** A server that is about to start, with access to its volume. */
+export interface StartingServer extends Survey, ExchangingServer {
+  /** Reads the newest transaction log; undefined without data. */
+  readLastWrite(): LastWrite | undefined;
   /**
-   * For the answers to the only question of a server with data and its last list. A peer that refuses the connection, or
-   * cannot be reached, is known at once; one that accepts it may be busy, and is waited for.
+   * Records durably which server continued without this volume.
+   * @returns why the volume is refused from now on
    */
+  leaveBehind(by: number, ensemble?: string): Error;
+  /** Marks the volume for a bootstrap, durably, and returns the identity that the mark proposes. */
+  mark(seen: readonly number[]): EnsembleIdentity;
+}
+
+export interface Effects extends ExchangeEffects {
+  /** The deadline of a single survey. A peer that refuses the connection is known immediately; one that accepts may be busy. */
   readonly firstLookMs: number;
   readonly nowMs: () => number;
 }
@@ -62,109 +62,117 @@ export const systemEffects: Effects = {
   print: writeStderr,
 };
 
+/** Queries each peer once. */
+export async function surveyOnce(
+  survey: Survey,
+  { network, pause, firstLookMs }: Effects,
+): Promise<PeerStates> {
+  const noAnswer: PeerState = { kind: 'absent', reason: 'no answer yet', obstacle: 'not-up' };
+  const deadline = pause(firstLookMs).then(() => noAnswer);
+  const hello = helloOf(survey, survey.self);
+  const replies = survey.others.map(
+    async (other) =>
+      [other.id, await Promise.race([askPeer(addressOf(other, survey), hello, network), deadline])] as const,
+  );
+  return new Map(await Promise.all(replies));
+}
+
+/** The common case: an intact member needs one survey, no listener and no read of its logs. Undefined for anything else. */
+export async function tryToStart(survey: Survey, effects: Effects): Promise<StartOutcome | undefined> {
+  const { self } = survey;
+  if (self.content !== 'data' || self.isChosen) return undefined;
+  const peers = await surveyOnce(survey, effects);
+  const decision = decide(self, peers);
+  return decision.kind === 'start' || decision.kind === 'join' ? outcomeOf(decision, self, peers) : undefined;
+}
+
 /**
- * Settles with how the server is to start. A volume with data and the list with which it last served asks once and goes
- * on, unless a peer contradicts; everything else waits without end, because only the peers have the answer.
- * @throws {OperationalError} 78 when this server must not start beside a peer; 69 when the port is taken
+ * Waits without a deadline, because only the peers have the answer.
+ * @throws {OperationalError} 78 when this server must not start alongside a peer; 69 when the client port is taken
  */
 export async function waitToStart(
-  start: StartingServer,
-  effects: Effects = systemEffects,
-): Promise<WaitEnding> {
-  const self = candidateOf(start);
-  if (self.content === 'data' && !self.isChosen) {
-    const peers = new Map(await lookAround(start, self, effects));
-    if (['start', 'join'].includes(decide(self, peers).kind)) return 'joined';
-  }
-  return waitForPeers(start, self, effects);
-}
-
-function candidateOf(start: StartingServer): Candidate {
-  const { myId, content, isChosen, discardsNewer = false, members, last, seen } = start;
-  return {
-    id: myId,
-    content,
-    stage: seen === undefined ? 'waiting' : 'decided',
-    isChosen,
-    discardsNewer,
-    roles: rolesInLines(members, myId),
-    last: last && rolesInLines(last, myId),
-    seen: seen ?? [],
-  };
-}
-
-async function lookAround(start: StartingServer, self: Candidate, { network, pause, firstLookMs }: Effects) {
-  const noAnswer: PeerState = { kind: 'absent', reason: 'no answer yet', obstacle: 'not-up' };
-  const isOver = pause(firstLookMs).then(() => noAnswer);
-  return Promise.all(
-    start.others.map(
-      async (other): Promise<readonly [number, PeerState]> => [
-        other.id,
-        await Promise.race([askPeer(addressOf(other, start), helloOf(start, self), network), isOver]),
-      ],
-    ),
-  );
-}
-
-async function waitForPeers(start: StartingServer, begin: Candidate, effects: Effects): Promise<WaitEnding> {
-  const { program, others } = start;
+  server: StartingServer,
+  effects: Effects,
+): Promise<StartOutcome | RestartDecision> {
   const { nowMs, print } = effects;
-  const exchange = await openExchange(start, { ...begin, lastWrite: start.readLastWrite?.() }, effects);
-  const { peers } = exchange;
+  const exchange = await openExchange(server, { ...server.self, lastWrite: server.readLastWrite() }, effects);
   try {
     let nextNoteMs = nowMs() + firstNoteAfterMs;
     for (;;) {
-      const { self } = exchange;
-      const decision = decide(self, peers);
-      switch (decision.kind) {
-        case 'mark':
-          start.verify();
-          start.mark(decision.seen);
-          exchange.announce({ stage: 'decided', seen: decision.seen });
-          continue;
-        case 'left-behind': {
-          const refused = start.leaveBehind(decision.id);
-          // A server that waits with what it wrote alone can end when enough others have noted that.
-          exchange.announce({ leftBy: decision.id });
-          await exchange.untilInformed([decision.id]);
-          throw refused;
-        }
-        case 'start':
-          if (self.content === 'data') return 'joined';
-          // A peer that asks once more and gets no answer would wait until the JVM is up.
-          exchange.announce({ isStarting: true });
-          await exchange.untilInformed(
-            membersBut(self),
-            ({ id, roles, isStarting }) => isStarting === true || roles.observers.includes(id),
-          );
-          return 'bootstrapped';
-        case 'follow-choice':
-          print(infoEntry(program, `starting beside server ${decision.id}, which has the data`));
-          // They need its vote, and would otherwise wait until its JVM is up.
-          exchange.announce({ isStarting: true });
-          await exchange.untilInformed(membersBut(self));
-          return 'following';
-        case 'join':
-          print(
-            infoEntry(
-              program,
-              `server ${decision.id} serves as ${decision.mode}; joining the ensemble with ${self.content === 'data' ? 'the data of this' : 'an empty'} volume`,
-            ),
-          );
-          return 'joined';
-        case 'refuse-standalone':
-        case 'refuse-members':
-          await exchange.untilInformed([decision.id]);
-          throw new OperationalError(status.configuration, refusal(decision, self, peers, others));
-        case 'wait':
-          if (nowMs() >= nextNoteMs) {
-            nextNoteMs = nowMs() + noteEveryMs;
-            print(problemEntry(program, waitingForPeers(decision.waitingFor, self, others)));
-          }
+      const decision = decide(exchange.self, exchange.peers);
+      if (decision.kind === 'mark') {
+        server.verify();
+        exchange.announce({ stage: 'decided', seen: decision.seen, proposal: server.mark(decision.seen) });
+        continue;
+      }
+      if (decision.kind !== 'wait') return await conclude(decision, server, exchange, effects);
+      if (nowMs() >= nextNoteMs) {
+        nextNoteMs = nowMs() + noteEveryMs;
+        const { waitingFor } = decision;
+        const waiting =
+          waitingFor.length > 0 ? [waitingForPeers(waitingFor, server.self, server.others)] : [];
+        for (const note of [...waiting, ...server.notes]) print(problemEntry(server.program, note));
       }
       await exchange.nextAnswer();
     }
   } finally {
     await exchange.close();
   }
+}
+
+async function conclude(
+  decision: Exclude<Decision, { kind: 'wait' | 'mark' }>,
+  server: StartingServer,
+  exchange: Exchange,
+  { print }: Effects,
+): Promise<StartOutcome | RestartDecision> {
+  const { self, peers } = exchange;
+  switch (decision.kind) {
+    case 'switch-mode':
+    case 'accept-request':
+    case 'set-aside':
+      return decision;
+    case 'left-behind': {
+      const refused = server.leaveBehind(decision.id);
+      // A server that waits with what it wrote alone can exit when enough others have recorded that.
+      exchange.announce({ leftBy: decision.id });
+      await exchange.untilInformed([decision.id]);
+      throw refused;
+    }
+    case 'refuse-identity':
+      // Recorded, so that stale volumes cannot form a quorum while their successor restarts.
+      if (decision.isSuperseded) server.leaveBehind(decision.id, decision.identity?.id);
+      throw new OperationalError(status.configuration, identityMismatch(decision, self, server.others));
+    case 'refuse-standalone':
+    case 'refuse-members':
+      await exchange.untilInformed([decision.id]);
+      throw new OperationalError(status.configuration, refusal(decision, self, peers, server.others));
+    default: {
+      const outcome = outcomeOf(decision, self, peers);
+      const message = describeStart(decision, self, server);
+      if (message) print(infoEntry(server.program, message));
+      if (outcome.kind !== 'bootstrapped' && outcome.kind !== 'following') return outcome;
+      // The peers need this server's vote, and would otherwise wait until its JVM is up.
+      exchange.announce({ isStarting: true });
+      await exchange.untilInformed(
+        membersBut(self),
+        (peer) => outcome.kind === 'following' || canStart(peer),
+      );
+      return outcome;
+    }
+  }
+}
+
+function canStart({ id, roles, isStarting }: Candidate): boolean {
+  return isStarting === true || roles.observers.includes(id);
+}
+
+function describeStart(decision: StartDecision, self: Self, { others }: Survey): string | undefined {
+  if (decision.kind === 'recover') return `continuing from this volume as ensemble ${self.proposal?.id}`;
+  if (self.isChosen) return 'dropping the recovery request: the ensemble continues without it';
+  if (decision.kind === 'start') return undefined;
+  const peer = serverName(decision.id, others);
+  return decision.kind === 'join'
+    ? `${peer} serves as ${decision.mode}; joining the ensemble with ${self.content === 'data' ? 'the data of this' : 'an empty'} volume`
+    : `starting alongside ${peer}, which has the data`;
 }

@@ -170,7 +170,10 @@ function contradictions(names: Names, isPod: boolean, settings: Settings): reado
       severity: 'error',
       subject,
       message: `${subject}=${replicas}, but ${server} needs at least ${ordinal - ordinalStart + 1}`,
-      fix: `set ${subject} to the replicas of the StatefulSet, and ${table.ordinalStart.env} to its spec.ordinals.start when it has one`,
+      fix:
+        settings.origins.membership?.text === 'auto'
+          ? `the ensemble has static membership: scale back to ${replicas}, roll out ${table.membership.env}=dynamic, then scale up; or raise ${subject} on every server`
+          : `set ${subject} to the replicas of the StatefulSet, and ${table.ordinalStart.env} to its spec.ordinals.start when it has one`,
     });
   }
   const derived = ordinal === undefined ? undefined : ordinal + idOffset;

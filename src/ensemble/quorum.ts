@@ -84,15 +84,18 @@ export function doCross(one: Roles, other: Roles, voting = other.voters): boolea
  * The added voters that may vote with an empty volume, so that a list can begin to serve under which the servers with data
  * are no majority: the smallest ids, as many as leave no quorum without a server that has every write of the last list.
  * @param withData other voters that may vote with data that is older
+ * @param lost voters that will not start
  */
 export function votersFromStart(
   last: Roles,
   now: Roles,
   withData: readonly number[] = [],
+  lost: readonly number[] = [],
 ): readonly number[] {
   const old = now.voters.filter((id) => last.voters.includes(id) || withData.includes(id));
   const voting = [...old];
-  for (const id of without(now.voters, old)) if (doCross(last, now, voting.concat(id))) voting.push(id);
+  for (const id of without(now.voters, [...old, ...lost]))
+    if (doCross(last, now, voting.concat(id))) voting.push(id);
   return without(voting, old);
 }
 

@@ -1,6 +1,9 @@
 // Member lists reduced to what decides who forms a majority: the ids of the voters and of the observers. Order, ports,
 // `:participant` and the spelling of a host make no difference.
+import { isWildcard } from '../settings/member-list.ts';
+import { parseServerLine, serverValues } from '../settings/server-line.ts';
 import type { Ensemble } from './ensemble.ts';
+import { hostInAddress } from './server-lines.ts';
 
 export interface Roles {
   /** Ids, ascending. */
@@ -12,10 +15,10 @@ export interface Roles {
 
 /** The roles in the lines of zoo.cfg or of a reply to conf; a list without any is that of a single server. */
 export function rolesInLines(lines: readonly string[], myId: number): Roles {
-  const servers = lines.flatMap((line) => {
-    const [, id, rest = ''] = /^server\.(\d+)=(.*)$/.exec(line) ?? [];
-    return id === undefined ? [] : [{ id: Number(id), isObserver: /:observer(?:;|$)/.test(rest) }];
-  });
+  const servers = [...serverValues(lines)].map(([id, value]) => ({
+    id,
+    isObserver: parseServerLine(value)?.role === 'observer',
+  }));
   if (servers.length === 0) return { voters: [myId], observers: [], quorum: [] };
   const idsOf = (isObserver: boolean) =>
     servers.filter((server) => server.isObserver === isObserver).map(({ id }) => id);
@@ -45,10 +48,13 @@ export function addressesInLines(lines: readonly string[]): readonly string[] {
 }
 
 function addresses(lines: readonly string[]) {
-  return lines.flatMap((line) => {
-    const [, host = '', ports = ''] = /^server\.\d+=(\[[^\]]+\]|[^:]+):(\d+:\d+)/.exec(line) ?? [];
-    return ['', '0.0.0.0', '[::]'].includes(host) ? [] : [{ host: host.toLowerCase(), ports }];
-  });
+  return [...serverValues(lines).values()]
+    .flatMap((value) => parseServerLine(value) ?? [])
+    .filter(({ host }) => !isWildcard(host))
+    .map(({ host, serverPort, electionPort }) => ({
+      host: hostInAddress(host.toLowerCase()),
+      ports: `${serverPort}:${electionPort}`,
+    }));
 }
 
 /** How many voters are in one list only. */

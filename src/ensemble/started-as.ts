@@ -1,30 +1,50 @@
-// What the other servers can ask one that runs and does not serve: its voters, and what was on its volume at its start.
-// The class path of the JVM has a path that does not exist, so the JVM ignores it; but the word envi, which a server
-// answers also when it does not serve, prints it. Pure.
+// What a running server publishes about its startup. The JVM ignores class path entries that do not exist, but the `envi`
+// command prints them, even when the server has no quorum. Pure.
+import { type EnsembleIdentity, parseIdentity, renderIdentity } from './lineage.ts';
 
-/**
- * `new` on a volume that had never served; `same` with data, under the list of the last service; `changed` with data,
- * under another list.
- */
+/** `new`: without data. `same`: with data and the member list it last served with. `changed`: with data and another list. */
 export type StartedAs = (typeof ways)[number];
-
 const ways = ['new', 'same', 'changed'] as const;
-const votersFolder = '/zk-bootstrap/voters/';
 
-/** Earlier releases read the voters alone, and write nothing after them. */
-export function votersPath({ voters, startedAs }: Started): string {
-  return `${votersFolder}${voters.join(',')}${startedAs ? `/${startedAs}` : ''}`;
-}
+/** `kept`: static membership with the versioned member list of a formerly dynamic ensemble. */
+export type MembershipMode = (typeof membershipModes)[number];
+export const membershipModes = ['static', 'dynamic', 'kept'] as const;
 
 export interface Started {
   readonly voters: readonly number[];
   readonly startedAs: StartedAs | undefined;
+  readonly membershipMode?: MembershipMode | undefined;
+  readonly identity?: EnsembleIdentity | undefined;
 }
 
-/** From a reply to envi; undefined when another tool has started the server. */
+const root = '/zk-bootstrap/voters/';
+
+/**
+ * The class path entry; undefined when there is nothing to publish. Earlier releases read only the first segments, and
+ * omit the mode, as a static server without an identity does.
+ */
+export function publishedPath(started: Started): string | undefined {
+  const { voters, startedAs, membershipMode = 'static', identity } = started;
+  const hasMode = membershipMode !== 'static' || identity !== undefined;
+  if (voters.length < 2 && !hasMode) return undefined;
+  const segments = [
+    voters.join(','),
+    startedAs,
+    hasMode && membershipMode,
+    identity && renderIdentity(identity),
+  ];
+  return root + segments.filter(Boolean).join('/');
+}
+
+/** From a reply to `envi`; undefined when another tool started the server. */
 export function startedInEnvironment(text: string): Started | undefined {
-  const [, ids, word] = new RegExp(`${votersFolder}([\\d,]+)(?:/(\\w+))?`).exec(text) ?? [];
-  return ids === undefined
-    ? undefined
-    : { voters: ids.split(',').map(Number), startedAs: ways.find((one) => one === word) };
+  const path = new RegExp(`${root}(\\d[^:\\s]*)`).exec(text)?.[1];
+  if (path === undefined) return undefined;
+  const [ids = '', way, mode, identity] = path.split('/');
+  return {
+    voters: ids.split(',').map(Number),
+    startedAs: ways.find((one) => one === way),
+    membershipMode: membershipModes.find((one) => one === mode),
+    identity: parseIdentity(identity),
+  };
 }

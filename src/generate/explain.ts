@@ -1,6 +1,6 @@
 // Where each value comes from and where it is written, as a table for people and as data.
 import { formatColumns } from '../columns.ts';
-import type { MembershipMode } from '../membership/stored/mode.ts';
+import type { MembershipMode } from '../ensemble/started-as.ts';
 import { redact } from '../redact.ts';
 import type { Origin } from '../settings/given.ts';
 import type { Row } from '../settings/row.ts';

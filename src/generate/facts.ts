@@ -1,10 +1,12 @@
 // What a plan depends on: all that gather.ts found in the environment, on the machine and on the volume.
+
+import type { ModeChoices } from '../bootstrap/states.ts';
 import type { MachineFacts } from '../config/situation.ts';
+import type { MembershipMode } from '../ensemble/started-as.ts';
 import type { SuperUser } from '../membership/reconfig/secrets.ts';
 import type { ConfFolder } from '../membership/stored/conf-folder.ts';
-import type { MembershipMode } from '../membership/stored/mode.ts';
-import type { LearntMembers } from '../membership/stored/start.ts';
 import type { Problem } from '../problem.ts';
+import type { Values } from '../settings/table.ts';
 import type { Host } from '../system/host.ts';
 import type { Certificates } from '../tls/certificate.ts';
 import type { Unreadable, Volume } from '../volume/contents.ts';
@@ -22,12 +24,14 @@ export interface Facts extends MachineFacts {
   readonly volume: Volume;
   /** Which member list counts; in `settings` membership is then static or dynamic, never auto. */
   readonly mode: MembershipMode;
+  /** The modes that the setting and the volume allow. */
+  readonly modes: ModeChoices;
+  /** ZK_MEMBERSHIP as it was set. */
+  readonly membershipSetting: Values['membership'];
   /** The members that ZooKeeper keeps on the volume. */
   readonly confFolder: ConfFolder;
   /** The super user that may change the members in this start. */
   readonly superUser: SuperUser;
-  /** The members, as the peers reported them; undefined while they were not asked. */
-  readonly peers?: LearntMembers;
   /** Paths of the volume that are there and cannot be read. */
   readonly unreadable: readonly Unreadable[];
   /** Folders of other images, and those beside the configured one, that hold data, or may do so. */

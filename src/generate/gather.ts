@@ -2,13 +2,11 @@
 // What cannot be read becomes a fact too; the plan reports it.
 import { statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { againstDynamic } from '../config/rules/index.ts';
 import { metricsProviderOf } from '../config/rules/machine.ts';
-import { situationOf } from '../config/situation.ts';
 import { unknownVariables } from '../dialects/unknown-variables.ts';
+import type { MembershipMode } from '../ensemble/started-as.ts';
 import { makeSuperUser } from '../membership/reconfig/secrets.ts';
 import { type ConfFolder, confFolder, noConfFolder } from '../membership/stored/conf-folder.ts';
-import { membershipModeOf } from '../membership/stored/mode.ts';
 import { readConfFolder, withLog } from '../membership/stored/read.ts';
 import { errorCode } from '../problem.ts';
 import type { Settings } from '../settings/resolve.ts';
@@ -25,6 +23,7 @@ import { stateOf } from '../volume/state.ts';
 import { findInstallation, hasClass } from '../zookeeper/installation.ts';
 import { readClassArchive } from '../zookeeper/read-class-archive.ts';
 import type { Facts } from './facts.ts';
+import { chooseMode } from './mode.ts';
 import { readIfThere } from './named-files.ts';
 import { missingLoginModules } from './read-login-modules.ts';
 import { readSettings } from './read-settings.ts';
@@ -41,17 +40,19 @@ export function gather(
   startsServer: boolean,
 ): Facts {
   const host = readHost(environment);
-  const { settings: given, ownSettings, translation, ownFiles } = readSettings(flags, environment, host);
-  const installation = findInstallation(given.values.home, environment);
-  const start = readStart(given);
-  const { settings } = start;
+  const { settings, ownSettings, translation, ownFiles } = readSettings(flags, environment, host);
+  const installation = findInstallation(settings.values.home, environment);
   const { values } = settings;
   const uid = process.getuid?.();
   const { classArchive } = values;
   const provider = metricsProviderOf(settings);
   const account = uid === 0 ? findAccount(values.user) : undefined;
-  const found: Facts = {
-    ...start,
+  const facts: Facts = {
+    ...readStart(settings),
+    settings,
+    membershipSetting: values.membership,
+    mode: 'static',
+    modes: { own: 'static' },
     host,
     unknownVariables: [...translation.problems, ...unknownVariables(environment)],
     serverEnvironment: translation.serverEnvironment,
@@ -72,21 +73,21 @@ export function gather(
     otherFoldersWithData: otherFolders(settings, ownSettings).flatMap(lookInto),
     ownFiles,
     saslUsers: readSaslUsers(values.dataDir),
-    superUser: start.mode === 'dynamic' ? makeSuperUser() : { password: '', digest: '' },
+    superUser: values.membership === 'static' ? { password: '', digest: '' } : makeSuperUser(),
     newVolumeId: randomId(),
     toolkit: TOOLKIT_VERSION,
     time: new Date().toISOString(),
   };
-  const facts = { ...found, missingLoginModules: missingLoginModules(found, environment) };
-  const begins =
-    given.values.membership === 'auto' && stateOf(start.volume).history?.membership !== 'dynamic';
-  return begins && againstDynamic(situationOf(facts)).length > 0 ? withStaticList(facts) : facts;
+  return chooseMode({ ...facts, missingLoginModules: missingLoginModules(facts, environment) });
 }
 
-/** The same facts for an ensemble whose members are those of the settings. */
-export function withStaticList(facts: Facts): Facts {
-  const values = { ...facts.settings.values, membership: 'static' } as const;
-  return { ...facts, settings: { ...facts.settings, values }, mode: 'static' };
+/**
+ * The facts for another run of the startup pipeline.
+ * @param mode the ensemble's, if the peers have revealed it
+ */
+export function reread(facts: Facts, mode?: MembershipMode): Facts {
+  const otherFoldersWithData = facts.otherFoldersWithData.flatMap(({ path }) => lookInto(path));
+  return chooseMode({ ...refresh(facts), otherFoldersWithData }, mode);
 }
 
 /** The same facts with the volume as it is now. */
@@ -94,26 +95,28 @@ export function refresh(facts: Facts): Facts {
   return { ...facts, ...readStart(facts.settings), time: new Date().toISOString() };
 }
 
-/** The volume, and which member list counts by its history. */
+/** The volume, with the member list that ZooKeeper stores on it. */
 function readStart(settings: Settings) {
   const { dataDir, dataLogDir } = settings.values;
   const { volume, unreadable } = readVolume(dataDir, dataLogDir);
-  const mode = membershipModeOf(settings.values, stateOf(volume));
-  const membership = mode === 'dynamic' ? 'dynamic' : 'static';
-  const found =
-    mode === 'static' ? noConfFolder : attemptConfFolder(dataDir, dataLogDir, Number(volume.myId));
+  const logDir = stateOf(volume).hasStoredList ? dataLogDir : undefined;
+  const found = attemptConfFolder(dataDir, logDir, Number(volume.myId));
   return {
-    settings: { ...settings, values: { ...settings.values, membership } } as const,
     volume,
-    mode,
     confFolder: 'code' in found ? noConfFolder : found,
     unreadable: causesOf('code' in found ? [...unreadable, found] : unreadable),
   };
 }
 
-function attemptConfFolder(dataDir: string, dataLogDir: string, myId: number): ConfFolder | Unreadable {
+/** @param dataLogDir undefined if the list is a leftover, which needs no comparison with the logs */
+function attemptConfFolder(
+  dataDir: string,
+  dataLogDir: string | undefined,
+  myId: number,
+): ConfFolder | Unreadable {
   try {
-    return withLog(readConfFolder(dataDir), dataLogDir, myId);
+    const stored = readConfFolder(dataDir);
+    return dataLogDir === undefined ? stored : withLog(stored, dataLogDir, myId);
   } catch (error) {
     return { path: confFolder(dataDir), code: errorCode(error) };
   }

@@ -7,18 +7,19 @@ import { situationOf, versionOf } from '../config/situation.ts';
 import { nameCheckOf } from '../config/tls.ts';
 import { type Ensemble, findEnsemble, ownHost } from '../ensemble/ensemble.ts';
 import { readNames } from '../ensemble/identity.ts';
+import type { StartOutcome } from '../ensemble/start-outcome.ts';
 import { checkMembers } from '../membership/stored/check.ts';
+import { storedLines } from '../membership/stored/lines.ts';
 import type { Problem } from '../problem.ts';
 import type { SettingName } from '../settings/table.ts';
 import { judgeCertificates } from '../tls/judge.ts';
 import { checkOtherFolders } from '../volume/other-folders.ts';
 import { unreadableProblems } from '../volume/rules/files.ts';
 import { checkVolume } from '../volume/rules/index.ts';
-import type { WaitProgress } from '../volume/start.ts';
 import { replaysFromBeginning, stateOf } from '../volume/state.ts';
 import { checkInstallation } from '../zookeeper/requirements.ts';
 import type { Facts } from './facts.ts';
-import { type Plan, renderPlan, renderVolume } from './render.ts';
+import { type Plan, renderPlan } from './render.ts';
 
 /** A value that was not given but found out, and from what. */
 export interface Derived {
@@ -33,8 +34,8 @@ export interface PlanResult {
   readonly derived: Readonly<Partial<Record<SettingName, Derived>>>;
 }
 
-/** @param progress of the bootstrap of this volume; undefined before it, and where there is none */
-export function makePlan(facts: Facts, progress?: WaitProgress): PlanResult {
+/** @param outcome undefined before startup has decided */
+export function makePlan(facts: Facts, outcome?: StartOutcome): PlanResult {
   const { settings, host, installation } = facts;
   const situation = situationOf(facts);
   const found = findEnsemble(host, settings);
@@ -55,24 +56,20 @@ export function makePlan(facts: Facts, progress?: WaitProgress): PlanResult {
   const isRefused = problems.some(({ severity }) => severity === 'error');
   const plan =
     ensemble && heap && myId !== undefined && !isRefused
-      ? renderPlan(facts, { ...configuration, situation, ensemble, heap, myId }, progress)
+      ? renderPlan(facts, { ...configuration, situation, ensemble, heap, myId }, outcome)
       : undefined;
   return { plan, problems, derived: derive(facts, configuration, ensemble) };
 }
 
-/** The part of a plan that is about the volume, which can change while the server waits for its peers. */
-export type VolumePlan = Pick<Plan, 'volumeStep' | 'volumeFiles'>;
+/** Why the volume is refused. */
+export function volumeErrors(facts: Facts, ensemble: Ensemble): readonly Problem[] {
+  return judgeVolume(facts, ensemble).problems.filter(({ severity }) => severity === 'error');
+}
 
-/** The volume's part of a plan, as makePlan has it, and everything that is wrong with the volume. */
-export function planVolume(
-  facts: Facts,
-  ensemble: Ensemble,
-  progress?: WaitProgress,
-): VolumePlan & { readonly problems: readonly Problem[] } {
-  return {
-    ...renderVolume(facts, ensemble, progress),
-    problems: judgeVolume(facts, ensemble).problems,
-  };
+/** Whether the plan is refused for another reason than the volume. */
+export function hasConfigurationErrors(facts: Facts, ensemble: Ensemble): boolean {
+  const errors = makePlan(facts).problems.filter(({ severity }) => severity === 'error');
+  return errors.length > volumeErrors(facts, ensemble).length;
 }
 
 /** Everything that is wrong with the volume, and the text of its myid; that is undefined without an ensemble. */
@@ -88,10 +85,12 @@ function judgeVolume(
   ];
   if (!ensemble) return { problems: found };
   const trusting = withSnapshotTrust(settings, situationOf(facts).allJvmFlags);
-  const { myId, problems } = checkVolume(volume, ensemble, trusting, versionOf(facts));
-  const isKept = stateOf(volume).history?.membership === 'dynamic';
-  const committed = isKept ? facts.confFolder.committed?.servers : undefined;
-  const ofMembers = checkMembers(facts.mode, committed, ensemble, settings);
+  const { hasStoredList, isChosen } = stateOf(volume, ensemble);
+  const committed = hasStoredList && !isChosen ? facts.confFolder.committed?.servers : undefined;
+  const stored = committed && storedLines(committed);
+  const { myId, problems } = checkVolume(volume, ensemble, trusting, versionOf(facts), stored);
+  const isCopy = problems.some(({ id }) => id === 'volume-of-another-ensemble');
+  const ofMembers = isCopy ? [] : checkMembers(facts.mode, committed, ensemble, settings);
   return { myId, problems: [...found, ...problems, ...ofMembers] };
 }
 

@@ -25,10 +25,15 @@ export function refusalStatus(problems: readonly Problem[]): number {
  * The plan, with its warnings printed.
  * @throws {OperationalError} every problem that refuses it; with ZK_STRICT, warnings do
  */
-export function planOrRefuse(program: string, result: PlanResult, settings: Settings): Plan {
+export function planOrRefuse(
+  program: string,
+  result: PlanResult,
+  settings: Settings,
+  log = (warnings: readonly Problem[]) => logProblems(program, warnings),
+): Plan {
   const warnings = problemsOf(result, 'warning');
   const refusal = refusedWarnings(settings, warnings);
-  if (refusal === undefined) logProblems(program, warnings);
+  if (refusal === undefined) log(warnings);
   const refused = [...errorsOf(result), ...(refusal === undefined ? [] : [...warnings, refusal])];
   if (refused.length > 0 || !result.plan) throw new OperationalError(refusalStatus(refused), refused);
   return result.plan;

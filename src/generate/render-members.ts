@@ -2,7 +2,8 @@
 // with, its zoo.cfg on the volume, marker and history. Pure.
 import { versionOf } from '../config/situation.ts';
 import type { Ensemble } from '../ensemble/ensemble.ts';
-import type { Line } from '../ensemble/server-lines.ts';
+import { type Line, memberTexts } from '../ensemble/server-lines.ts';
+import type { StartOutcome } from '../ensemble/start-outcome.ts';
 import { lineOf, type Servers } from '../membership/configuration.ts';
 import {
   noConfFolder,
@@ -10,10 +11,9 @@ import {
   proposalPath,
   startFiles,
 } from '../membership/stored/conf-folder.ts';
+import { storedLines, storedMembers } from '../membership/stored/lines.ts';
 import { chooseStart } from '../membership/stored/start.ts';
-import { type Member, parseMemberList } from '../settings/member-list.ts';
 import type { Settings } from '../settings/resolve.ts';
-import { markerPath } from '../volume/contents.ts';
 import { volumeFiles as filesOnVolume, type PlannedFile, type VolumeStep } from '../volume/start.ts';
 import { stateOf } from '../volume/state.ts';
 import type { Facts } from './facts.ts';
@@ -25,52 +25,54 @@ export interface MembersPlan {
   readonly removedFiles: readonly string[];
 }
 
-/** @param lines of zoo.cfg, without the members */
-export function renderMembers(facts: Facts, ensemble: Ensemble, lines: readonly Line[]): MembersPlan {
-  const { settings, volume, toolkit, time, newVolumeId, peers } = facts;
-  const { history, content, isChosen } = stateOf(volume);
-  const isDynamic = history?.membership === 'dynamic';
+/**
+ * @param lines of zoo.cfg, without the members
+ * @param decided undefined before the peers are surveyed; a volume that has what it needs is then planned as a restart
+ */
+export function renderMembers(
+  facts: Facts,
+  ensemble: Ensemble,
+  lines: readonly Line[],
+  decided: StartOutcome | undefined,
+): MembersPlan {
+  const { settings, volume, toolkit, time, newVolumeId } = facts;
   const { dataDir } = settings.values;
-  // The members that an earlier time with dynamic membership has left are outdated.
-  const isOutdated = content === 'data' && !isDynamic;
+  const state = stateOf(volume, ensemble);
+  const isRestart = state.hasStoredList
+    ? facts.confFolder.committed !== undefined
+    : state.content === 'data' && !state.isChosen;
+  const outcome: StartOutcome | undefined = decided ?? (isRestart ? { kind: 'joined' } : undefined);
+  if (outcome === undefined || (outcome.kind === 'bootstrapped' && ensemble.isJoining))
+    return { volumeStep: 'ask', volumeFiles: [], removedFiles: [] };
+  const isOutdated =
+    !state.hasStoredList ||
+    outcome.kind === 'recovered' ||
+    (state.isBlank && outcome.configuration !== undefined);
   const confFolder = isOutdated ? noConfFolder : facts.confFolder;
   const start = chooseStart({
     myId: ensemble.myId,
     myLine: ownLine(ensemble, settings),
-    hasData: content === 'data',
-    isDynamic,
-    isChosen,
     committed: confFolder.committed,
     bootstrap: bootstrapServers(ensemble, settings),
-    peers,
+    outcome,
   });
-  if (start.kind === 'ask') return { volumeStep: 'ask', volumeFiles: [], removedFiles: [] };
-  const isFirstStart = start.as === 'bootstrapped';
-  const run = {
+  const { written, removed } = startFiles(start, confFolder, dataDir, lines);
+  const history = filesOnVolume('ask', outcome, volume, ensemble, settings, {
     zookeeper: versionOf(facts) ?? null,
     toolkit,
     time,
     newVolumeId,
-    membership: 'dynamic' as const,
-  };
-  const { written, removed } = startFiles(start, confFolder, dataDir, lines);
-  const members = membersIn(start.configuration.servers);
-  const onVolume = filesOnVolume(
-    isFirstStart ? 'ask' : 'none',
-    { kind: isFirstStart ? 'bootstrapped' : 'joined' },
-    volume,
-    { ...ensemble, members },
-    settings,
-    run,
+    membership: 'dynamic',
+    members: memberTexts({ ...ensemble, members: storedMembers(storedLines(start.configuration.servers)) }),
+  });
+  // After a crash in between, a recovered server must not be the sole member under its old identity.
+  const volumeFiles = outcome.kind === 'recovered' ? [...history, ...written] : [...written, ...history];
+  const leftovers = isOutdated
+    ? [...facts.confFolder.files, proposalPath(dataDir), proposalCopyPath(dataDir)]
+    : [];
+  const removedFiles = [...removed, ...leftovers].filter(
+    (path) => !written.some((file) => file.path === path),
   );
-  const leftovers = [
-    ...(isOutdated ? [...facts.confFolder.files, proposalPath(dataDir), proposalCopyPath(dataDir)] : []),
-    // Of a first start that was decided and did not take place: this server votes when it has copied the data.
-    ...(isFirstStart || content === 'data' ? [] : [markerPath(settings.values.dataLogDir)]),
-  ];
-  const volumeFiles = [...written, ...onVolume];
-  const isWritten = (path: string) => volumeFiles.some((file) => file.path === path);
-  const removedFiles = [...removed, ...leftovers].filter((path) => !isWritten(path));
   return { volumeStep: 'none', volumeFiles, removedFiles };
 }
 
@@ -84,10 +86,4 @@ function bootstrapServers({ members, myId, isJoining }: Ensemble, { values }: Se
 function ownLine({ members, myId, isJoining }: Ensemble, { values }: Settings): string {
   const own = members.find(({ id }) => id === myId);
   return own === undefined ? '' : lineOf(isJoining ? { ...own, role: 'participant' } : own, values);
-}
-
-function membersIn(servers: Servers): readonly Member[] {
-  const text = [...servers].map(([id, line]) => `server.${id}=${line}`).join(' ');
-  const parsed = parseMemberList(text);
-  return parsed.ok ? parsed.value : [];
 }

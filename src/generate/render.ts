@@ -1,4 +1,5 @@
 // Writes the plan: the text of every file from what was found. Judges nothing; what is wrong was found before. Pure.
+
 import type { ServerConfiguration } from '../config/configuration.ts';
 import { loginFile } from '../config/files/jaas.ts';
 import { javaVariables, renderJavaEnv } from '../config/files/java-env.ts';
@@ -9,6 +10,7 @@ import { type Situation, versionOf } from '../config/situation.ts';
 import { loginFlags, securityLines, withLoopback } from '../config/tls.ts';
 import type { Ensemble } from '../ensemble/ensemble.ts';
 import { rolesOf } from '../ensemble/roles.ts';
+import type { StartOutcome } from '../ensemble/start-outcome.ts';
 import { confFolder } from '../membership/stored/conf-folder.ts';
 import { membershipLines, withoutClientPort } from '../membership/stored/static-lines.ts';
 import type { Settings } from '../settings/resolve.ts';
@@ -16,6 +18,7 @@ import { storePaths } from '../tls/paths.ts';
 import type { Volume } from '../volume/contents.ts';
 import {
   chooseStep,
+  identityAfter,
   type PlannedFile,
   type VolumeStep,
   volumeFiles,
@@ -52,18 +55,24 @@ export interface Parts extends Omit<ServerConfiguration, 'problems'> {
   readonly myId: string;
 }
 
-/** @param progress of the bootstrap of this volume; undefined before it, and where there is none */
+/** @param outcome undefined before startup has decided */
 export function renderPlan(
   facts: Facts,
   { ensemble, heap, extra, names, archive, compiling, situation, myId }: Parts,
-  progress: WaitProgress | undefined,
+  outcome: StartOutcome | undefined,
 ): Plan {
   const { settings, volume, ownFiles } = facts;
   const { version, allJvmFlags } = situation;
   const { values } = settings;
   const { confDir, dataDir, dataLogDir, logDir } = values;
   const { voters } = rolesOf(ensemble, []);
-  const started = { voters, startedAs: startedAs(stateOf(volume, ensemble), voters) };
+  const state = stateOf(volume, ensemble);
+  const started = {
+    voters,
+    startedAs: startedAs(state, voters),
+    membershipMode: facts.mode,
+    identity: identityAfter(state, outcome),
+  };
   // The flags of the operator come last, where they win.
   const jvmFlags = [
     ...names.flags,
@@ -104,7 +113,7 @@ export function renderPlan(
     heap,
     version,
     folders: [
-      ...new Set([...(ownFiles ? [] : [confDir]), dataDir, dataLogDir, logDir]),
+      ...baseFolders(facts),
       ...(isStatic ? [] : [confFolder(dataDir)]),
       // Made here, so that the next start can tell whether the server has created or lost files in it.
       ...(dataLogDir === dataDir ? [] : [`${dataLogDir}/version-2`]),
@@ -120,9 +129,16 @@ export function renderPlan(
     ownFile: ownFiles,
     environment: ownFiles ? javaVariables(values, heap, jvmFlags, started, facts.jvmEnvironment) : {},
     ...(isStatic
-      ? { ...renderVolume(facts, ensemble, progress), removedFiles: [] }
-      : renderMembers(facts, ensemble, lines)),
+      ? { ...renderVolume(facts, ensemble, outcome), removedFiles: [] }
+      : renderMembers(facts, ensemble, lines, outcome)),
   };
+}
+
+/** The directories that can be created without changing what the volume rules see. */
+export function baseFolders({ settings: { values }, ownFiles }: Facts): readonly string[] {
+  return [
+    ...new Set([...(ownFiles ? [] : [values.confDir]), values.dataDir, values.dataLogDir, values.logDir]),
+  ];
 }
 
 /** What is written on the volume. */

@@ -1,12 +1,14 @@
 // What zk-gen-config prints instead of writing: the files, the explanation, the comparison with the disk; as text and
 // as data. Secrets are redacted.
+
 import { basename } from 'node:path';
+import type { StartOutcome } from '../ensemble/start-outcome.ts';
 import { folderName } from '../membership/stored/conf-folder.ts';
 import { errorCode, OperationalError, status } from '../problem.ts';
 import { redact } from '../redact.ts';
 import { readText } from '../system/files.ts';
 import { shownId } from '../volume/contents.ts';
-import type { PlannedFile, WaitProgress } from '../volume/start.ts';
+import type { PlannedFile } from '../volume/start.ts';
 import { stateOf } from '../volume/state.ts';
 import { readProperties } from '../zookeeper/properties.ts';
 import { type Comparison, compareTexts } from './diff.ts';
@@ -133,7 +135,7 @@ function reportOf<T extends { readonly id: number | null }>(
   };
 }
 
-const endings: readonly { readonly ending: WaitProgress; readonly when: string }[] = [
+const endings: readonly { readonly ending: StartOutcome; readonly when: string }[] = [
   { ending: { kind: 'bootstrapped' }, when: "on the volume, when every member's volume is empty" },
   {
     ending: { kind: 'joined' },
@@ -159,7 +161,7 @@ function volumeOf({ facts, result: { plan }, isElsewhere }: ShownMember) {
 /** Where ZooKeeper keeps the members. Those that would be learnt from other servers are not known here. */
 function membersOf(facts: Facts, plan: Plan, isElsewhere: boolean) {
   if (plan.volumeStep !== 'ask') return [shownVolume('on the volume', plan)];
-  const started = makePlan({ ...facts, peers: { kind: 'bootstrapped' } }).plan;
+  const started = makePlan(facts, { kind: 'bootstrapped' }).plan;
   if (started === undefined || started.volumeStep === 'ask') return [];
   const isShown = ({ path }: PlannedFile) => !isElsewhere || path.includes(`/${folderName}/`);
   const volumeFiles = started.volumeFiles.filter(isShown);

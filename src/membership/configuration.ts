@@ -3,7 +3,7 @@
 import { keepsPlainPortToItself } from '../config/tls.ts';
 import { hostInAddress } from '../ensemble/server-lines.ts';
 import type { Member, Role } from '../settings/member-list.ts';
-import { parseServerLine, serverValues } from '../settings/server-line.ts';
+import { parseServerLine, serverValues, versionInLines } from '../settings/server-line.ts';
 import type { Values } from '../settings/table.ts';
 
 /** Server lines by id, without `server.N=`: `zk-0.zk:2888:3888:participant;2181`. */
@@ -17,11 +17,8 @@ export interface Configuration {
 
 /** The configuration in a file of the server, or in the data of /zookeeper/config; a file names its version itself. */
 export function parseConfiguration(text: string, version = 0n): Configuration {
-  const hex = /^\s*version\s*=\s*([0-9a-f]+)\s*$/m.exec(text)?.[1];
-  return {
-    servers: serverValues(text.split('\n')),
-    version: hex === undefined ? version : BigInt(`0x${hex}`),
-  };
+  const lines = text.split('\n');
+  return { servers: serverValues(lines), version: versionInLines(lines) ?? version };
 }
 
 /**

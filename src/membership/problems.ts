@@ -47,16 +47,26 @@ export function volumeNotChosen(subject: string, why: string, fix: string): Prob
   return { id: 'volume-not-chosen', severity: 'error', subject, message: `${subject} ${why}`, fix };
 }
 
-/** The note that is printed while nothing tells a server with which members to start. */
+/** Printed while a server can get its member list only from a serving peer. */
 export function waitingForMembers(wanted: Wanted, others: readonly Member[]): Problem {
-  const reason = 'why' in wanted ? `; the wanted members are not known either: ${wanted.why}` : '';
-  const asked = others.map(({ id, host }) => `server ${id} (${host})`).join(', ') || 'nobody';
+  const reason = 'why' in wanted ? `; the desired members are unknown too: ${wanted.why}` : '';
+  const asked = others.map(({ id, host }) => `server ${id} (${host})`).join(', ') || 'none';
   return {
     id: 'waiting-for-members',
     severity: 'note',
     subject: 'members',
-    message: `the members of the ensemble are not known yet: no server that serves has told them, of ${asked}${reason}`,
-    fix: 'start the other servers; this one joins as soon as they serve',
+    message: `the members are not known yet, because no peer is serving (queried: ${asked})${reason}`,
+    fix: 'start the other servers; this one joins as soon as they are serving',
+  };
+}
+
+export function bootstrapSizeTooLarge(subject: string, size: number, replicas: number): Problem {
+  return {
+    id: 'bootstrap-size-exceeds-replicas',
+    severity: 'note',
+    subject,
+    message: `${subject} is ${size}, but the StatefulSet has ${replicas} replicas; a bootstrap waits for all ${size} servers, because unmounted PVCs may have data`,
+    fix: `scale to ${size}; or, to start a new, empty ensemble, set ${subject}=${replicas} (bootstrapServers in the chart)`,
   };
 }
 

@@ -40,6 +40,30 @@ export const bootstrap = {
       'the servers form an ensemble; the writes of one are lost, or they keep different trees, without an error.',
     fix: 'Choose the server whose data is to be kept. Stop each other server with data and move version-2 of ZK_DATA_DIR and of ZK_DATA_LOG_DIR aside, which keeps what only it had; it then copies the data of the chosen one. docs/operations.md, servers that ran alone, has the commands.',
   },
+  'ensemble-identity-mismatch': {
+    severity: 'error',
+    title: 'The volume belongs to a different ensemble than its peers',
+    meaning:
+      'Every bootstrap, restore and recovery creates a new ensemble ID. This volume is typically a retained PVC from before one of them. If the peers have the newer ID, that is recorded on the volume, which then stays refused even while they are down. The ID "none" stands for an ensemble created by an earlier release or another image.',
+    without:
+      'replicas serve different trees, or the old data wins an election and acknowledged writes are lost.',
+    fix: 'To keep the data of the peers, run zk-member resync --ensemble=ID on this server. To keep the data on this volume instead, run zk-member resync --force on the members of the other ensemble and restart them, then run zk-member recover on each member that reports this error. Both commands set data aside and delete nothing.',
+  },
+  'resync-refused': {
+    severity: 'error',
+    title: 'It is not safe to set the data aside and copy it from the peers',
+    meaning:
+      'A resync needs ZooKeeper 3.6 or later, room for another snapshot, and a quorum of the same ensemble that is serving without this server and is not behind it. An automatic resync also requires that no set-aside data exists on the volume.',
+    without: 'the only copy of acknowledged writes can be taken out of service.',
+    fix: 'Start the other members. If a majority of the volumes is corrupt, run zk-member resync --force on those members and zk-member recover on the newest intact one; writes that it lacks are lost. For a standalone server, restore a backup with zk-restore.',
+  },
+  'bootstrap-size-exceeds-replicas': {
+    severity: 'note',
+    title: 'The StatefulSet has fewer replicas than a bootstrap needs',
+    meaning:
+      'ZK_REPLICAS is the bootstrap size. A new ensemble starts only when that many servers report empty volumes, because the PVCs of the missing pods may have data. A restore with zk-restore does not wait for them.',
+    fix: 'Scale the StatefulSet to ZK_REPLICAS. To start a new, empty ensemble with fewer servers, lower ZK_REPLICAS (bootstrapServers in the chart).',
+  },
   'peer-members-differ': {
     severity: 'error',
     title: 'Two servers that wait for the first start have different member lists',

@@ -65,3 +65,8 @@ export function isWildcard(host: string): boolean {
 }
 
 export const memberList: Kind<readonly Member[]> = { expected, parse: parseMemberList };
+
+/** Server IDs separated by commas; undefined for any other text. */
+export function parseServerIds(text: string): readonly number[] | undefined {
+  return /^\d{1,3}(?:,\d{1,3})*$/.test(text) ? text.split(',').map(Number) : undefined;
+}

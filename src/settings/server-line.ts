@@ -73,3 +73,9 @@ function withoutBrackets(host: string): string {
 function isPort(port: number): boolean {
   return port >= 1 && port <= 65_535;
 }
+
+/** The version that follows the server lines of a dynamic configuration. */
+export function versionInLines(lines: readonly string[]): bigint | undefined {
+  const hex = /^\s*version\s*=\s*([0-9a-f]+)\s*$/m.exec(lines.join('\n'))?.[1];
+  return hex === undefined ? undefined : BigInt(`0x${hex}`);
+}

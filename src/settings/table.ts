@@ -102,6 +102,22 @@ export const table = {
     about:
       'Membership mode: static changes members through settings and restarts; dynamic uses ZooKeeper reconfiguration; auto keeps the mode stored on the volumes and uses dynamic for new ensembles',
   },
+  autoResync: {
+    env: 'ZK_AUTO_RESYNC',
+    kind: boolean,
+    group: 'Ensemble',
+    default: 'false',
+    about:
+      'If the data on the volume is corrupt and a quorum of the same ensemble is serving, set the data aside and copy it from the leader',
+  },
+  holdOnVolumeError: {
+    env: 'ZK_HOLD_ON_VOLUME_ERROR',
+    kind: boolean,
+    group: 'Ensemble',
+    default: 'false',
+    about:
+      'If the volume is refused, keep the container running and not ready instead of exiting, so that the fix can be run in it',
+  },
   dialect: {
     env: 'ZK_DIALECT',
     kind: oneOf('official', 'bitnami', 'confluent', 'none'),

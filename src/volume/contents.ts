@@ -5,6 +5,8 @@ import { bareEvidence, type Evidence } from './evidence.ts';
 export interface Volume {
   /** The text of myid; undefined when there is none. */
   readonly myId: string | undefined;
+  /** The modification time of myid. */
+  readonly myIdMs?: number | undefined;
   /** One that is whole. */
   readonly hasSnapshots: boolean;
   /** The names of snapshots that are cut off and newer than the newest whole one, the newest first. */

@@ -30,3 +30,8 @@ export function compareZxids(one: string | null, other: string | null): number {
 function toNumber(zxid: string | null): bigint {
   return zxid === null ? -1n : BigInt(`0x${zxid}`);
 }
+
+/** Changes whenever the server syncs with a leader. */
+export function lastSyncOf({ epoch }: Evidence): string {
+  return epoch === null ? 'never' : `${epoch.value}@${epoch.writtenMs}`;
+}

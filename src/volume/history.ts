@@ -35,6 +35,10 @@ export interface History {
   readonly membership?: 'dynamic';
   /** A server that went on alone, without this volume and what is on it; until its data is gone, or chosen. */
   readonly leftBy?: number;
+  /** The ID of that server's ensemble, if it superseded this volume's. */
+  readonly supersededBy?: string | undefined;
+  /** The ensemble identity (ensemble/lineage.ts). Earlier releases drop it. */
+  readonly ensemble?: string | undefined;
 }
 
 const origins = ['bootstrapped', 'joined', 'adopted', 'restored'] as const;
@@ -57,6 +61,8 @@ function parseCurrent({
   started,
   membership,
   leftBy,
+  supersededBy,
+  ensemble,
 }: Partial<Record<string, unknown>>): History | undefined {
   const known = origins.find((one) => one === origin);
   const isId = volumeId === null || typeof volumeId === 'string';
@@ -72,6 +78,8 @@ function parseCurrent({
     started: { ...started, before },
     ...(membership === 'dynamic' ? { membership } : {}),
     ...(typeof leftBy === 'number' ? { leftBy } : {}),
+    ...(typeof supersededBy === 'string' ? { supersededBy } : {}),
+    ...(typeof ensemble === 'string' ? { ensemble } : {}),
   };
 }
 
@@ -98,6 +106,33 @@ export function historyOfRestored(start: Omit<RecordedStart, 'members'>): Histor
   return { volumeId: null, origin: 'restored', first: alone, served: alone, started };
 }
 
+/** For a volume whose data was set aside. Having a history keeps it out of a bootstrap. */
+export function historyOfLost(start: Omit<RecordedStart, 'members'>, isDynamic: boolean): History {
+  const lost: History = { ...historyOfRestored(start), origin: 'joined', served: null };
+  return isDynamic ? { ...lost, membership: 'dynamic' } : lost;
+}
+
+/**
+ * Discards the recorded file times if a copy has replaced them (`cp -r`) or rounded them (tar), so that only zxids and
+ * epochs are compared. myid is written before the recorded start, so a later time reveals the copy.
+ */
+export function withoutCopiedTimes(history: History, now: Evidence, myIdMs = 0): History {
+  const { before, time } = history.started;
+  const isCopy = Math.floor(myIdMs) > Date.parse(time);
+  const isReplaced = (recorded: number, current: number | null) =>
+    isCopy || current === recorded - (recorded % 1000);
+  const hasSameFiles = now.newestLog === before.newestLog && now.newestSnapshot === before.newestSnapshot;
+  const epoch =
+    before.epoch && now.epoch && hasSameFiles && isReplaced(before.epoch.writtenMs, now.epoch.writtenMs)
+      ? { ...before.epoch, writtenMs: now.epoch.writtenMs }
+      : before.epoch;
+  const logFolderMs =
+    before.logFolderMs !== null && isReplaced(before.logFolderMs, now.logFolderMs)
+      ? now.logFolderMs
+      : before.logFolderMs;
+  return { ...history, started: { ...history.started, before: { ...before, epoch, logFolderMs } } };
+}
+
 /** Whether no server has been started with the backup yet. */
 export function isJustRestored({ origin, volumeId }: History): boolean {
   return origin === 'restored' && volumeId === null;
@@ -121,12 +156,9 @@ function hasServed(isStandalone: boolean, before: Evidence, now: Evidence): bool
 }
 
 /** The history when the server is started again. */
-export function continueHistory(
-  { membership: _, leftBy: __, ...history }: History,
-  volumeId: string,
-  started: LastStart,
-): History {
-  return { ...history, volumeId, served: lastServed(history, started.before), started };
+export function continueHistory(history: History, volumeId: string, started: LastStart): History {
+  const { origin, first } = history;
+  return { volumeId, origin, first, served: lastServed(history, started.before), started };
 }
 
 function isStart(value: unknown): value is RecordedStart {

@@ -1,14 +1,13 @@
-// The marker, the file `initialize` beside the transaction logs. To the server only its existence matters: with it an empty
-// volume votes, and the server removes it when it starts. The toolkit writes two kinds, and each names the member list for
-// which it counts: the mark of a first start on a volume without data, and the choice of an operator on one with data. A
-// file that an operator has created by hand is a choice too, and counts for the list of the next start. Pure.
+// The marker, the file `initialize` in the transaction log directory. ZooKeeper only checks that it exists: it lets an empty
+// volume vote, and is removed when the server starts. The toolkit stores one of two things in it: a bootstrap mark on an
+// empty volume, or a recovery request on a volume with data. The first line names the voters it applies to, and further
+// lines are `key value`. A file created by hand is a recovery request for any voters. Pure.
+import { type EnsembleIdentity, parseIdentity, renderIdentity } from '../ensemble/lineage.ts';
 
-/** The first words of the mark of a first start, and of a choice. */
 const firstStart = 'bootstrap';
-const choice = 'chosen';
 const discarding = 'discarding newer data';
 
-/** For a single server, or one that votes from the start beside servers with data. */
+/** For a single server, or an empty one that votes immediately alongside servers with data. */
 export const newMark = 'new\n';
 
 export interface Mark {
@@ -16,43 +15,77 @@ export interface Mark {
   readonly voters: readonly number[] | undefined;
   /** The voters whose decisions were seen. */
   readonly seen: readonly number[];
+  readonly proposal?: EnsembleIdentity | undefined;
 }
 
-export function renderMark({ voters = [], seen }: Mark): string {
-  return `${[firstStart, ...seen, 'of', ...voters].join(' ')}\n`;
+export function renderMark({ voters = [], seen, proposal }: Mark): string {
+  return render([firstStart, ...seen, 'of', ...voters], { ensemble: proposal && renderIdentity(proposal) });
 }
 
-/** The mark of a first start; undefined for any other marker. */
+/** Undefined for any other marker. */
 export function parseMark(marker: string | undefined): Mark | undefined {
-  const [, seen = '', voters] = /^bootstrap((?: \d+)*)(?: of((?: \d+)*))?\s*$/.exec(marker ?? '') ?? [
-    undefined,
-  ];
-  if (marker === undefined || !marker.startsWith(firstStart)) return undefined;
-  return { voters: voters === undefined ? undefined : idsIn(voters), seen: idsIn(seen) };
+  if (!marker?.startsWith(firstStart)) return undefined;
+  const [, seen, voters] = /^bootstrap((?: \d+)*)(?: of((?: \d+)*))?\s*$/m.exec(marker) ?? [];
+  return {
+    voters: voters === undefined ? undefined : idsIn(voters),
+    seen: idsIn(seen),
+    proposal: parseIdentity(fieldOf(marker, 'ensemble')),
+  };
 }
 
-/**
- * The text of a choice, for the servers of a list.
- * @param discardsNewer whether it also counts when another volume has newer data
- */
-export function renderChoice(voters: readonly number[], discardsNewer: boolean): string {
-  return `${[choice, 'of', ...voters, ...(discardsNewer ? [discarding] : [])].join(' ')}\n`;
+/** The operator's request to continue the ensemble from this volume. */
+export interface RecoveryRequest {
+  /** Undefined applies to any member list. */
+  readonly voters?: readonly number[] | undefined;
+  /** Continue even if another volume has newer data. */
+  readonly discardsNewer?: boolean | undefined;
+  /** Members not to wait for. */
+  readonly lost?: readonly number[] | undefined;
+  /** For a restore: the ID of the ensemble whose members are to set their data aside. */
+  readonly replaces?: string | undefined;
+  /** `lastSyncOf()` at the time of the request, which expires when the server syncs with a leader again. */
+  readonly lastSync?: string | undefined;
+  /** The new identity, once startup has accepted the request. */
+  readonly proposal?: EnsembleIdentity | undefined;
 }
 
-/** The list for which a choice counts; `any` for a file that was created by hand, undefined where the marker is no choice. */
-export function parseChoice(marker: string | undefined): readonly number[] | 'any' | undefined {
+export function renderRequest(request: RecoveryRequest): string {
+  const { voters, discardsNewer, lost, replaces, lastSync, proposal } = request;
+  return render(['chosen', ...(voters ? ['of', ...voters] : []), ...(discardsNewer ? [discarding] : [])], {
+    lost: lost?.join(' '),
+    replaces,
+    synced: lastSync,
+    ensemble: proposal && renderIdentity(proposal),
+  });
+}
+
+/** Undefined for any other marker. */
+export function parseRequest(marker: string | undefined): RecoveryRequest | undefined {
   if (marker === undefined || marker === newMark || marker.startsWith(firstStart)) return undefined;
+  if (!marker.startsWith('chosen')) return {};
   const [, voters] = /^chosen of((?: \d+)+)/.exec(marker) ?? [];
-  return voters === undefined ? 'any' : idsIn(voters);
+  return {
+    voters: voters === undefined ? undefined : idsIn(voters),
+    discardsNewer: marker.includes(discarding),
+    lost: idsIn(fieldOf(marker, 'lost')),
+    replaces: fieldOf(marker, 'replaces'),
+    lastSync: fieldOf(marker, 'synced'),
+    proposal: parseIdentity(fieldOf(marker, 'ensemble')),
+  };
 }
 
-export function discardsNewer(marker: string | undefined): boolean {
-  return marker?.startsWith(choice) === true && marker.trimEnd().endsWith(discarding);
+function render(
+  head: readonly (string | number)[],
+  fields: Readonly<Record<string, string | undefined>>,
+): string {
+  const lines = Object.entries(fields).flatMap(([key, value]) => (value ? [`${key} ${value}`] : []));
+  return `${[head.join(' '), ...lines].join('\n')}\n`;
 }
 
-function idsIn(text: string): readonly number[] {
-  return text
-    .split(' ')
-    .filter((id) => id !== '')
-    .map(Number);
+function fieldOf(marker: string, key: string): string | undefined {
+  return new RegExp(`^${key} (.+)$`, 'm').exec(marker)?.[1];
+}
+
+function idsIn(text = ''): readonly number[] {
+  return (text.match(/\d+/g) ?? []).map(Number);
 }

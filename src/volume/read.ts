@@ -69,9 +69,11 @@ export function readVolume(
   const history = text(historyPath(dataDir));
   const config = history === undefined ? snapshot?.config : undefined;
   const listed = config?.split('\n').filter((line) => line.startsWith('server.'));
+  const myId = text(`${dataDir}/myid`);
   const volume: Volume = {
     ...emptyVolume,
-    myId: text(`${dataDir}/myid`),
+    myId,
+    myIdMs: (myId && history && modifiedMs(`${dataDir}/myid`)) || undefined,
     hasSnapshots: snapshot !== undefined,
     tornSnapshots: torn.map(({ name }) => name),
     isReplayWhole: needsReplay ? !loadState(dataSet).damage.some(({ losesData }) => losesData) : undefined,

@@ -1,7 +1,10 @@
 // How a volume enters service: what must happen before its server starts, and the files that are written for it.
 // Nothing here decides whether an ensemble is bootstrapped; that is left to bootstrap/.
+
 import type { Ensemble } from '../ensemble/ensemble.ts';
+import { type EnsembleIdentity, renderIdentity } from '../ensemble/lineage.ts';
 import { memberTexts } from '../ensemble/server-lines.ts';
+import type { StartOutcome } from '../ensemble/start-outcome.ts';
 import type { Problem } from '../problem.ts';
 import type { Settings } from '../settings/resolve.ts';
 import { isAtLeast } from '../zookeeper/version.ts';
@@ -21,7 +24,7 @@ import {
   type RecordedStart,
   renderHistory,
 } from './history.ts';
-import { newMark, renderChoice, renderMark } from './marker.ts';
+import { newMark, renderMark, renderRequest } from './marker.ts';
 import { stateOf, type VolumeState } from './state.ts';
 
 /**
@@ -30,15 +33,23 @@ import { stateOf, type VolumeState } from './state.ts';
  */
 export type VolumeStep = 'none' | 'mark' | 'ask';
 
-/**
- * How far a wait has come. `marked`: a first start is decided, with the decisions that were seen. `left`: another server has
- * gone on without this volume. The others are its endings: a first start; the server joins, or goes on with its data; it
- * votes from the start beside servers with data.
- */
+/** What startup records on the volume: a step while it waits, or its outcome. */
 export type WaitProgress =
-  | { readonly kind: 'marked'; readonly seen: readonly number[] }
-  | { readonly kind: 'left'; readonly by: number }
-  | { readonly kind: 'bootstrapped' | 'joined' | 'following' };
+  /** A bootstrap is decided; `seen` are the voters that have decided too. */
+  | { readonly kind: 'marked'; readonly seen: readonly number[]; readonly proposal?: EnsembleIdentity }
+  /** A recovery request is bound to the member list; with a proposal, it is accepted. */
+  | { readonly kind: 'requested'; readonly proposal?: EnsembleIdentity }
+  /** Another server has continued without this volume. */
+  | { readonly kind: 'left'; readonly by: number; readonly ensemble?: string | undefined }
+  | StartOutcome;
+
+/** The identity that the server starts with. */
+export function identityAfter(
+  state: VolumeState,
+  progress: WaitProgress | undefined,
+): EnsembleIdentity | undefined {
+  return (progress && 'identity' in progress && progress.identity) || state.identity;
+}
 
 export interface PlannedFile {
   readonly path: string;
@@ -59,6 +70,8 @@ export interface CurrentStart extends Pick<RecordedStart, 'zookeeper' | 'toolkit
   readonly newVolumeId: string;
   /** Set when ZooKeeper keeps the members. */
   readonly membership?: History['membership'];
+  /** The lines of that list. */
+  readonly members?: readonly string[];
 }
 
 export function chooseStep(volume: Volume, ensemble: Ensemble, version: string | undefined): VolumeStep {
@@ -80,10 +93,11 @@ export function volumeFiles(
   const { dataDir, dataLogDir } = settings.values;
   const voters = ensemble.members.filter(({ role }) => role === 'participant').map(({ id }) => id);
   const state = stateOf(volume, ensemble);
-  if (step === 'ask' && progress === undefined)
-    return state.isChosen
-      ? [{ path: markerPath(dataLogDir), text: renderChoice(voters, state.discardsNewer) }]
-      : [];
+  if (progress?.kind === 'requested' || (step === 'ask' && progress === undefined)) {
+    const request = { ...state.request, voters, proposal: progress?.proposal ?? state.proposal };
+    return state.isChosen ? [{ path: markerPath(dataLogDir), text: renderRequest(request) }] : [];
+  }
+  const identity = identityAfter(state, progress);
   const { newVolumeId, membership, ...about } = run;
   const volumeId = state.history?.volumeId ?? newVolumeId;
   const started: LastStart = {
@@ -97,22 +111,41 @@ export function volumeFiles(
   const history = nextHistory(state, originOf(volume, isFirstStart, progress), volumeId, started);
   if (progress?.kind === 'left')
     return [
-      file({ ...(state.history ?? history), leftBy: progress.by }),
+      file({ ...(state.history ?? history), leftBy: progress.by, supersededBy: progress.ensemble }),
       ...withoutMarker(volume, dataLogDir),
     ];
   return [
     ...(isFirstStart
       ? markFiles(progress, volume, voters, settings, state)
       : state.content === 'data'
-        ? []
+        ? epochJump(state, identity, volume, dataDir)
         : withoutMarker(volume, dataLogDir)),
     ...(progress?.kind === 'marked'
       ? []
       : [
           ...(dataDir === dataLogDir ? [] : [{ path: logVolumeIdPath(dataLogDir), text: `${volumeId}\n` }]),
-          file({ ...history, ...(membership ? { membership } : {}) }),
+          file({
+            ...history,
+            ...(membership ? { membership } : {}),
+            ensemble: identity && renderIdentity(identity),
+          }),
         ]),
   ];
+}
+
+/**
+ * Makes the next leader of a recovered ensemble skip to its epochs. currentEpoch is left as it is, so that the newest data
+ * still wins the election.
+ */
+function epochJump(
+  state: VolumeState,
+  identity: EnsembleIdentity | undefined,
+  { evidence }: Volume,
+  dataDir: string,
+): readonly PlannedFile[] {
+  if (identity?.forkZxid === undefined || identity.id === state.identity?.id) return [];
+  const isBehind = (evidence.epoch?.value ?? 0) < identity.epoch;
+  return isBehind ? [{ path: epochPath(dataDir, 'acceptedEpoch'), text: String(identity.epoch) }] : [];
 }
 
 function markFiles(
@@ -120,11 +153,11 @@ function markFiles(
   { unknownEpochs, tornSnapshots }: Volume,
   voters: readonly number[],
   { values: { dataDir, dataLogDir } }: Settings,
-  { seen = [] }: VolumeState,
+  { seen = [], proposal }: VolumeState,
 ): readonly PlannedFile[] {
   const text =
     progress?.kind === 'marked' || progress?.kind === 'bootstrapped'
-      ? renderMark({ voters, seen: progress.kind === 'marked' ? progress.seen : seen })
+      ? renderMark({ voters, seen, proposal, ...(progress.kind === 'marked' ? progress : {}) })
       : newMark;
   // An epoch without a snapshot is of a first start that a power failure has undone.
   const epochs = tornSnapshots.length > 0 ? epochFiles : unknownEpochs;
@@ -159,6 +192,20 @@ function nextHistory(
   return history
     ? { ...continueHistory(history, volumeId, started), ...(content === 'lost' ? { origin } : {}) }
     : { volumeId, origin, first, served: last ? { ...first, ...last } : null, started };
+}
+
+/**
+ * For zk-gen-config without --wait. A standalone server needs the marker, or it starts at zxid -1 and rejects every client.
+ * That marker must not stay if the configuration is then generated for an ensemble, where it would let an empty volume vote.
+ */
+export function filesWithoutWait(
+  step: VolumeStep,
+  volume: Volume,
+  settings: Settings,
+): readonly PlannedFile[] {
+  if (step === 'mark') return markFiles(undefined, volume, [], settings, stateOf(volume));
+  const isLeftover = step === 'ask' && volume.marker === newMark && volume.history === undefined;
+  return isLeftover ? withoutMarker(volume, settings.values.dataLogDir) : [];
 }
 
 /** Servers with empty volumes elect no leader without the marker, which only a start that waits for them all writes. */

@@ -1,13 +1,15 @@
 // What a volume is to an ensemble: whether it has data, had data, or never had any; and with which members its server
 // last served. Pure.
+
 import type { Ensemble } from '../ensemble/ensemble.ts';
+import { type EnsembleIdentity, parseIdentity } from '../ensemble/lineage.ts';
 import { distance, type Roles, rolesInLines } from '../ensemble/roles.ts';
 import { memberTexts } from '../ensemble/server-lines.ts';
 import type { StartedAs } from '../ensemble/started-as.ts';
 import { hasData, hasUsableData, type Volume } from './contents.ts';
-import { counterOf } from './evidence.ts';
-import { type History, lastServed, parseHistory, type RecordedStart } from './history.ts';
-import { discardsNewer, parseChoice, parseMark } from './marker.ts';
+import { counterOf, lastSyncOf } from './evidence.ts';
+import { type History, lastServed, parseHistory, type RecordedStart, withoutCopiedTimes } from './history.ts';
+import { parseMark, parseRequest, type RecoveryRequest } from './marker.ts';
 
 export interface VolumeState {
   /** Undefined when the volume has none that can be parsed. */
@@ -18,8 +20,16 @@ export interface VolumeState {
   readonly last: Pick<RecordedStart, 'members' | 'id'> | undefined;
   /** The operator has chosen this volume, which has data, as the one to continue from. */
   readonly isChosen: boolean;
-  /** Also when another volume has newer data. */
-  readonly discardsNewer: boolean;
+  /** The details of that choice. */
+  readonly request: RecoveryRequest | undefined;
+  /** The ensemble that the data belongs to. */
+  readonly identity: EnsembleIdentity | undefined;
+  /** The identity in a bootstrap mark or an accepted recovery request. */
+  readonly proposal: EnsembleIdentity | undefined;
+  /** The server has run, but never logged a write. */
+  readonly isBlank: boolean;
+  /** It has data, and ZooKeeper maintains its member list. */
+  readonly hasStoredList: boolean;
   /** The voters whose decisions the marker of a first start keeps; undefined without that marker. */
   readonly seen: readonly number[] | undefined;
   /** A server that went on alone, without this volume. */
@@ -35,7 +45,8 @@ export function stateOf(volume: Volume, ensemble?: Ensemble): VolumeState {
   const now = ensemble && rolesInLines(memberTexts(ensemble), id);
   const isForNow = (voters: readonly number[] | undefined) =>
     voters !== undefined && (now === undefined || distance(voters, now.voters) === 0);
-  const history = parseHistory(volume.history);
+  const recorded = parseHistory(volume.history);
+  const history = recorded && withoutCopiedTimes(recorded, volume.evidence, volume.myIdMs);
   const last = (history && lastServed(history, volume.evidence)) ?? listedIn(volume, id);
   const mark = parseMark(marker);
   const started = history && rolesInLines(history.started.members, history.started.id);
@@ -44,20 +55,28 @@ export function stateOf(volume: Volume, ensemble?: Ensemble): VolumeState {
   // Blank data is that of the last start, unless the volume was marked for another since then.
   const hasSomething =
     hasUsableData(volume) && !(isUnwritten && (mark !== undefined || !isForNow(started?.voters)));
-  const choice = parseChoice(marker);
+  const choice = parseRequest(marker);
   // The server removes the marker when it starts, so with one of the toolkit it has not run.
   const hasRun =
     (marker === undefined || choice !== undefined) &&
     (history !== undefined || hasData(volume) || (volume.evidence.epoch?.value ?? 0) >= 1);
-  const isChosen = hasSomething && choice !== undefined && (choice === 'any' || isForNow(choice));
+  const isExpired = choice?.lastSync !== undefined && choice.lastSync !== lastSyncOf(volume.evidence);
+  const isChosen =
+    hasSomething && choice !== undefined && !isExpired && (!choice.voters || isForNow(choice.voters));
+  const request = isChosen ? choice : undefined;
+  const currentMark = !hasSomething && isForNow(mark?.voters) ? mark : undefined;
   const marked = mark?.voters && { voters: mark.voters, observers: [], quorum: [] };
   return {
     history,
     content: hasSomething ? 'data' : hasRun && !isFirst ? 'lost' : 'empty',
     last: isUnwritten ? undefined : last,
     isChosen,
-    discardsNewer: isChosen && discardsNewer(marker),
-    seen: !hasSomething && mark && isForNow(mark.voters) ? mark.seen : undefined,
+    request,
+    identity: hasSomething ? parseIdentity(history?.ensemble) : undefined,
+    proposal: (request ?? currentMark)?.proposal,
+    isBlank: isUnwritten,
+    hasStoredList: hasSomething && history?.membership === 'dynamic',
+    seen: currentMark?.seen,
     leftBy: hasSomething && !isChosen ? history?.leftBy : undefined,
     tried: hasSomething ? undefined : (marked ?? (isFirst ? started : undefined)),
   };
@@ -69,9 +88,12 @@ export function replaysFromBeginning({ hasSnapshots, isReplayWhole }: Volume): b
 }
 
 /** What the other servers can ask about this start. */
-export function startedAs({ content, last }: VolumeState, voters: readonly number[]): StartedAs {
-  if (content !== 'data') return 'new';
-  if (last === undefined) return 'same';
+export function startedAs(
+  { content, last, hasStoredList, isBlank, history }: VolumeState,
+  voters: readonly number[],
+): StartedAs {
+  if (content !== 'data' || (isBlank && history?.origin === 'joined')) return 'new';
+  if (last === undefined || hasStoredList) return 'same';
   return distance(rolesInLines(last.members, last.id).voters, voters) === 0 ? 'same' : 'changed';
 }
 

@@ -24,19 +24,37 @@ export interface ServerFacts {
   readonly connections: number | undefined;
 }
 
+/** The role in a reply to srvr; undefined when the server is not serving. */
+export function readMode(text: string): string | undefined {
+  return /^Mode: (leader|follower|observer|standalone|read-only)$/m.exec(text)?.[1];
+}
+
+export function readZxid(text: string): string | undefined {
+  return /^Zxid: (\S+)$/m.exec(text)?.[1];
+}
+
+/** A server without a quorum replies so, and so does zk-entrypoint before the server starts. */
+export const notServing = 'This ZooKeeper instance is not currently serving requests\n';
+
+/** Why zk-entrypoint has put the startup on hold, which it appends to that reply. */
+export function readHoldReason(text: string): string | undefined {
+  const rest = text.startsWith(notServing) ? text.slice(notServing.length) : '';
+  return /^[\w-]+: error\[/.test(rest) ? rest.trim() : undefined;
+}
+
 /** The facts in a reply to srvr; undefined when the text is not a complete one. */
 export function readServerFacts(text: string): ServerFacts | undefined {
-  const mode =
-    /^Zookeeper version: [^\0]*\nMode: (leader|follower|observer|standalone|read-only)\nNode count: \d[^\0]*\n$/.exec(
-      text,
-    )?.[1];
-  if (mode === undefined) return undefined;
+  const mode = readMode(text);
+  const isComplete = new RegExp(`^Zookeeper version: [^\\0]*\nMode: ${mode}\nNode count: \\d[^\\0]*\n$`).test(
+    text,
+  );
+  if (mode === undefined || !isComplete) return undefined;
   const [, min, avg, max] = /^Latency min\/avg\/max: ([\d.]+)\/([\d.]+)\/([\d.]+)$/m.exec(text) ?? [];
   const connections = /^Connections: (\d+)$/m.exec(text)?.[1];
   return {
     mode,
     version: /^Zookeeper version: ([^\s,-]+)/.exec(text)?.[1],
-    zxid: /^Zxid: (\S+)$/m.exec(text)?.[1],
+    zxid: readZxid(text),
     latencyMs: max === undefined ? undefined : { min: Number(min), avg: Number(avg), max: Number(max) },
     connections: connections === undefined ? undefined : Number(connections),
   };

@@ -10,7 +10,7 @@ import type { VolumeStep, WaitProgress } from '../../src/volume/start.ts';
 import { type Disk, evidenceOf, volumeOf } from './disk.ts';
 import { type List, nameOf, settingsFor } from './lists.ts';
 
-type Modules = typeof import('../../src/bootstrap/decide.ts') &
+type Modules = typeof import('../../src/bootstrap/rules/fixed-list.ts') &
   typeof import('../../src/bootstrap/wait.ts') &
   typeof import('../../src/ensemble/ensemble.ts') &
   typeof import('../../src/ensemble/roles.ts') &
@@ -23,7 +23,7 @@ type Modules = typeof import('../../src/bootstrap/decide.ts') &
   typeof import('../../src/volume/state.ts');
 
 const files = [
-  'bootstrap/decide',
+  'bootstrap/rules/fixed-list',
   'bootstrap/wait',
   'ensemble/ensemble',
   'ensemble/roles',
@@ -71,7 +71,7 @@ export class Product {
   }
 
   decide(self: Candidate, peers: PeerStates): Decision {
-    return this.#adapt(this.#modules.decide(self, peers));
+    return this.#adapt(this.#modules.decideFromList(self, peers));
   }
 
   /** The id of the error that refuses a start; undefined when there is none. */

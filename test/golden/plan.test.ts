@@ -146,7 +146,7 @@ const fileOf = (name: string, version: string | undefined) => `${name}-${version
 it.each(everyCase)(
   '$name for ZooKeeper $version',
   async ({ name, host, environment, version, isDynamic }) => {
-    const bootstrapped = { mode: 'dynamic', peers: { kind: 'bootstrapped' } } as const;
+    const bootstrapped = { mode: 'dynamic' } as const;
     const files = [...plannedFiles(environment, host, { version, ...(isDynamic ? bootstrapped : {}) })];
     const text = files.map(([path, content]) => `==> ${path} <==\n${content}`).join('\n');
     await expect(text).toMatchFileSnapshot(`${folder}/${fileOf(name, version)}`);

@@ -1,13 +1,15 @@
 // Voters that start, crash, restart and lose volumes in any order, on a network that delays and loses messages: each
 // runs the real bootstrap, and what must hold however that goes is checked after every step.
+
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { lastAnswerMs } from '../../src/bootstrap/exchange.ts';
-import { helloWord } from '../../src/bootstrap/listener.ts';
-import { type Effects, type WaitEnding, waitToStart } from '../../src/bootstrap/wait.ts';
+import { lastAnswerMs } from '../../src/bootstrap/transport/exchange.ts';
+import { helloWord } from '../../src/bootstrap/transport/listener.ts';
+import { type Effects, waitToStart } from '../../src/bootstrap/wait.ts';
 import type { Member } from '../../src/settings/member-list.ts';
 import type { Question } from '../../src/zookeeper/four-letter.ts';
 import type { Reply } from '../../src/zookeeper/server-reply.ts';
+import { list, original, selfOf } from '../support/process/candidates.ts';
 
 type Volume = 'empty' | 'marked' | 'data';
 type Lost = 'nothing' | 'request' | 'reply';
@@ -118,21 +120,27 @@ class Ensemble {
     voter.process = waiting;
     const start = {
       program: 'zk-entrypoint',
-      myId: voter.id,
+      self: selfOf({
+        id: voter.id,
+        roles: list(...this.voters.map(({ id }) => id)),
+        ...(voter.volume === 'marked' ? { stage: 'decided', seen: voter.seen } : {}),
+      }),
+      notes: [],
+      readLastWrite: () => undefined,
       others: this.voters.filter((other) => other !== voter),
       members: this.#members,
       clientPort: 2181,
       address: undefined,
-      content: 'empty' as const,
-      isChosen: false,
       last: undefined,
       leaveBehind: (by: number) => new Error(`left behind by ${by}`),
-      seen: voter.volume === 'marked' ? voter.seen : undefined,
-      mark: (seen: readonly number[]) => this.#mark(voter, seen),
+      mark: (seen: readonly number[]) => {
+        this.#mark(voter, seen);
+        return original;
+      },
       verify: () => {},
     };
     waitToStart(start, this.#effects(voter, waiting)).then(
-      (end) => this.#leave(voter, end),
+      (end) => this.#leave(voter, end.kind),
       (error) => this.broken.push(String(error)),
     );
   }
@@ -198,7 +206,7 @@ class Ensemble {
     voter.seen = seen;
   }
 
-  #leave(voter: Voter, end: WaitEnding): void {
+  #leave(voter: Voter, end: string): void {
     if (end === 'bootstrapped' && voter.volume !== 'marked') this.broken.push(`${voter.id} left unmarked`);
     voter.process = 'running';
     this.#serve();

@@ -1,8 +1,8 @@
 // A folder of certificates with any damage is refused, or it works: what is made of it opens a TLS connection.
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { helloWord, listen } from '../../src/bootstrap/listener.ts';
-import { secured } from '../../src/bootstrap/secure.ts';
+import { helloWord, listen } from '../../src/bootstrap/transport/listener.ts';
+import { secured } from '../../src/bootstrap/transport/secure.ts';
 import { systemEffects } from '../../src/bootstrap/wait.ts';
 import { connectionOptions } from '../../src/tls/connect.ts';
 import { readMaterial } from '../../src/tls/read.ts';
@@ -73,7 +73,7 @@ it('a folder is refused, or its servers connect to each other', async () => {
       accepted += 1;
       const options = connectionOptions(readMaterial(folder.path, undefined, true), false);
       const port = await freePort();
-      const listener = await listen(port, '127.0.0.1', () => 'hello\n', options);
+      const listener = await listen(port, '127.0.0.1', () => 'hello\n', { identity: options });
       const { network } = secured(systemEffects, { hello: options, words: undefined });
       const reply = await network.ask({
         host: '127.0.0.1',

@@ -327,6 +327,8 @@ const samples: Readonly<Record<SettingName, fc.Arbitrary<Sample>>> = {
     fc.nat(999_999_999).map((uid) => ({ text: String(uid), value: { uid, gid: uid } })),
   ),
   home: pathValue,
+  autoResync: fc.constant({ text: 'true', value: true }),
+  holdOnVolumeError: fc.constant({ text: 'true', value: true }),
   strict: fc.constantFrom('true', 'YES', '1').map((text) => ({ text, value: true })),
   version: fc
     .tuple(fc.nat(99), fc.nat(99))

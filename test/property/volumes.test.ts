@@ -2,7 +2,7 @@
 // serves has every acknowledged write, and when nothing fails any more, all serve.
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
-import { decide } from '../../src/bootstrap/decide.ts';
+import { decideFromList as decide } from '../../src/bootstrap/rules/fixed-list.ts';
 import { distance, type Roles } from '../../src/ensemble/roles.ts';
 import {
   allServe,

@@ -131,7 +131,7 @@ describe.each<Environment>([{}, { ZK_ENSEMBLE_STATE: 'existing' }])('with the se
     await expectFoo(pods.all);
     if (isAuto)
       expect(pods.pod(2).output).toMatch(
-        /server [13] serves as (leader|follower); joining the ensemble with an empty volume/,
+        /server [13] \S+ serves as (leader|follower); joining the ensemble with an empty volume/,
       );
   });
 
@@ -166,7 +166,7 @@ describe('the marker, created by hand on an empty volume', () => {
     second.loseVolume();
     third.loseVolume();
     for (const pod of pods.all) pod.start();
-    await third.untilPrinted('run zk-member recover in the server with the newest data');
+    await third.untilPrinted('run zk-member recover on the server with the newest data');
     second.choose();
     await second.stop();
     second.start();
@@ -197,7 +197,7 @@ describe('growing a standalone server', () => {
     await first.untilServing();
     for (const pod of [second, third]) pod.start();
     await second.untilPrinted('server 1 (127.0.0.1): serves alone, as a standalone server');
-    expect(second.output).toContain('restart that server with the member list of this one');
+    expect(second.output).toContain("restart that server with this server's member list");
     expect(await first.mode()).toBe('standalone');
     await first.stop();
     first.start();

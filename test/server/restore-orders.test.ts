@@ -88,7 +88,7 @@ describe.each(['static', 'dynamic'])('a backup on one of three servers, %s membe
     for (const { address } of others) expect(await read(address, '/kept-0')).toBeUndefined();
   });
 
-  it('is copied to a server whose old volume turns up later', async () => {
+  it('refuses an old volume that turns up later, until that is resynced', async () => {
     using folder = temporaryFolder();
     await using pods = await Pods.make(3, { ZK_MEMBERSHIP: membership });
     const backup = await makeBackup(pods, folder.path);
@@ -106,6 +106,11 @@ describe.each(['static', 'dynamic'])('a backup on one of three servers, %s membe
     await second.stop();
     second.loseVolume();
     cpSync(join(folder.path, 'old'), second.folder, { recursive: true, preserveTimestamps: true });
+    second.start();
+    expect(await second.untilEnded()).toBe(78);
+    const [, flag = ''] =
+      /error\[ensemble-identity-mismatch\].*\n.*zk-member resync (\S+)/.exec(second.output) ?? [];
+    await runOn(second, 'zk-member', 'resync', flag);
     await startAll(pods);
     await write(pods, 'last', 1);
     const tree = await ownTree(first);
@@ -137,7 +142,7 @@ it('a backup on every server: none serves, until it is on one alone', async () =
   await loseAll(pods);
   for (const pod of pods.all) await runOn(pod, 'zk-restore', backup);
   for (const pod of pods.all) pod.start();
-  await pods.pod(1).untilPrinted('keep the data of one server, and move that of the others aside');
+  await pods.pod(1).untilPrinted('waits with other data');
   await holdsBack(...pods.all);
   for (const pod of pods.pods(2, 3)) {
     await pod.stop();

@@ -8,16 +8,18 @@ import { execa } from 'execa';
  * the next empty line, and the programs from every folder.
  */
 const layers = `
-generate    any-member diff explain facts plan render render-members
+startup     members
+
+generate    any-member diff explain facts mode plan render render-members
 probe       client-port ensemble-health ensemble-members ensemble-view member-state prometheus report verdict
 local
 backup
 
-membership  configuration problems kubernetes/stateful-set-size reconfig/failures reconfig/plan stored/check stored/conf-folder stored/mode stored/start stored/static-lines
+membership  configuration problems kubernetes/stateful-set-size reconfig/failures reconfig/plan stored/check stored/conf-folder stored/lines stored/mode stored/start stored/static-lines
 
 config      *
 volume      contents evidence history marker other-folders rules start state
-bootstrap   contradictions decide decision hello states why-waiting with-data without-data
+bootstrap   decide decision outcome rules states transport/hello
 
 dialects    *
 tls         certificate flaws judge paths usages

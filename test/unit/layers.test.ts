@@ -24,7 +24,7 @@ const refused = [
   ['src/tls/flaws.ts', "export { readMaterial } from './read.ts';"],
   ['src/tls/stores.ts', "export { table } from '../config/tls.ts';"],
   ['src/volume/rules/files.ts', "export { readVolume } from '../read.ts';"],
-  ['src/bootstrap/decide.ts', "export { setTimeout } from 'node:timers/promises';"],
+  ['src/bootstrap/rules/fixed-list.ts', "export { setTimeout } from 'node:timers/promises';"],
   ['src/generate/plan.ts', "export { gather } from './gather.ts';"],
   ['src/generate/render.ts', "export { readFileSync } from 'node:fs';"],
   ['src/probe/ask.ts', "export { makePlan } from '../generate/plan.ts';"],

@@ -1,6 +1,6 @@
 // Renders java.env, which zkEnv.sh sources: the flags of the server's JVM, the folder of its log files, and what tells the
 // list of voters to other servers.
-import { type Started, votersPath } from '../../ensemble/started-as.ts';
+import { publishedPath, type Started } from '../../ensemble/started-as.ts';
 import type { Values } from '../../settings/table.ts';
 import type { ServerHeap } from '../heap.ts';
 import type { JvmEnvironment } from '../jvm-flags.ts';
@@ -14,6 +14,7 @@ export function javaVariables(
   { SERVER_JVMFLAGS: given, JMXPORT, JMXDISABLE, CLASSPATH }: JvmEnvironment,
 ): Readonly<Record<string, string>> {
   const flags = [...flagsOf(heap, jvmFlags), ...(given ? [given] : [])];
+  const published = publishedPath(started);
   return {
     ZOO_LOG_DIR: logDir,
     // Otherwise zkServer.sh looks for the data folder in zoo.cfg itself, and makes the one that it takes for it: with a
@@ -21,9 +22,9 @@ export function javaVariables(
     ZOOPIDFILE: `${dataDir}/zookeeper_server.pid`,
     ...(JMXPORT || JMXDISABLE ? {} : { JMXDISABLE: 'true' }),
     SERVER_JVMFLAGS: flags.join(' '),
-    ...(started.voters.length < 2
+    ...(published === undefined
       ? {}
-      : { CLASSPATH: [votersPath(started), ...(CLASSPATH ? [CLASSPATH] : [])].join(':') }),
+      : { CLASSPATH: [published, ...(CLASSPATH ? [CLASSPATH] : [])].join(':') }),
   };
 }
 
@@ -58,9 +59,10 @@ export function renderJavaEnv(
     .map(([name, text]) => (text ? `${name}="\${${name}:-${shellWord(text)}}"\n` : ''))
     .join('');
   const flags = flagsOf(heap, jvmFlags).map(shellWord).join(' ');
+  const published = publishedPath(started);
   return `# Written by zk-gen-config at every start; changes are lost.
 ZOO_LOG_DIR="${shellWord(logDir)}"
 ${jmx}[ -n "\${JMXPORT:-}" ] || JMXDISABLE="\${JMXDISABLE:-true}"
 SERVER_JVMFLAGS="${flags}\${SERVER_JVMFLAGS:+ $SERVER_JVMFLAGS}"
-${started.voters.length < 2 ? '' : `CLASSPATH="${votersPath(started)}\${CLASSPATH:+:$CLASSPATH}"\n`}`;
+${published === undefined ? '' : `CLASSPATH="${published}\${CLASSPATH:+:$CLASSPATH}"\n`}`;
 }

@@ -1,8 +1,10 @@
 // zk-member forget: gives up a change from one member to more, which the one server cannot finish without the new ones.
+
 import { OperationalError, status } from '../../problem.ts';
 import { logInfo } from '../../system/log.ts';
 import { membersIn, parseConfiguration, type Servers } from '../configuration.ts';
 import { changeNotForgotten } from '../problems.ts';
+import { ownServing } from '../reconfig/serving.ts';
 import { confFolder } from '../stored/conf-folder.ts';
 import { readConfFolder, withLog } from '../stored/read.ts';
 import { writeMembers } from '../stored/write-members.ts';
@@ -28,8 +30,7 @@ export const forget: Subcommand = {
         `is of one of the members ${voters.map(({ id }) => id).join(', ')}, and another one may have committed the change`,
         'start the other members again; they settle it',
       );
-    const reply = await own.ask({ host: own.host, port: own.port, word: 'srvr', timeoutMs: 2_000 });
-    if (reply.kind === 'answer' && /^Mode: /m.test(reply.text))
+    if (await ownServing(own))
       throw refusal(dataDir, 'is of a server that serves, which settles it', 'none needed');
     // The transaction log still has the change. With the same version, the members before it are not older.
     writeMembers(pending.version, servers, dataDir);

@@ -2,7 +2,6 @@
 import { forget } from './forget.ts';
 import { join } from './join.ts';
 import { leave } from './leave.ts';
-import { recover } from './recover.ts';
 import { settle } from './settle.ts';
 import { status } from './status.ts';
 import type { Subcommand } from './subcommand.ts';
@@ -13,5 +12,4 @@ export const subcommands: Readonly<Record<string, Subcommand>> = {
   leave,
   settle,
   forget,
-  recover,
 };

@@ -1,10 +1,10 @@
 // What does not fit between the settings and the members that ZooKeeper keeps on the volume. Pure.
 import type { Ensemble } from '../../ensemble/ensemble.ts';
+import type { MembershipMode } from '../../ensemble/started-as.ts';
 import type { Problem } from '../../problem.ts';
 import { type Settings, spelling } from '../../settings/resolve.ts';
 import { table } from '../../settings/table.ts';
 import { lineOf, membersIn, normalLine, type Servers } from '../configuration.ts';
-import type { MembershipMode } from './mode.ts';
 
 /** @param committed undefined where the volume has no members, or they do not count */
 export function checkMembers(

@@ -62,7 +62,7 @@ export interface StartFiles {
  * @param lines of zoo.cfg, without the members
  */
 export function startFiles(
-  start: Exclude<StartChoice, { readonly kind: 'ask' }>,
+  start: StartChoice,
   { committed, proposal, copy, isForgotten, files }: ConfFolder,
   dataDir: string,
   lines: readonly Line[],
@@ -70,7 +70,9 @@ export function startFiles(
   const { servers, version } = start.configuration;
   const path = `${confFolder(dataDir)}/${fileOfVersion(version)}`;
   const kept = copy === undefined ? undefined : parseConfiguration(copy);
-  const step = isForgotten ? 'forget' : chooseProposalStep(proposal, kept, committed);
+  const proposed = parseConfiguration(proposal || copy || '').version;
+  const isOvertaken = start.kind === 'write' && proposed > 0n && proposed <= version;
+  const step = isForgotten || isOvertaken ? 'forget' : chooseProposalStep(proposal, kept, committed);
   return {
     written: [
       ...(step === 'keep' && proposal !== undefined

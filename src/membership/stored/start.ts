@@ -1,78 +1,46 @@
-// Decides with which configuration a server with dynamic membership starts: with that of its volume, or of its peers where
-// the volume has none. Pure.
+// Chooses the versioned member list that a server starts with, once startup has decided that it may start. Pure.
 //
-// The committed configuration on the volume counts, so a member with data asks no peer. A server that is not in it adds
-// itself as an observer, and names the version before it: so it takes over the committed configuration from the first
-// server that it follows, but none that is older than that on its volume.
-import { asObserver, type Configuration, roleOf, type Servers } from '../configuration.ts';
+// A server that is not in the list adds itself as an observer, with the preceding version number. It then takes over the
+// committed list from the first server that it follows, but never an older one.
+import type { StartOutcome } from '../../ensemble/start-outcome.ts';
+import { serverValues } from '../../settings/server-line.ts';
+import { asObserver, type Configuration, type Servers } from '../configuration.ts';
 
 export interface StartFacts {
   readonly myId: number;
-  /** The server line of this server. */
   readonly myLine: string;
-  readonly hasData: boolean;
-  /** Whether by its history the volume is that of a dynamic member. */
-  readonly isDynamic: boolean;
-  /** The volume has the data with which an ensemble is to begin, such as that of a backup. */
-  readonly isChosen: boolean;
-  /** What zoo.cfg on the volume names; undefined when there is none. */
+  /** The list on the volume; undefined if there is none, or it is outdated. */
   readonly committed: Configuration | undefined;
-  /** The list in the environment, with which an ensemble is bootstrapped, and a static one becomes dynamic. */
+  /** The configured list, for a bootstrap or the first dynamic startup of a static member. */
   readonly bootstrap: Servers;
-  /** What the peers answered; undefined until they are asked. */
-  readonly peers: LearntMembers | undefined;
+  readonly outcome: StartOutcome;
 }
 
-/**
- * `told`: a peer that serves has this configuration. `bootstrapped`: the bootstrap has ended, because every member's volume
- * is empty, or one is chosen.
- */
-export type LearntMembers =
-  | { readonly kind: 'told'; readonly configuration: Configuration }
-  | { readonly kind: 'bootstrapped' | 'unknown' };
-
-export type StartChoice =
-  /** The configuration on the volume stays as it is. */
-  | { readonly kind: 'keep'; readonly as: 'member' | 'joiner'; readonly configuration: Configuration }
-  | {
-      readonly kind: 'write';
-      readonly as: 'member' | 'joiner' | 'bootstrapped';
-      readonly configuration: Configuration;
-    }
-  /** The peers must be asked first. */
-  | { readonly kind: 'ask' };
-
-export function chooseStart(facts: StartFacts): StartChoice {
-  const { myId, myLine, hasData, isDynamic, isChosen, committed, bootstrap, peers } = facts;
-  if (hasData && isDynamic && committed) {
-    const line = committed.servers.get(myId);
-    if (line === undefined) return joiner(committed, myId, myLine);
-    const isMember = roleOf(line) === 'participant' || roleOf(myLine) === 'observer';
-    return { kind: 'keep', as: isMember ? 'member' : 'joiner', configuration: committed };
-  }
-  if (hasData && !isDynamic && !isChosen)
-    return { kind: 'write', as: 'member', configuration: { servers: bootstrap, version: 0n } };
-  if (peers?.kind === 'told') {
-    const { configuration } = peers;
-    return configuration.servers.has(myId)
-      ? { kind: 'write', as: 'member', configuration }
-      : joiner(configuration, myId, myLine);
-  }
-  return peers?.kind === 'bootstrapped' && (!hasData || isChosen) && bootstrap.has(myId)
-    ? {
-        kind: 'write',
-        as: hasData ? 'member' : 'bootstrapped',
-        configuration: { servers: bootstrap, version: 0n },
-      }
-    : { kind: 'ask' };
+export interface StartChoice {
+  readonly kind: 'keep' | 'write';
+  readonly configuration: Configuration;
 }
 
-function joiner({ servers, version }: Configuration, myId: number, myLine: string): StartChoice {
-  const configuration = {
-    servers: new Map([...servers, [myId, asObserver(myLine)]]),
-    version: version === 0n ? version : version - 1n,
-  };
-  return { kind: 'write', as: 'joiner', configuration };
+export function chooseStart({ myId, myLine, committed, bootstrap, outcome }: StartFacts): StartChoice {
+  const write = (servers: Servers, version: bigint): StartChoice => ({
+    kind: 'write',
+    configuration: { servers, version },
+  });
+  // The version exceeds every logged reconfiguration, so that none brings the old members or addresses back.
+  if (outcome.kind === 'recovered')
+    return write(
+      new Map([[myId, myLine.replace(':observer', ':participant')]]),
+      BigInt(outcome.identity?.epoch ?? 0) << 32n,
+    );
+  const reported = outcome.configuration;
+  const newest =
+    reported && reported.version > (committed?.version ?? -1n)
+      ? { servers: serverValues(reported.lines), version: reported.version }
+      : committed;
+  if (newest === undefined) return write(bootstrap, 0n);
+  const { servers, version } = newest;
+  if (servers.has(myId)) return { kind: newest === committed ? 'keep' : 'write', configuration: newest };
+  return write(new Map([...servers, [myId, asObserver(myLine)]]), version === 0n ? version : version - 1n);
 }
 
 /** What a start does with the proposal of a configuration that is not settled. */

@@ -1,7 +1,7 @@
 // The keys of zoo.cfg that differ when ZooKeeper keeps the members. Pure.
 import type { Line } from '../../ensemble/server-lines.ts';
+import type { MembershipMode } from '../../ensemble/started-as.ts';
 import type { Values } from '../../settings/table.ts';
-import type { MembershipMode } from './mode.ts';
 
 /** Without the client port, which stands in the members' lines. */
 export function withoutClientPort(values: Values): Partial<Values> {

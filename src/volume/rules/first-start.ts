@@ -4,12 +4,12 @@ import { spelling } from '../../settings/resolve.ts';
 import { table } from '../../settings/table.ts';
 import { isAtLeast } from '../../zookeeper/version.ts';
 import { hasData } from '../contents.ts';
-import type { VolumeFacts } from './rule.ts';
+import { isStandalone, type VolumeFacts } from './rule.ts';
 
 /** A standalone server has no leader to copy the data from. */
 export function checkStandalone({ volume, ensemble, settings }: VolumeFacts): Problem | undefined {
   const { ensembleState, dataDir } = settings.values;
-  if (hasData(volume) || ensemble.members.length > 1 || ensembleState !== 'existing') return undefined;
+  if (hasData(volume) || !isStandalone(ensemble, settings) || ensembleState !== 'existing') return undefined;
   const subject = spelling(settings, 'ensembleState');
   return {
     id: 'existing-standalone-empty',

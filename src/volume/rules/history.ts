@@ -4,7 +4,7 @@ import { table } from '../../settings/table.ts';
 import { isAtLeast } from '../../zookeeper/version.ts';
 import { historyPath, logVolumeIdPath } from '../contents.ts';
 import { compareZxids, type Evidence } from '../evidence.ts';
-import type { VolumeFacts } from './rule.ts';
+import { isStandalone, type VolumeFacts } from './rule.ts';
 
 /** Without it nothing is known of the lists that the volume was part of. */
 export function checkHistory({ volume, state, settings }: VolumeFacts): Problem | undefined {
@@ -31,7 +31,7 @@ export function checkFolders({ volume, state, settings }: VolumeFacts): Problem 
     severity: 'error',
     subject,
     message: `${subject} belongs to another volume than ${dataDir}: ${logVolumeIdPath(dataLogDir)} has the volume id ${quote(volume.logVolumeId)}, the history ${quote(volumeId)}`,
-    fix: 'attach the two folders of one server; if its transaction logs are lost and the other servers serve, move version-2 of both folders aside, and the server copies the data from them',
+    fix: 'mount the data and log volumes of the same server; if its transaction logs are lost, copy the data from the other members: zk-member resync',
   };
 }
 
@@ -48,14 +48,13 @@ export function checkOlderLogs({ volume, state, settings }: VolumeFacts): Proble
   const areRemoved =
     evidence.newestLog === null && logFolderMs !== null && evidence.logFolderMs !== logFolderMs;
   if (!areOlder && !areRemoved) return undefined;
-  const { dataDir, dataLogDir } = settings.values;
-  const subject = `${dataLogDir}/version-2`;
+  const subject = `${settings.values.dataLogDir}/version-2`;
   return {
     id: 'transaction-logs-older',
     severity: 'error',
     subject,
     message: `${subject} lacks transaction logs that were there: the newest is ${evidence.newestLog === null ? 'none' : `log.${evidence.newestLog}`}${before.newestLog === null ? '' : `, and log.${before.newestLog} was there at the last start`}; the server would silently lose the writes in them`,
-    fix: `restore the logs; if they are lost and the other servers serve, move version-2 of ${dataDir} and of ${dataLogDir} aside, and the server copies the data from them`,
+    fix: 'restore the logs; if they are lost, copy the data from the other members: zk-member resync',
   };
 }
 
@@ -71,7 +70,8 @@ function mayBeTruncated(before: Evidence, { epoch, newestLog }: Evidence): boole
 /** A single server has no leader to copy from. */
 export function checkLoss({ state, ensemble, settings }: VolumeFacts): Problem | undefined {
   const { ensembleState, dataDir } = settings.values;
-  if (state.content !== 'lost' || ensemble.members.length > 1 || ensembleState !== 'auto') return undefined;
+  if (state.content !== 'lost' || !isStandalone(ensemble, settings) || ensembleState !== 'auto')
+    return undefined;
   return {
     id: 'data-missing',
     severity: 'error',

@@ -19,7 +19,7 @@ import { checkId, myIdText } from './my-id.ts';
 import type { VolumeRule } from './rule.ts';
 
 /** In the order in which their problems are reported. */
-const fileRules: readonly VolumeRule[] = [
+const rules: readonly VolumeRule[] = [
   checkRestore,
   checkId,
   checkHistory,
@@ -30,10 +30,6 @@ const fileRules: readonly VolumeRule[] = [
   checkSnapshotTrust,
   checkTornSnapshot,
   checkOrphanedLogs,
-];
-
-/** For a list that comes from the settings. */
-const memberRules: readonly VolumeRule[] = [
   checkStandalone,
   checkLoss,
   checkOtherEnsemble,
@@ -43,6 +39,7 @@ const memberRules: readonly VolumeRule[] = [
   checkHosts,
   checkState,
   checkProtection,
+  checkDowngrade,
 ];
 
 /** Every problem of a volume, and the text that its myid must have. */
@@ -51,13 +48,10 @@ export function checkVolume(
   ensemble: Ensemble,
   settings: Settings,
   version: string | undefined,
+  stored?: readonly string[],
 ): { readonly myId: string; readonly problems: readonly Problem[] } {
   const state = stateOf(volume, ensemble);
-  const facts = { volume, state, ensemble, settings, version };
-  const isKept = state.history?.membership === 'dynamic';
-  // Otherwise ZooKeeper keeps the list itself, or it is learnt from the other servers.
-  const isListed = !isKept && (settings.values.membership === 'static' || state.content === 'data');
-  const rules = [...fileRules, ...(isListed ? memberRules : []), checkDowngrade];
+  const facts = { volume, state, ensemble, settings, version, stored };
   return {
     myId: myIdText(volume, ensemble.myId),
     problems: rules.flatMap((check) => check(facts) ?? []),

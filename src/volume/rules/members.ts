@@ -1,5 +1,7 @@
 // The members now against those with which the volume last served: two majorities without a common server must never serve.
+
 import type { Ensemble } from '../../ensemble/ensemble.ts';
+import { idOf } from '../../ensemble/lineage.ts';
 import { classifyChange, hasQuorum } from '../../ensemble/quorum.ts';
 import {
   addressesInLines,
@@ -11,7 +13,7 @@ import {
   stepsBetween,
   without,
 } from '../../ensemble/roles.ts';
-import { memberTexts } from '../../ensemble/server-lines.ts';
+import { memberTexts, serverLine } from '../../ensemble/server-lines.ts';
 import type { Problem } from '../../problem.ts';
 import { type Settings, spelling } from '../../settings/resolve.ts';
 import { table } from '../../settings/table.ts';
@@ -20,20 +22,34 @@ import { markerPath } from '../contents.ts';
 import type { VolumeState } from '../state.ts';
 import type { VolumeFacts } from './rule.ts';
 
-export function checkOtherEnsemble({ state, ensemble, settings }: VolumeFacts): Problem | undefined {
+/** A copied volume has the identity of the original, so only its addresses tell them apart. */
+export function checkOtherEnsemble({ state, ensemble, settings, stored }: VolumeFacts): Problem | undefined {
   if (!mayCompare(state)) return undefined;
-  const lists = [state.last?.members ?? [], memberTexts(ensemble)];
-  const [before = [], now = []] =
-    [hostsInLines, addressesInLines].map((find) => lists.map(find)).find(haveNothingInCommon) ?? [];
-  if (before.length === 0) return undefined;
+  // The ports in a stored list take precedence over the settings (member-address-differs).
+  const changed = changedAddresses(stored ?? state.last?.members ?? [], ensemble, stored !== undefined);
+  // The confirmation outlives the marker, which the server removes before it has served.
+  const started = (!stored && state.history?.started.members) || [];
+  if (changed === undefined || (started.length > 0 && !changedAddresses(started, ensemble))) return undefined;
+  const [before = [], now = []] = changed;
   const subject = membersSpelling(settings);
   return {
     id: 'volume-of-another-ensemble',
     severity: 'error',
     subject,
-    message: `${subject} has no address with which this volume last served: it was ${before.join(' ')}, and now is ${now.join(' ')}; a volume of another ensemble would mix two trees`,
-    fix: `attach the volume of this ensemble; if only the domain, the hosts or the ports are new, confirm it on each volume: touch ${markerPath(settings.values.dataLogDir)} (docs/operations.md, a renamed domain)`,
+    message: `${subject} has none of the addresses that this volume last served with: they were ${before.join(' ')}, and are now ${now.join(' ')}; the server could mix the data of two ensembles`,
+    fix: `mount this ensemble's volume; if the ensemble was renamed or copied, confirm that on every member: touch ${markerPath(settings.values.dataLogDir)}`,
   };
+}
+
+/** The old and the new addresses, if they have none in common. */
+export function changedAddresses(
+  last: readonly string[],
+  { members }: Ensemble,
+  ignoresPorts = false,
+): readonly (readonly string[])[] | undefined {
+  const lists = [last, members.map((member) => serverLine(member).join('='))];
+  const views = ignoresPorts ? [hostsInLines] : [hostsInLines, addressesInLines];
+  return views.map((view) => lists.map(view)).find(haveNothingInCommon);
 }
 
 function haveNothingInCommon([before = [], now = []]: readonly (readonly string[])[]): boolean {
@@ -41,17 +57,27 @@ function haveNothingInCommon([before = [], now = []]: readonly (readonly string[
 }
 
 /** What a standalone server writes has no separate epoch, so ZooKeeper would mix it with what others write. */
-export function checkLeft({ state, settings }: VolumeFacts): Problem | undefined {
+export function checkLeft({ state, ensemble, settings }: VolumeFacts): Problem | undefined {
   if (state.leftBy === undefined) return undefined;
-  const { dataDir, dataLogDir } = settings.values;
-  const other = `server ${state.leftBy}`;
-  const hasRunAlone = state.last?.members.length === 0;
+  const { dataDir } = settings.values;
+  const host = ensemble.members.find(({ id }) => id === state.leftBy)?.host;
+  const other = `server ${state.leftBy}${host === undefined ? '' : ` (${host})`}`;
+  const successor = state.history?.supersededBy;
+  if (successor !== undefined)
+    return {
+      id: 'ensemble-identity-mismatch',
+      severity: 'error',
+      subject: other,
+      message: `${other} served the newer ensemble ${successor}, but this volume belongs to ensemble ${idOf(state.identity)}; ZooKeeper would mix their data`,
+      fix: `if ensemble ${successor} has the data to keep, set this volume's data aside: zk-member resync --ensemble=${successor}`,
+    };
+  const hasRunAlone = !state.hasStoredList && state.last?.members.length === 0;
   return {
     id: hasRunAlone ? 'standalone-volume-in-ensemble' : 'peer-ran-alone',
     severity: 'error',
     subject: hasRunAlone ? dataDir : other,
-    message: `${hasRunAlone ? `${dataDir} is of a server that ran alone, and ${other} serves with other data` : `${other} has run alone, and this volume has older data`}; ZooKeeper would mix the two`,
-    fix: `to keep the data of ${other}, move version-2 of ${dataDir} and of ${dataLogDir} aside, so that this server copies it; to continue from this volume, touch ${markerPath(dataLogDir)} (docs/operations.md, servers that ran alone)`,
+    message: `${hasRunAlone ? `${dataDir} comes from a standalone server, and ${other} serves other data` : `${other} ran as a standalone server, and this volume has other data`}; ZooKeeper would mix the two`,
+    fix: `to keep the data of ${other}, set this volume's data aside: zk-member resync --force; to keep this volume's data, run that command there and zk-member recover here`,
   };
 }
 
@@ -83,7 +109,7 @@ export function checkStep({ state, ensemble, settings, version }: VolumeFacts): 
     severity: 'error',
     subject,
     message: `${subject} gives the voters ${now.voters.join(' ')}, but this volume last served with the voters ${before.voters.join(' ')}; two majorities without a common server could serve`,
-    fix: `${stepsText(before, now)}${dynamicText(before, now, version)} (docs/scaling.md)`,
+    fix: `${stepsText(before, now)}${dynamicText(before, now, version)}`,
   };
 }
 
@@ -96,9 +122,9 @@ function dynamicText(before: Roles, now: Roles, version: string | undefined): st
 
 function stepsText(before: Roles, now: Roles): string {
   if (before.quorum.join() !== now.quorum.join())
-    return 'keep the groups and weights, or change them so that each majority has a server in each one of before';
+    return 'keep the groups and weights, or change them so that every new quorum overlaps every old one';
   if (now.voters.length === 1)
-    return 'a change to a single server is made by hand, with the marker on the volume to keep';
+    return 'to continue as a single server, stop all servers and run zk-member recover on the volume to keep';
   const steps = stepsBetween(before, now).map((voters) => voters.join(' '));
   return `change one voter at a time, and wait each time until all servers serve: ${steps.join(', then ')}`;
 }
@@ -131,7 +157,8 @@ function listsOf(
   state: VolumeState,
   ensemble: Ensemble,
 ): { readonly before: Roles; readonly now: Roles } | undefined {
-  if (!mayCompare(state) || !state.last) return undefined;
+  // ZooKeeper changes a stored list itself, whatever the configured one is.
+  if (!mayCompare(state) || !state.last || state.hasStoredList) return undefined;
   return {
     before: rolesInLines(state.last.members, state.last.id),
     now: rolesOf(ensemble, memberTexts(ensemble)),

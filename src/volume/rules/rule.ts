@@ -10,7 +10,14 @@ export interface VolumeFacts {
   readonly state: VolumeState;
   readonly ensemble: Ensemble;
   readonly settings: Settings;
+  /** The committed member list, where ZooKeeper stores one. */
+  readonly stored?: readonly string[] | undefined;
   readonly version: string | undefined;
 }
 
 export type VolumeRule = (facts: VolumeFacts) => Problem | undefined;
+
+/** A dynamic ensemble that was bootstrapped with one server may have more by now. */
+export function isStandalone({ members }: Ensemble, { values }: Settings): boolean {
+  return members.length < 2 && values.membership === 'static';
+}

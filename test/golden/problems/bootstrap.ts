@@ -1,15 +1,17 @@
 // What provokes the problems of the bootstrap.
-import { decide } from '../../../src/bootstrap/decide.ts';
-import { listen } from '../../../src/bootstrap/listener.ts';
-import type { Lookup } from '../../../src/bootstrap/lookup.ts';
-import { askPeer } from '../../../src/bootstrap/peer.ts';
-import { refusal, strangerNote, waitingForPeers } from '../../../src/bootstrap/problems.ts';
+
+import { identityMismatch, refusal, strangerNote, waitingForPeers } from '../../../src/bootstrap/problems.ts';
+import { decideFromList as decide } from '../../../src/bootstrap/rules/fixed-list.ts';
 import type { Candidate, PeerState } from '../../../src/bootstrap/states.ts';
+import { listen } from '../../../src/bootstrap/transport/listener.ts';
+import type { Lookup } from '../../../src/bootstrap/transport/lookup.ts';
+import { askPeer } from '../../../src/bootstrap/transport/peer.ts';
 import { rolesInLines } from '../../../src/ensemble/roles.ts';
 import { OperationalError, type Problem } from '../../../src/problem.ts';
 import type { ProblemId } from '../../../src/problems/index.ts';
 import type { Member } from '../../../src/settings/member-list.ts';
 import type { Reply } from '../../../src/zookeeper/server-reply.ts';
+import { data, original, recovered } from '../../support/process/candidates.ts';
 import type { ProblemCase } from './case.ts';
 
 const others: readonly Member[] = [2, 3].map((id) => ({
@@ -99,14 +101,14 @@ export const bootstrapProblems: readonly ProblemCase[] = [
   waiting({ kind: 'failed', code: 'EAI_AGAIN' }),
   waiting({ kind: 'timeout' }),
   waiting(found, ...answers('This ZooKeeper instance is not currently serving requests\n')),
-  waiting(found, ...answers('Mode: leader\n', 'membership:\n', 'zk_quorum_size\t5\n')),
+  waiting(found, ...answers('Mode: leader\n', '', 'membership:\n', 'zk_quorum_size\t5\n')),
   waiting(found, ...answers('Mode: standalone\n')),
   caseOf('waiting-for-peers', 'lost', found, { kind: 'refused' }),
   caseOf(
     'waiting-for-peers',
     'data',
     found,
-    ...answers('Mode: leader\n', 'server.4=a:1:2\nserver.5=b:1:2\n'),
+    ...answers('Mode: leader\n', '', 'server.4=a:1:2\nserver.5=b:1:2\n'),
   ),
   caseOf('waiting-for-peers', 'data', found, helloOf(3, members, { volume: 'data', last: members.slice(1) })),
   { id: 'unknown-peer', problems: () => [strangerNote(7)] },
@@ -118,5 +120,20 @@ export const bootstrapProblems: readonly ProblemCase[] = [
     helloOf(3, members, { volume: 'data', last: members, leftBy: 1 }),
   ),
   caseOf('peer-members-differ', 'empty', found, helloOf(3, members.slice(0, 2))),
+  ...[
+    [original, recovered],
+    [recovered, original],
+  ].map(
+    ([ours, identity]): ProblemCase => ({
+      id: 'ensemble-identity-mismatch',
+      problems: () => [
+        identityMismatch(
+          { kind: 'refuse-identity', id: 2, identity, isSuperseded: false },
+          { ...data, identity: ours },
+          others,
+        ),
+      ],
+    }),
+  ),
   { id: 'client-port-unavailable', problems: listenElsewhere },
 ];

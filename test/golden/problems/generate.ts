@@ -1,8 +1,8 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { factsOfOrdinal } from '../../../src/generate/any-member.ts';
 import { makePlan } from '../../../src/generate/plan.ts';
-import { prepareVolume } from '../../../src/generate/prepare-volume.ts';
 import { choosePorts } from '../../../src/local/servers/ports.ts';
+import { verifyVolume } from '../../../src/startup/write.ts';
 import { emptyVolume } from '../../../src/volume/contents.ts';
 import { lockNotKept, lockVolume } from '../../../src/volume/lock.ts';
 import { volumeNotStarted } from '../../../src/volume/start.ts';
@@ -103,9 +103,8 @@ async function waitBesideNewData(): Promise<void> {
   const { plan } = makePlan(facts);
   if (!plan) throw new Error('expected a plan');
   mkdirSync(`${folder.path}/data/version-2`, { recursive: true });
-  const waiting = prepareVolume('zk', plan, facts);
   writeFileSync(`${folder.path}/data/version-2/snapshot.0`, '');
-  await waiting;
+  verifyVolume(facts, plan);
 }
 
 /** The lock of a file that is open is not shared with whoever opens it again, in the same process either. */

@@ -1,9 +1,11 @@
 // What provokes the problems of dynamic membership.
+
 import { checkRules } from '../../../src/config/rules/index.ts';
 import { situationOf } from '../../../src/config/situation.ts';
 import { findEnsemble } from '../../../src/ensemble/ensemble.ts';
-import { withStaticList } from '../../../src/generate/gather.ts';
+import { chooseMode } from '../../../src/generate/mode.ts';
 import {
+  bootstrapSizeTooLarge,
   changeNotForgotten,
   membersAreStatic,
   membersNotChangeable,
@@ -13,6 +15,7 @@ import {
   waitingForMembers,
 } from '../../../src/membership/problems.ts';
 import { checkMembers } from '../../../src/membership/stored/check.ts';
+import { peerObstacle } from '../../../src/startup/repair.ts';
 import { factsOf, hostOf, settingsOf } from '../../support/process/settings.ts';
 import type { ProblemCase } from './case.ts';
 
@@ -30,7 +33,7 @@ function checkTwo(mode: 'kept' | 'dynamic') {
 /** The facts of a first start that would be a dynamic one without these settings. */
 function beginsWith(environment: Readonly<Record<string, string>>) {
   const given = { ZK_REPLICAS: '3', ZK_MEMBERSHIP: 'auto', ...environment };
-  return withStaticList(factsOf(given, hostOf('zk-0.zk')));
+  return chooseMode(factsOf(given, hostOf('zk-0.zk')));
 }
 
 export const membershipProblems: readonly ProblemCase[] = [
@@ -55,6 +58,17 @@ export const membershipProblems: readonly ProblemCase[] = [
   {
     id: 'members-not-changeable',
     problems: () => [membersNotChangeable('127.0.0.1:2181', 'answers NoAuth')],
+  },
+  { id: 'bootstrap-size-exceeds-replicas', problems: () => [bootstrapSizeTooLarge('ZK_REPLICAS', 5, 3)] },
+  {
+    id: 'resync-refused',
+    problems: () =>
+      [
+        peerObstacle(beginsWith({}), {
+          kind: 'no-quorum',
+          reason: 'no quorum is serving without this server',
+        }) ?? [],
+      ].flat(),
   },
   { id: 'members-are-static', problems: () => [membersAreStatic('ZK_MEMBERSHIP=static')] },
   { id: 'removed-member-wanted', problems: () => [removedMemberWanted([2, 4], [2])] },

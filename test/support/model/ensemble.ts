@@ -1,7 +1,7 @@
-// A model of an ensemble whose members start by src/bootstrap/decide.ts: small enough to visit every state it can reach.
+// A model of an ensemble whose members start by src/bootstrap/rules/fixed-list.ts: small enough to visit every state it can reach.
 // A state is one value for each member; what ZooKeeper does with volumes and lists is reduced to who forms a majority,
 // and the acknowledged writes to who has all of them.
-import type { decide } from '../../../src/bootstrap/decide.ts';
+import type { decideFromList as decide } from '../../../src/bootstrap/rules/fixed-list.ts';
 import type { Candidate, PeerState, PeerStates } from '../../../src/bootstrap/states.ts';
 import { classifyChange } from '../../../src/ensemble/quorum.ts';
 import type { Roles } from '../../../src/ensemble/roles.ts';
@@ -150,9 +150,7 @@ function decideNow(model: Model, state: State, id: number, peers: PeerStates): N
       return run('is started');
     case 'join':
       return run('joins');
-    case 'left-behind':
-    case 'refuse-members':
-    case 'refuse-standalone':
+    default:
       return { what: `${id} ends`, state: change(state, id, { process: 'down' }) };
   }
 }

@@ -1,6 +1,14 @@
 // Servers that are about to start, and what they find when they ask each other, in short words.
-import { decide } from '../../../src/bootstrap/decide.ts';
-import type { Candidate, Membership, PeerState } from '../../../src/bootstrap/states.ts';
+
+import { decideFromList as decide } from '../../../src/bootstrap/rules/fixed-list.ts';
+import {
+  type Candidate,
+  type Membership,
+  membersBut,
+  type PeerState,
+  type Self,
+} from '../../../src/bootstrap/states.ts';
+import type { EnsembleIdentity } from '../../../src/ensemble/lineage.ts';
 import type { Roles } from '../../../src/ensemble/roles.ts';
 import type { StartedAs } from '../../../src/ensemble/started-as.ts';
 
@@ -20,6 +28,37 @@ export const empty: Candidate = {
 };
 export const data: Candidate = { ...empty, content: 'data', last: three };
 export const decided: Candidate = { ...empty, stage: 'decided' };
+
+export const original: EnsembleIdentity = {
+  id: '1f0c5e2a9b3d4c71',
+  createdMs: 1_000,
+  epoch: 0,
+  ancestors: [],
+};
+export const recovered: EnsembleIdentity = {
+  id: '8d41b7e06a2f4e95',
+  createdMs: 2_000,
+  epoch: 65_538,
+  ancestors: [original.id],
+  forkZxid: '200000005',
+};
+
+/** A static server that surveys the other members of its list. */
+export function selfOf(given: Partial<Self>): Self {
+  const others = membersBut({ ...empty, ...given });
+  const { membershipMode = 'static' } = given;
+  return {
+    ...empty,
+    membershipMode,
+    modes: { own: membershipMode },
+    standing: 'configured',
+    surveyed: others,
+    required: others,
+    knowsDesired: true,
+    hosts: ['zk-0', 'zk-1', 'zk-2'],
+    ...given,
+  };
+}
 
 export function waits(given: Partial<Candidate> = {}): PeerState {
   return { kind: 'waits', peer: { ...empty, id: 0, ...given } };

@@ -28,8 +28,11 @@ export function factsOf(
   machine: Machine & { version?: string | undefined } = {},
 ): Facts {
   const { version, ...others } = machine;
+  const settings = settingsOf(environment);
   return {
-    settings: settingsOf(environment),
+    settings,
+    membershipSetting: settings.values.membership,
+    modes: { own: machine.mode ?? 'static' },
     host,
     unknownVariables: [],
     serverEnvironment: {},
@@ -70,7 +73,10 @@ export function plannedFiles(
   host: Host,
   machine: Parameters<typeof factsOf>[2] = {},
 ): Map<string, string> {
-  const { plan, problems } = makePlan(factsOf(environment, host, machine));
+  const { plan, problems } = makePlan(
+    factsOf(environment, host, machine),
+    machine.mode === 'dynamic' ? { kind: 'bootstrapped' } : undefined,
+  );
   if (!plan) throw new Error(`refused: ${JSON.stringify(problems)}`);
   const { files, volumeFiles } = plan;
   // With dynamic membership zoo.cfg is on the volume.

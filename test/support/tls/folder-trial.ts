@@ -2,8 +2,8 @@
 // each other before their first start.
 import { X509Certificate } from 'node:crypto';
 import type { ConnectionOptions } from 'node:tls';
-import { helloWord, listen } from '../../../src/bootstrap/listener.ts';
-import { secured } from '../../../src/bootstrap/secure.ts';
+import { helloWord, listen } from '../../../src/bootstrap/transport/listener.ts';
+import { secured } from '../../../src/bootstrap/transport/secure.ts';
 import { systemEffects } from '../../../src/bootstrap/wait.ts';
 import type { CertifiedKey } from '../../../src/local/credentials/authority.ts';
 import { choosePorts, loopback } from '../../../src/local/servers/ports.ts';
@@ -54,7 +54,7 @@ async function askEachOther(material: Material): Promise<boolean> {
   const [ports] = await choosePorts(1, { client: 0, server: 0, election: 0 });
   const port = ports?.client ?? 0;
   const own = connectionOptions(material, false);
-  const listener = await listen(port, loopback, () => 'hello\n', own);
+  const listener = await listen(port, loopback, () => 'hello\n', { identity: own });
   try {
     const { network } = secured(systemEffects, { hello: own, words: undefined });
     const reply = await network.ask({ host: loopback, port, word: `${helloWord}{}\n`, timeoutMs: 10_000 });

@@ -1,17 +1,20 @@
 import { describe, expect, it } from 'vitest';
-import type { Hello } from '../../../src/bootstrap/hello.ts';
-import { helloWord } from '../../../src/bootstrap/listener.ts';
-import type { Stage } from '../../../src/bootstrap/states.ts';
+import type { Self, Stage } from '../../../src/bootstrap/states.ts';
+import type { Hello } from '../../../src/bootstrap/transport/hello.ts';
+import { helloWord } from '../../../src/bootstrap/transport/listener.ts';
 import {
   type Effects,
   type StartingServer,
   systemEffects,
+  tryToStart,
   waitToStart,
 } from '../../../src/bootstrap/wait.ts';
+import { rolesInLines } from '../../../src/ensemble/roles.ts';
 import { loopback } from '../../../src/local/servers/ports.ts';
 import type { Member } from '../../../src/settings/member-list.ts';
 import type { Question } from '../../../src/zookeeper/four-letter.ts';
 import type { Reply } from '../../../src/zookeeper/server-reply.ts';
+import { original, selfOf } from '../../support/process/candidates.ts';
 import { closedPort, fakeServer } from '../../support/process/fake-server.ts';
 
 const members = ['server.1=zk-0:2888:3888', 'server.2=zk-1:2888:3888', 'server.3=zk-2:2888:3888'];
@@ -41,8 +44,43 @@ function settled(): Promise<void> {
   return new Promise(setImmediate);
 }
 
+type Given = Partial<StartingServer & Pick<Self, 'content' | 'isChosen' | 'seen' | 'proposal'>>;
+
+async function startUp(
+  { content = 'empty', isChosen = false, seen, proposal, ...given }: Given,
+  effects: Effects,
+) {
+  const lists = {
+    roles: rolesInLines(given.members ?? members, 1),
+    last: given.last && rolesInLines(given.last, 1),
+  };
+  const server: StartingServer = {
+    program: 'zk-entrypoint',
+    self: selfOf({
+      content,
+      isChosen,
+      proposal,
+      stage: seen ? 'decided' : 'waiting',
+      seen: seen ?? [],
+      ...lists,
+    }),
+    notes: [],
+    others,
+    members,
+    clientPort: 2181,
+    address: undefined,
+    last: undefined,
+    readLastWrite: () => undefined,
+    leaveBehind: (by) => new Error(`left behind by ${by}`),
+    mark: () => original,
+    verify: () => {},
+    ...given,
+  };
+  return ((await tryToStart(server, effects)) ?? (await waitToStart(server, effects))).kind;
+}
+
 /** The wait of server 1 of three, with an empty volume. The test answers its questions, ends its pauses and moves its clock. */
-function begin(given: Partial<StartingServer> = {}, effects: Partial<Effects> = {}) {
+function begin(given: Given = {}, effects: Partial<Effects> = {}) {
   const run = {
     nowMs: 0,
     /** Whose decisions each mark keeps. */
@@ -81,23 +119,9 @@ function begin(given: Partial<StartingServer> = {}, effects: Partial<Effects> = 
       };
       run.asked.push(asked);
     });
-  const start: StartingServer = {
-    program: 'zk-entrypoint',
-    myId: 1,
-    others,
-    members,
-    clientPort: 2181,
-    address: undefined,
-    content: 'empty',
-    isChosen: false,
-    last: undefined,
-    seen: undefined,
-    leaveBehind: (by) => new Error(`left behind by ${by}`),
-    mark: (seen) => {
-      run.marks.push(seen);
-    },
-    verify: () => {},
-    ...given,
+  const mark = (seen: readonly number[]) => {
+    run.marks.push(seen);
+    return original;
   };
   const all: Effects = {
     firstLookMs: 300,
@@ -116,7 +140,7 @@ function begin(given: Partial<StartingServer> = {}, effects: Partial<Effects> = 
     print: (text) => run.printed.push(text),
     ...effects,
   };
-  waitToStart(start, all).then(
+  startUp({ mark, ...given }, all).then(
     (end) => {
       run.end = end;
     },
@@ -187,7 +211,7 @@ describe('a first start', () => {
     await run.question(2).answer(hello(2));
     await run.question(3).answer(refused);
     expect(() => run.question(3)).toThrow();
-    expect(run.send(hello(3))).toBe(`${hello(1)}\n`);
+    expect(run.send(hello(3))).toBe(`${hello(1, 'waiting', { membershipMode: 'static' })}\n`);
     await settled();
     expect([run.marks, run.question(3).stage]).toEqual([[], 'waiting']);
     await run.question(3).answer(refused);
@@ -284,6 +308,7 @@ describe('a volume with data', () => {
     await run.question(3).answer(refused);
     await run.question(2).answer({ kind: 'closed' });
     await run.question(2).answer('Mode: leader\n');
+    await run.question(2).answer('Environment:');
     await run.question(2).answer(`${members.join('\n')}\n`);
     expect(run.end).toBe('joined');
   });
@@ -297,24 +322,15 @@ describe('a volume with data', () => {
     );
     const [second] = others;
     if (!second) throw new Error('no other server');
-    const start: StartingServer = {
+    const start = {
       ...data,
-      program: 'zk-entrypoint',
-      myId: 1,
       others: [{ ...second, host: loopback, clientPort: slow.port }],
       members: members.slice(0, 2),
       last: members.slice(0, 2),
       clientPort: await closedPort(),
       address: loopback,
-      isChosen: false,
-      seen: undefined,
-      mark: () => {},
-      leaveBehind: (by) => new Error(`left behind by ${by}`),
-      verify: () => {},
     };
-    await expect(waitToStart(start, { ...systemEffects, print: () => {} })).rejects.toThrow(
-      'left behind by 2',
-    );
+    await expect(startUp(start, { ...systemEffects, print: () => {} })).rejects.toThrow('left behind by 2');
   });
 
   it('is left behind by a standalone server', async () => {
@@ -341,15 +357,17 @@ describe('a volume with data', () => {
   });
 
   it('that the operator has chosen listens, and waits for its partner', async () => {
-    const run = await begin({ content: 'data', last: [], isChosen: true });
+    const run = await begin({ content: 'data', last: [], isChosen: true, proposal: original });
     expect(run.isListening).toBe(true);
     for (const id of [2, 3]) await run.question(id).answer(hello(id));
     expect(run.end).toBeUndefined();
     await run.endPauses();
     await run.question(2).answer({ kind: 'closed' });
     await run.question(2).answer('not serving');
-    await run.question(2).answer('java.class.path=/zk-bootstrap/voters/1,2,3/new\n');
-    expect(run.end).toBe('joined');
+    await run
+      .question(2)
+      .answer(`java.class.path=/zk-bootstrap/voters/1,2,3/new/static/${original.id},created=1,epoch=0\n`);
+    expect(run.end).toBe('recovered');
   });
 });
 
@@ -359,11 +377,12 @@ describe('an ensemble that serves', () => {
     await run.question(2).answer(refused);
     await run.question(3).answer({ kind: 'closed' });
     await run.question(3).answer('Mode: follower\n');
+    await run.question(3).answer('Environment:');
     await run.question(3).answer('not on the whitelist');
     await run.question(3).answer('zk_quorum_size\t3\n');
     expect([run.end, run.marks, run.isListening]).toEqual(['joined', [], false]);
     expect(run.printed).toEqual([
-      'zk-entrypoint: server 3 serves as follower; joining the ensemble with an empty volume\n',
+      'zk-entrypoint: server 3 (zk-2) serves as follower; joining the ensemble with an empty volume\n',
     ]);
   });
 });
@@ -400,12 +419,12 @@ describe('while it waits', () => {
     [
       'runs but does not serve',
       [{ kind: 'closed' }, 'not serving', 'no'],
-      /run zk-member recover in the server with the newest data/,
+      /run zk-member recover on the server with the newest data/,
     ],
     [
       'serves an ensemble of another size',
-      [{ kind: 'closed' }, 'Mode: leader', 'no', 'zk_quorum_size\t5'],
-      /give every server the same member list/,
+      [{ kind: 'closed' }, 'Mode: leader', 'no', 'no', 'zk_quorum_size\t5'],
+      /set the same member list on every server/,
     ],
   ])('the fix is for the peer that %s, beside one that is not up', async (_what, replies, fix) => {
     const run = await begin();
@@ -416,9 +435,9 @@ describe('while it waits', () => {
   });
 
   it.each([
-    ['timeout', /name lookup timed out.*\n {2}fix: check the name server/],
+    ['timeout', /name lookup timed out.*\n {2}fix: check DNS/],
     ['ENOTFOUND', /name not found\n {2}fix: start these servers; .*headless Service/],
-    ['EAI_AGAIN', /EAI_AGAIN.*\n {2}fix: check the name server/],
+    ['EAI_AGAIN', /EAI_AGAIN.*\n {2}fix: check DNS/],
   ])('a name lookup that ends with %s has a fix of its kind', async (code, expected) => {
     const failed = code === 'timeout' ? { kind: 'timeout' as const } : { kind: 'failed' as const, code };
     const network = { ask: () => Promise.reject(new Error('asked')), lookup: async () => failed };

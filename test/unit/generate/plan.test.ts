@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { findEnsemble } from '../../../src/ensemble/ensemble.ts';
-import { makePlan, planVolume } from '../../../src/generate/plan.ts';
+import { makePlan, volumeErrors } from '../../../src/generate/plan.ts';
 import { emptyVolume } from '../../../src/volume/contents.ts';
 import { errorIds, factsOf, hostOf, plannedFiles } from '../../support/process/settings.ts';
 
@@ -128,7 +128,7 @@ describe('the part of a plan that is made again while a server waits', () => {
     const ensemble = findEnsemble(facts.host, facts.settings);
     if (!('members' in ensemble)) throw new Error('expected an ensemble');
     expect(errorIds(makePlan(facts).problems)).toEqual(ids);
-    expect(errorIds(planVolume(facts, ensemble).problems)).toEqual(ids);
+    expect(errorIds(volumeErrors(facts, ensemble))).toEqual(ids);
   });
 });
 

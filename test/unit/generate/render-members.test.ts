@@ -1,4 +1,5 @@
 import { describe, expect, it } from 'vitest';
+import type { StartOutcome } from '../../../src/ensemble/start-outcome.ts';
 import type { Facts } from '../../../src/generate/facts.ts';
 import { makePlan } from '../../../src/generate/plan.ts';
 import { parseConfiguration } from '../../../src/membership/configuration.ts';
@@ -38,13 +39,23 @@ const files = ['zoo.cfg.dynamic', 'zoo.cfg.dynamic.9', 'zoo.cfg.dynamic.a'].map(
 );
 
 /** What server 1 writes on its volume, and removes from it. */
-function startOf(machine: Partial<Facts>, settings: Readonly<Record<string, string>> = {}) {
+function startOf(
+  { outcome, ...machine }: Partial<Facts> & { outcome?: StartOutcome },
+  settings: Readonly<Record<string, string>> = {},
+) {
   const environment = { ZK_MEMBERSHIP: 'dynamic', ZK_REPLICAS: '3', ZK_DATA_LOG_DIR: data, ...settings };
   const facts = factsOf(environment, hostOf('zk-0.zk'), { mode: 'dynamic', version: '3.9.4', ...machine });
-  const { plan, problems } = makePlan(facts);
+  const { plan, problems } = makePlan(facts, outcome);
   if (!plan) throw new Error(JSON.stringify(problems));
-  const written = new Map(plan.volumeFiles.map(({ path, text }) => [path.replace(`${data}/`, ''), text]));
-  const removed = plan.removedFiles.map((path) => path.replace(`${data}/`, ''));
+  const written = new Map(
+    plan.volumeFiles
+      .filter(({ isRemoved }) => !isRemoved)
+      .map(({ path, text }) => [path.replace(`${data}/`, ''), text]),
+  );
+  const removed = [
+    ...plan.removedFiles,
+    ...plan.volumeFiles.filter(({ isRemoved }) => isRemoved).map(({ path }) => path),
+  ].map((path) => path.replace(`${data}/`, ''));
   const named = /^dynamicConfigFile=.*\/(.*)$/m.exec(written.get('membership/zoo.cfg') ?? '')?.[1];
   return { step: plan.volumeStep, written, removed, named, ids: problems.map(({ id }) => id) };
 }
@@ -52,7 +63,7 @@ function startOf(machine: Partial<Facts>, settings: Readonly<Record<string, stri
 describe('a start with members that ZooKeeper keeps', () => {
   it('allows the words with which others join, also as the only server', () => {
     const alone = { ZK_REPLICAS: '1', ZK_4LW_COMMANDS_WHITELIST: 'ruok' };
-    const { written } = startOf({ peers: { kind: 'bootstrapped' } }, alone);
+    const { written } = startOf({ outcome: { kind: 'bootstrapped' } }, alone);
     expect(written.get('membership/zoo.cfg')).toContain('4lw.commands.whitelist=ruok, srvr, conf, envi\n');
   });
 
@@ -63,7 +74,7 @@ describe('a start with members that ZooKeeper keeps', () => {
   });
 
   it('bootstraps with the list of the settings, whose lines have the client port', () => {
-    const { written, named } = startOf({ peers: { kind: 'bootstrapped' } });
+    const { written, named } = startOf({ outcome: { kind: 'bootstrapped' } });
     expect(named).toBe('zoo.cfg.dynamic');
     expect(written.get('membership/zoo.cfg.dynamic')).toBe(`${lines.join('\n')}\n`);
     expect(written.get('membership/zoo.cfg')).not.toMatch(/^(?:clientPort|server\.)/m);
@@ -106,33 +117,39 @@ describe('a start with members that ZooKeeper keeps', () => {
 });
 
 describe('an empty volume that has the members from a server that serves', () => {
-  const peers = { kind: 'told', configuration: committed } as const;
+  const outcome = { kind: 'joined', configuration: { lines: lines.slice(0, 2), version: 9n } } as const;
 
   it('does not vote before it has the data, also with the mark of an earlier try', () => {
-    const { written, removed } = startOf({ peers });
+    const { written, removed } = startOf({
+      outcome,
+      volume: { ...emptyVolume, marker: 'bootstrap of 1 2 3\n' },
+    });
     expect(written.has('initialize')).toBe(false);
-    expect(removed).toEqual(['initialize']);
+    expect(removed).toContain('initialize');
     expect(JSON.parse(written.get('zk-bootstrap.json') ?? '').origin).toBe('joined');
   });
 
   it.each([2, 5])('adds its own line as an observer: zk-%i', (ordinal) => {
-    const { written, named } = startOf({ peers }, { ZK_HOST_NAME: `zk-${ordinal}.zk` });
+    const { written, named } = startOf({ outcome }, { ZK_HOST_NAME: `zk-${ordinal}.zk` });
     const own = `server.${ordinal + 1}=zk-${ordinal}.zk:2888:3888:observer;2181`;
     expect(written.get(`membership/${named}`)).toBe(`${lines[0]}\n${lines[1]}\n${own}\n`);
   });
 
   it('has the extra lines in its zoo.cfg', () => {
-    const { written } = startOf({ peers }, { ZK_EXTRA_CONFIG: 'snapCount=1000' });
+    const { written } = startOf({ outcome }, { ZK_EXTRA_CONFIG: 'snapCount=1000' });
     expect(written.get('membership/zoo.cfg')).toContain('\nsnapCount=1000\n');
   });
 });
 
 it('a pod beyond the replicas does not begin an ensemble', () => {
-  expect(startOf({ peers: { kind: 'bootstrapped' } }, { ZK_HOST_NAME: 'zk-5.zk' }).step).toBe('ask');
+  expect(startOf({ outcome: { kind: 'bootstrapped' } }, { ZK_HOST_NAME: 'zk-5.zk' }).step).toBe('ask');
 });
 
 it('another address than among the members is reported, unless those are of an earlier dynamic time', () => {
-  const confFolder = { ...noConfFolder, committed: parseConfiguration('server.1=other:2888:3888;2181', 9n) };
+  const confFolder = {
+    ...noConfFolder,
+    committed: parseConfiguration(`server.1=other:2888:3888;2181\n${lines[1]}`, 9n),
+  };
   expect(startOf({ volume: volumeWith({ membership: 'dynamic' }), confFolder }).ids).toEqual([
     'member-address-differs',
   ]);

@@ -42,9 +42,9 @@ it('of the files only myid must survive a power failure, and java.env needs no v
 it.each(['static', 'dynamic'] as const)(
   'the history of a %s ZooKeeper of unknown version can be read again',
   (mode) => {
-    const { plan } = makePlan(
-      factsOf({ ...alone, ZK_MEMBERSHIP: mode }, host, { mode, peers: { kind: 'bootstrapped' } }),
-    );
+    const { plan } = makePlan(factsOf({ ...alone, ZK_MEMBERSHIP: mode }, host, { mode }), {
+      kind: 'bootstrapped',
+    });
     expect(parseHistory(plan?.volumeFiles.at(-1)?.text)?.started.zookeeper).toBeNull();
   },
 );

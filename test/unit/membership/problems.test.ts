@@ -3,6 +3,6 @@ import { waitingForMembers } from '../../../src/membership/problems.ts';
 
 it('a server that has the wanted members, and no other server to ask, reports only that', () => {
   expect(waitingForMembers({ kind: 'members', members: [], isShared: true }, []).message).toMatch(
-    /of nobody$/,
+    /queried: none\)$/,
   );
 });

@@ -1,12 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import {
-  discardsNewer,
-  newMark,
-  parseChoice,
-  parseMark,
-  renderChoice,
-  renderMark,
-} from '../../../src/volume/marker.ts';
+import { newMark, parseMark, parseRequest, renderMark, renderRequest } from '../../../src/volume/marker.ts';
+import { recovered } from '../../support/process/candidates.ts';
 
 describe('the mark of a first start', () => {
   it.each([
@@ -26,16 +20,34 @@ describe('the word of an operator', () => {
   it.each([
     ['', 'any', false],
     ['restored\n', 'any', false],
-    [renderChoice([1, 2, 3], false), [1, 2, 3], false],
-    [renderChoice([1], true), [1], true],
+    ['chosen of 1 2 3\n', [1, 2, 3], false],
+    ['chosen of 1 discarding newer data\n', [1], true],
     [newMark, undefined, false],
     ['bootstrap of 1 2 3\n', undefined, false],
     [undefined, undefined, false],
   ])('%j is for the list %j', (text, expected, discards) => {
-    expect([parseChoice(text), discardsNewer(text)]).toEqual([expected, discards]);
+    const request = parseRequest(text);
+    expect([request && (request.voters ?? 'any'), request?.discardsNewer === true]).toEqual([
+      expected,
+      discards,
+    ]);
   });
 });
 
 it('a mark that is damaged names no list', () => {
   expect(parseMark('bootstrap 2 of 1 2\0\0')).toEqual({ voters: undefined, seen: [] });
+});
+
+it('keeps every field of a request and of a mark', () => {
+  const request = {
+    voters: [1, 2],
+    discardsNewer: true,
+    lost: [2],
+    replaces: 'none',
+    lastSync: '2@1.5',
+    proposal: recovered,
+  };
+  expect(parseRequest(renderRequest(request))).toEqual(request);
+  const mark = { voters: [1, 2], seen: [2], proposal: recovered };
+  expect(parseMark(renderMark(mark))).toEqual(mark);
 });

@@ -33,6 +33,7 @@ describe('a volume', () => {
       ...emptyVolume,
       evidence: expect.anything(),
       myId: '3\n',
+      myIdMs: expect.any(Number),
       marker: 'new\n',
       history: '{}',
     });

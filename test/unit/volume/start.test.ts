@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest';
-import { makePlan, planVolume } from '../../../src/generate/plan.ts';
+import { makePlan } from '../../../src/generate/plan.ts';
+import { renderVolume } from '../../../src/generate/render.ts';
 import { emptyVolume, type Volume } from '../../../src/volume/contents.ts';
 import { bareEvidence } from '../../../src/volume/evidence.ts';
 import { parseHistory } from '../../../src/volume/history.ts';
@@ -24,13 +25,9 @@ function planFor(
     version: '3.9.4',
     volume: { ...emptyVolume, ...volume },
   });
-  const { plan } = makePlan(facts, ending);
+  const { plan } = makePlan(facts);
   if (!plan) throw new Error('expected a plan');
-  // While a server waits, the volume's part is made without the rest.
-  const { problems, ...alone } = planVolume(facts, plan.ensemble, ending);
-  expect(alone).toEqual({ volumeStep: plan.volumeStep, volumeFiles: plan.volumeFiles });
-  expect(problems.filter(({ severity }) => severity === 'error')).toEqual([]);
-  return plan;
+  return { ...plan, ...renderVolume(facts, plan.ensemble, ending) };
 }
 
 /** The paths of the files on the volume with their texts, or false for a removed one; of the history its origin. */

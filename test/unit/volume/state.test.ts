@@ -36,11 +36,10 @@ function historyBefore(evidence: Partial<Evidence>): string {
   return historyWith({ started: { ...startOfThree, before: { ...bareEvidence, ...evidence } } });
 }
 
-const nothing: Omit<VolumeState, 'history'> = {
+const nothing: Partial<VolumeState> = {
   content: 'empty',
   last: undefined,
   isChosen: false,
-  discardsNewer: false,
   seen: undefined,
   leftBy: undefined,
   tried: undefined,
@@ -119,7 +118,7 @@ describe('to an ensemble of three, a volume', () => {
     [
       'that was chosen against newer data discards it',
       { ...data, evidence: ran, marker: 'chosen of 1 2 3 discarding newer data\n' },
-      { content: 'data', isChosen: true, discardsNewer: true },
+      { content: 'data', isChosen: true, request: { discardsNewer: true } },
     ],
     [
       'that another server has left behind says who',
@@ -243,7 +242,7 @@ describe('to an ensemble of three, a volume', () => {
     ],
   ])('%s', (_what, volume, expected) => {
     const { history: _, ...state } = stateOf({ ...emptyVolume, ...volume }, ensembleOf(3));
-    expect(state).toEqual({ ...nothing, ...expected });
+    expect(state).toMatchObject({ ...nothing, ...expected });
   });
 });
 

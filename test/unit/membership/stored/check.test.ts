@@ -1,8 +1,8 @@
 import { expect, it } from 'vitest';
 import { findEnsemble } from '../../../../src/ensemble/ensemble.ts';
+import type { MembershipMode } from '../../../../src/ensemble/started-as.ts';
 import type { Servers } from '../../../../src/membership/configuration.ts';
 import { checkMembers } from '../../../../src/membership/stored/check.ts';
-import type { MembershipMode } from '../../../../src/membership/stored/mode.ts';
 import { hostOf, settingsOf } from '../../../support/process/settings.ts';
 
 /** The members as the servers of pods have them, in the order in which they came. */

@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { membershipModeOf } from '../../../../src/membership/stored/mode.ts';
+import { modeChoicesOf } from '../../../../src/membership/stored/mode.ts';
 import { emptyVolume, type Volume } from '../../../../src/volume/contents.ts';
 import { historyOfRestored, parseHistory, renderHistory } from '../../../../src/volume/history.ts';
 import { stateOf } from '../../../../src/volume/state.ts';
@@ -20,6 +20,6 @@ it.each<[string, Partial<Volume>, auto: string, static_: string]>([
   ['with a backup that no server has started with', restored, 'dynamic', 'static'],
 ])('the members on a volume %s', (_what, volume, auto, ofStatic) => {
   const state = stateOf({ ...emptyVolume, ...volume });
-  const modeOf = (membership: 'auto' | 'dynamic' | 'static') => membershipModeOf({ membership }, state);
+  const modeOf = (membership: 'auto' | 'dynamic' | 'static') => modeChoicesOf(membership, state).own;
   expect([modeOf('auto'), modeOf('static'), modeOf('dynamic')]).toEqual([auto, ofStatic, 'dynamic']);
 });

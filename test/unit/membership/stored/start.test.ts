@@ -1,6 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { type Configuration, parseConfiguration } from '../../../../src/membership/configuration.ts';
+import { storedLines } from '../../../../src/membership/stored/lines.ts';
 import { chooseProposalStep, chooseStart, type StartFacts } from '../../../../src/membership/stored/start.ts';
+import { recovered } from '../../../support/process/candidates.ts';
 
 const line = (id: number, role = 'participant') => `zk-${id}:2888:3888:${role};2181`;
 const voters = (ids: readonly number[], version: bigint): Configuration => ({
@@ -9,97 +11,52 @@ const voters = (ids: readonly number[], version: bigint): Configuration => ({
 });
 const first = voters([1, 2, 3], 0n);
 
-/** What server 4 of an ensemble that was bootstrapped with 1, 2 and 3 does. */
-function start(given: Partial<StartFacts>, myId = 4) {
-  const chosen = chooseStart({
-    myId,
-    myLine: line(myId),
-    hasData: false,
-    isDynamic: false,
-    isChosen: false,
+const reported = ({ servers, version }: Configuration) =>
+  ({ outcome: { kind: 'joined', configuration: { lines: storedLines(servers), version } } }) as const;
+const observing = parseConfiguration(`server.1=${line(1)}\nserver.4=${line(4, 'observer')}\n`, 8n);
+
+it.each<[string, Partial<StartFacts>, string]>([
+  ['keeps a stored list that names it', { committed: voters([1, 2, 4], 9n) }, 'keep 1,2,4 at 9'],
+  [
+    'joins a stored list from the preceding version',
+    { committed: voters([1, 2, 3], 9n) },
+    'write 1,2,3,4o at 8',
+  ],
+  ['keeps the list of an interrupted join', { committed: observing }, 'keep 1,4o at 8'],
+  [
+    'ignores an older reported list',
+    { committed: voters([1, 4], 9n), ...reported(voters([1], 8n)) },
+    'keep 1,4 at 9',
+  ],
+  [
+    'takes a newer reported list',
+    { committed: voters([4], 9n), ...reported(voters([1], 99n)) },
+    'write 1,4o at 98',
+  ],
+  ['takes a reported list that names it', reported(voters([1, 4], 9n)), 'write 1,4 at 9'],
+  ['joins a reported list', reported(voters([1, 2], 9n)), 'write 1,2,4o at 8'],
+  ['joins a list without a version', reported(voters([1, 2], 0n)), 'write 1,2,4o at 0'],
+  ['takes the configured list after static membership', { myId: 1 }, 'write 1,2,3 at 0'],
+  ['bootstraps with the configured list', { myId: 1, outcome: { kind: 'bootstrapped' } }, 'write 1,2,3 at 0'],
+  [
+    'is the only voter after a recovery, even if it was an observer',
+    { myLine: line(4, 'observer'), outcome: { kind: 'recovered', identity: recovered } },
+    `write 4 at ${65_538n << 32n}`,
+  ],
+])('a server %s', (_what, given, expected) => {
+  const facts: StartFacts = {
+    myId: 4,
+    myLine: line(4),
     committed: undefined,
     bootstrap: first.servers,
-    peers: undefined,
+    outcome: { kind: 'joined' },
     ...given,
-  });
-  if (chosen.kind === 'ask') return 'ask';
-  const { servers, version } = chosen.configuration;
-  const members = [...servers].map(([id, text]) => (text.includes(':observer') ? `${id}o` : id));
-  return `${chosen.kind} as ${chosen.as}: ${members} at ${version}`;
-}
-
-const told = (configuration: Configuration) => ({ kind: 'told', configuration }) as const;
-
-describe('a volume with data', () => {
-  const data = { hasData: true, isDynamic: true };
-
-  it.each([
-    ['that names this server is the truth', voters([1, 2, 4], 9n), 'keep as member: 1,2,4 at 9'],
-    [
-      'that does not name it joins, from one version before',
-      voters([1, 2, 3], 9n),
-      'write as joiner: 1,2,3,4o at 8',
-    ],
-  ])('%s', (_what, committed, expected) => {
-    expect(start({ ...data, committed })).toBe(expected);
-    // Nobody is asked, whatever they say.
-    expect(start({ ...data, committed, peers: told(voters([1], 99n)) })).toBe(expected);
-  });
-
-  it('of a joiner that crashed before it met anybody stays as it is', () => {
-    const committed = parseConfiguration(`server.1=${line(1)}\nserver.4=${line(4, 'observer')}\n`, 8n);
-    expect(start({ ...data, committed })).toBe('keep as joiner: 1,4o at 8');
-    expect(start({ ...data, committed, myLine: line(4, 'observer') })).toBe('keep as member: 1,4o at 8');
-  });
-
-  it('of a static member takes the static list, as every other does', () => {
-    expect(start({ hasData: true }, 1)).toBe('write as member: 1,2,3 at 0');
-    // What an earlier time in dynamic mode has left there is not the truth any more.
-    expect(start({ hasData: true, committed: voters([1, 2], 9n) }, 1)).toBe('write as member: 1,2,3 at 0');
-  });
-
-  it('of a backup begins an ensemble, unless one serves', () => {
-    const restored = { hasData: true, isChosen: true };
-    expect(start(restored, 1)).toBe('ask');
-    expect(start({ ...restored, peers: { kind: 'bootstrapped' } }, 1)).toBe('write as member: 1,2,3 at 0');
-    expect(start({ ...restored, peers: told(voters([1, 2], 9n)) }, 1)).toBe('write as member: 1,2 at 9');
-  });
-
-  it('without its configuration is told one, and never takes the list of the environment', () => {
-    expect(start(data, 1)).toBe('ask');
-    expect(start({ ...data, peers: { kind: 'bootstrapped' } }, 1)).toBe('ask');
-    expect(start({ ...data, peers: told(voters([1, 2], 9n)) }, 1)).toBe('write as member: 1,2 at 9');
-  });
-});
-
-describe('an empty volume', () => {
-  it.each([
-    ['asks', {}, 1, 'ask'],
-    ['waits while nobody can tell', { peers: { kind: 'unknown' } }, 1, 'ask'],
-    ['whose configuration is there all the same asks too', { committed: first, isDynamic: true }, 1, 'ask'],
-    [
-      'of a member takes what it is told',
-      { peers: told(voters([1, 4], 9n)) },
-      4,
-      'write as member: 1,4 at 9',
-    ],
-    ['joins', { peers: told(voters([1, 2], 9n)) }, 4, 'write as joiner: 1,2,4o at 8'],
-    [
-      'joins members that have not changed yet',
-      { peers: told(voters([1, 2], 0n)) },
-      4,
-      'write as joiner: 1,2,4o at 0',
-    ],
-    [
-      'bootstraps when all are empty',
-      { peers: { kind: 'bootstrapped' } },
-      1,
-      'write as bootstrapped: 1,2,3 at 0',
-    ],
-    ['beyond the list of the environment does not', { peers: { kind: 'bootstrapped' } }, 4, 'ask'],
-  ] as const)('%s', (_what, given, myId, expected) => {
-    expect(start(given, myId)).toBe(expected);
-  });
+  };
+  const { kind, configuration } = chooseStart(facts);
+  const members = [...configuration.servers].map(([id, text]) =>
+    text.includes(':observer') ? `${id}o` : id,
+  );
+  expect(`${kind} ${members} at ${configuration.version}`).toBe(expected);
 });
 
 describe('a proposal that is not settled', () => {

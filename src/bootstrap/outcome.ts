@@ -1,0 +1,57 @@
+// From a decision to start to what the volume records: how the server starts, and with which ensemble identity. Pure.
+import { belongsTo, type EnsembleIdentity, epochGap, idOf, newIdentity } from '../ensemble/lineage.ts';
+import type { StartOutcome } from '../ensemble/start-outcome.ts';
+import type { StartDecision } from './decision.ts';
+import { isContained, relevantPeers, servingEnsemble } from './rules/identity.ts';
+import { identityOf, isRunning, type PeerStates, type Self } from './states.ts';
+
+export function outcomeOf(decision: StartDecision, self: Self, replies: PeerStates): StartOutcome {
+  const peers = relevantPeers(self, replies);
+  const proposedBy = (id: number | undefined) => {
+    const state = id === undefined ? undefined : peers.get(id);
+    return state?.kind === 'waits' ? (state.peer.proposal ?? state.peer.identity) : self.proposal;
+  };
+  switch (decision.kind) {
+    case 'recover':
+      return { kind: 'recovered', identity: self.proposal };
+    case 'follow-choice':
+      return { kind: 'following', identity: proposedBy(decision.id) };
+    case 'join':
+      return { kind: 'joined', identity: inherited(self, peers), configuration: decision.configuration };
+    case 'start': {
+      if (self.content === 'data') return { kind: 'joined', identity: inherited(self, peers) };
+      // Every voter proposes an identity with its mark, and all take the lowest voter's.
+      const isLate = [...peers.values()].some(isRunning);
+      return {
+        kind: 'bootstrapped',
+        identity: isLate ? inherited(self, peers) : proposedBy(self.roles.voters[0]),
+      };
+    }
+  }
+}
+
+function inherited(self: Self, peers: PeerStates): EnsembleIdentity | undefined {
+  const serving = servingEnsemble(peers);
+  const offered = serving ? [serving.identity] : [...peers.values()].filter(isRunning).map(identityOf);
+  const takesAny = self.content !== 'data' || self.isBlank;
+  const accepts = (one: EnsembleIdentity) => takesAny || belongsTo(self, one) || isContained(self, one);
+  return offered.find((one) => one && one.id !== self.identity?.id && accepts(one)) ?? self.identity;
+}
+
+/**
+ * The identity of an ensemble that starts from this volume.
+ * @param random a UUID
+ */
+export function proposalOf(self: Self, random: string, time: string): EnsembleIdentity {
+  const { identity, epoch = 0, replaces, lastWrite } = self;
+  if (self.proposal) return self.proposal;
+  if (self.content !== 'data') return newIdentity(random, time);
+  // zk-restore has raised the epoch already.
+  if (self.isRestored) return newIdentity(random, time, { epoch, ancestors: replaces ? [replaces] : [] });
+  const forkZxid = lastWrite?.zxid ?? '0';
+  return newIdentity(random, time, {
+    epoch: Math.max(epoch, identity?.epoch ?? 0, Number(BigInt(`0x${forkZxid}`) >> 32n)) + epochGap,
+    ancestors: [idOf(identity), ...(identity?.ancestors ?? [])],
+    forkZxid,
+  });
+}

@@ -1,0 +1,113 @@
+// Decides when a server starts with the configured member list: always with static membership, and with dynamic membership
+// until ZooKeeper has stored a list. The rest is in with-data.ts and without-data.ts. Pure.
+import { hasQuorum } from '../../ensemble/quorum.ts';
+import { distance, isSameList, isSameQuorum, without } from '../../ensemble/roles.ts';
+import { type Decision, wait } from '../decision.ts';
+import {
+  type Answers,
+  type Candidate,
+  type Membership,
+  membersBut,
+  type PeerState,
+  type PeerStates,
+  ranAlone,
+} from '../states.ts';
+import { contradictions } from './contradictions.ts';
+import { decideWithData } from './with-data.ts';
+import { decideWithout } from './without-data.ts';
+
+export function decideFromList(self: Candidate, states: PeerStates): Decision {
+  const peers = new Map([...states].map(([id, state]) => [id, isEnding(state) ? ending : state]));
+  const answers = membersBut(self).map((id) => [id, peers.get(id)] as const);
+  const refusal = refuseMixing(self, states);
+  if (refusal) return refusal;
+  const against = contradictions(self, answers);
+  if (against.length > 0 || answers.some(([, state]) => state === undefined))
+    return wait(self, answers, against);
+  const join = firstOf(answers, joinOf);
+  if (join && mayJoin(self, answers)) return join;
+  return self.content === 'data' ? decideWithData(self, peers, answers) : decideWithout(self, peers, answers);
+}
+
+/** Refuses to mix standalone data with other data, or to bootstrap with different member lists. */
+export function refuseMixing(self: Candidate, states: PeerStates): Decision | undefined {
+  const answers = [...states].filter(([id, state]) => membersBut(self).includes(id) && !isEnding(state));
+  return refuseAlone(self, states) ?? firstOf(answers, (id, state) => refusalOf(self, id, state));
+}
+
+/**
+ * What a standalone server writes has no separate epoch, so ZooKeeper cannot tell it from what an ensemble wrote, and would
+ * mix the two. So one of them is left behind: the other one of a server that ran alone, and that one beside an ensemble.
+ */
+function refusalOf(self: Candidate, id: number, state: PeerState | undefined): Decision | undefined {
+  const peer = state?.kind === 'waits' ? state.peer : undefined;
+  if (self.content === 'data') {
+    const isAlone = state?.kind === 'serves-standalone' || (peer !== undefined && ranAlone(peer));
+    // That an operator has chosen this volume does not count any more either: that was before the other server went on.
+    if (!ranAlone(self)) return isAlone ? { kind: 'left-behind', id } : undefined;
+    if (self.isChosen) return undefined;
+    if (isAlone) return { kind: 'refuse-standalone', id };
+    return state?.kind === 'serves' ? { kind: 'left-behind', id } : undefined;
+  }
+  if (peer?.content !== 'empty' || self.content !== 'empty') return undefined;
+  // A pod beyond the bootstrap size lists itself as an observer, and takes no part in the bootstrap.
+  const isJoiner = self.membershipMode === 'dynamic' && !self.roles.voters.includes(self.id);
+  return isJoiner || isSameList(peer.roles, self.roles) ? undefined : { kind: 'refuse-members', id };
+}
+
+/** A server that is left behind ends when the others have been told so. */
+const ending: PeerState = { kind: 'absent', reason: 'is refused, see its log', obstacle: 'not-up' };
+
+function isEnding(state: PeerState): boolean {
+  return state.kind === 'waits' && state.peer.leftBy !== undefined;
+}
+
+/** What a server wrote alone is safe without it when those that have not noted it are no majority. */
+function refuseAlone(self: Candidate, states: PeerStates): Decision | undefined {
+  const left = [...states].flatMap(([id, state]) =>
+    state.kind === 'waits' && state.peer.leftBy === self.id ? [id] : [],
+  );
+  const [id] = left;
+  const others = without(self.roles.voters, [self.id, ...left]);
+  return id !== undefined && !self.isChosen && !hasQuorum(self.roles, others)
+    ? { kind: 'refuse-standalone', id }
+    : undefined;
+}
+
+/** A server with a list that is too far away is a contradiction already. */
+function joinOf(id: number, state: PeerState | undefined): Decision | undefined {
+  return state?.kind === 'serves' ? { kind: 'join', id, mode: state.mode } : undefined;
+}
+
+/** Whether a list is at most so many voters away from that of this server. */
+function isNear(membership: Membership | undefined, { roles }: Candidate, most: number): boolean {
+  if (membership === undefined) return true;
+  if (!('voters' in membership)) return Math.abs(membership.count - roles.voters.length) <= most;
+  return distance(membership.voters, roles.voters) <= most;
+}
+
+/**
+ * Whether a server may join the servers that serve. With data and a changed list a majority of that list must serve, as the
+ * server itself needs it to find a leader, and none may have a list that is farther away: a follower reports its own list,
+ * which need not be that of its leader.
+ */
+function mayJoin(self: Candidate, answers: Answers): boolean {
+  const { content, roles, last = roles } = self;
+  if (content !== 'data' || isSameQuorum(last, roles)) return true;
+  const most = distance(last.voters, roles.voters) <= 1 ? 1 : 0;
+  const voters = answers.filter(([peer]) => roles.voters.includes(peer));
+  const areNear = voters.every(
+    ([, state]) =>
+      (state?.kind !== 'serves' && state?.kind !== 'runs') || isNear(state.membership, self, most),
+  );
+  const serving = voters.flatMap(([id, state]) => (state?.kind === 'serves' ? [id] : []));
+  return areNear && hasQuorum(roles, serving);
+}
+
+function firstOf(answers: Answers, find: (id: number, state: PeerState | undefined) => Decision | undefined) {
+  for (const [id, state] of answers) {
+    const found = find(id, state);
+    if (found) return found;
+  }
+  return undefined;
+}

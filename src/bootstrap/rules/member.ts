@@ -1,0 +1,66 @@
+// Decides when a server starts that has no recovery request and no conflict with a peer. Pure.
+import { distance } from '../../ensemble/roles.ts';
+import { type Decision, wait } from '../decision.ts';
+import {
+  answersOf,
+  isRunning,
+  membersBut,
+  type PeerState,
+  type PeerStates,
+  ranAlone,
+  type Self,
+} from '../states.ts';
+import { decideFromList } from './fixed-list.ts';
+
+export function decideAsMember(self: Self, peers: PeerStates): Decision {
+  if (self.membershipMode === 'static') return decideFromList(self, peers);
+  const join = ranAlone(self) ? undefined : joinVersioned(self, peers);
+  if (join) return join;
+  switch (self.standing) {
+    case 'member':
+      return { kind: 'start' };
+    // It starts as an observer, so it completes no quorum. A peer without one may need its newer member list.
+    case 'removed':
+      return [...peers.values()].some(isRunning) ? { kind: 'start' } : wait(self, answersOf(self, peers));
+    case 'unlisted':
+      return wait(self, answersOf(self, peers));
+    case 'configured':
+      return guardBootstrap(self, peers, decideFromList(self, peers));
+  }
+}
+
+/** Joins the serving peer that has the newest versioned member list. */
+function joinVersioned(self: Self, peers: PeerStates): Decision | undefined {
+  const [newest] = [...peers]
+    .flatMap(([id, state]) =>
+      state.kind === 'serves' && state.configuration?.version
+        ? [{ id, state, configuration: state.configuration }]
+        : [],
+    )
+    .sort((one, other) => Number(other.configuration.version - one.configuration.version));
+  if (newest === undefined) return undefined;
+  const { id, state, configuration } = newest;
+  const voters = state.membership && 'voters' in state.membership ? state.membership.voters : [];
+  // With static membership nothing adds this server later.
+  const isLeftOut =
+    self.membershipMode === 'kept' && self.standing !== 'member' && distance(voters, self.roles.voters) > 0;
+  const reason = `serves with the stored voters ${voters.join(', ')}, which static membership cannot change`;
+  return isLeftOut
+    ? { kind: 'wait', waitingFor: [{ id, reason, obstacle: 'serves-others' }] }
+    : { kind: 'join', id, mode: state.mode, configuration };
+}
+
+/**
+ * The configured list is only the bootstrap size, and the ensemble may have grown since. Any other server that may have
+ * data vetoes a bootstrap, and so does a desired member that has not confirmed an empty volume.
+ */
+function guardBootstrap(self: Self, peers: PeerStates, decision: Decision): Decision {
+  if (self.content === 'data' || (decision.kind !== 'mark' && decision.kind !== 'start')) return decision;
+  const vetoes = (id: number, state: PeerState | undefined) =>
+    state?.kind === 'absent'
+      ? self.required.includes(id) || state.obstacle === 'held'
+      : state?.kind !== 'waits' || state.peer.content !== 'empty';
+  const listed = membersBut(self);
+  const vetoing = answersOf(self, peers).filter(([id, state]) => !listed.includes(id) && vetoes(id, state));
+  return vetoing.length > 0 || !self.knowsDesired ? wait(self, vetoing) : decision;
+}

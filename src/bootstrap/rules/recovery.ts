@@ -1,0 +1,134 @@
+// Decides on a request to continue from one volume: `zk-member recover`, a restored backup, or confirmed new addresses.
+// Every member must be accounted for, and none may have newer data. The request is first accepted durably, with a new
+// identity, so that peers act only on a recovery that will take place. Pure.
+import { idOf } from '../../ensemble/lineage.ts';
+import { hasQuorum } from '../../ensemble/quorum.ts';
+import { isSameQuorum } from '../../ensemble/roles.ts';
+import { isNewer } from '../../zookeeper/last-write.ts';
+import { type Decision, wait } from '../decision.ts';
+import {
+  type Awaited,
+  answersOf,
+  type Candidate,
+  type PeerState,
+  type PeerStates,
+  ranAlone,
+  type Self,
+} from '../states.ts';
+import { decideFromList } from './fixed-list.ts';
+import { isSameEnsemble, servingEnsemble } from './identity.ts';
+import { decideAsMember } from './member.ts';
+import { whyWaiting } from './why-waiting.ts';
+
+export function decideRecovery(self: Self, peers: PeerStates): Decision {
+  const ordinary = startWithoutRecovery(self, peers);
+  if (ordinary) return ordinary;
+  const waitingFor = recoveryObstacles(self, peers);
+  if (waitingFor.length > 0 || !(self.knowsDesired || self.discardsNewer))
+    return { kind: 'wait', waitingFor };
+  if (self.proposal === undefined) return { kind: 'accept-request' };
+  // A dynamic server continues as the only member, and the others join it. A static one needs their votes.
+  if (self.membershipMode === 'dynamic') return { kind: 'recover' };
+  const decision = decideFromList(self, peers);
+  return decision.kind === 'start' ? { kind: 'recover' } : decision;
+}
+
+/** The request is dropped if the ensemble serves, or has enough volumes to elect a leader. */
+function startWithoutRecovery(self: Self, peers: PeerStates): Decision | undefined {
+  if (ranAlone(self)) return undefined;
+  const serving = servingEnsemble(peers);
+  if (serving) {
+    // Its stored member list has the old addresses, at which a copy would reach the original.
+    if (self.isRenamed && self.hasStoredList && isSameEnsemble(self, serving)) return undefined;
+    const decision = decideAsMember({ ...self, isChosen: false }, peers);
+    return decision.kind === 'start' ? wait(self, answersOf(self, peers)) : decision;
+  }
+  const { roles, last = roles, pending = last } = self;
+  const keepsList = self.membershipMode === 'dynamic' && self.hasStoredList;
+  if (self.proposal || self.isRenamed || !(keepsList || isSameQuorum(last, roles))) return undefined;
+  if (self.standing === 'removed' || self.standing === 'unlisted') return undefined;
+  const intact = [self.id, ...idsWhere(peers, (state) => isIntact(self, state))];
+  return hasQuorum(last, intact) && hasQuorum(pending, intact) ? { kind: 'start' } : undefined;
+}
+
+function isIntact(self: Self, state: PeerState): boolean {
+  if (state.kind === 'runs') return state.startedAs === 'same';
+  if (state.kind !== 'waits' || state.peer.content !== 'data' || state.peer.proposal) return false;
+  const { roles, last = roles } = state.peer;
+  return isSameEnsemble(self, state.peer) && isSameQuorum(last, self.last ?? self.roles);
+}
+
+/** The peers that prevent a recovery from this volume. */
+export function recoveryObstacles(self: Self, peers: PeerStates): readonly Awaited[] {
+  const running = idsWhere(peers, (state) => state.kind === 'runs' && !isFollower(self, state));
+  // A running server does not report its last write. With a static list, the election picks the newest data.
+  const isElected = self.membershipMode === 'static' && !self.hasStoredList;
+  const toleratesRunning =
+    !ranAlone(self) && (isElected || self.discardsNewer) && !hasQuorum(self.last ?? self.roles, running);
+  return answersOf(self, peers).flatMap(([id, state]): readonly Awaited[] => {
+    switch (state?.kind) {
+      case 'serves':
+      case 'serves-standalone':
+        return [
+          {
+            id,
+            reason: 'serves in an ensemble without the data of this volume',
+            obstacle: 'serves-without-choice',
+          },
+        ];
+      case 'runs':
+        if (toleratesRunning || !running.includes(id)) return [];
+        return ranAlone(self)
+          ? [{ id, reason: 'runs with other data', obstacle: 'has-other-data' }]
+          : [{ id, reason: 'runs, and may have newer data', obstacle: 'may-be-newer' }];
+      case 'waits':
+        return waitingObstacle(self, state.peer).map((obstacle) => ({ id, ...obstacle }));
+      default:
+        return self.required.includes(id) && !self.lost?.includes(id)
+          ? [{ ...whyWaiting(self, id, state), obstacle: 'not-declared-lost' }]
+          : [];
+    }
+  });
+}
+
+function waitingObstacle(self: Self, peer: Candidate): readonly Omit<Awaited, 'id'>[] {
+  if (peer.content !== 'data' || (replaces(self, peer) && self.proposal === undefined)) return [];
+  if (ranAlone(self)) return [{ reason: 'waits with other data', obstacle: 'has-other-data' }];
+  if (!self.discardsNewer && isNewer(peer.lastWrite, self.lastWrite))
+    return [{ reason: 'waits with newer data', obstacle: 'has-newer-data' }];
+  return peer.isChosen && takesPrecedence(peer, self)
+    ? [{ reason: 'recovers the ensemble from its own volume', obstacle: 'waits-too' }]
+    : [];
+}
+
+/** A total order, so that exactly one of several requests is accepted, as after a rename. */
+function takesPrecedence(one: Candidate, other: Candidate): boolean {
+  if (Boolean(one.discardsNewer) !== Boolean(other.discardsNewer)) return one.discardsNewer === true;
+  if (isNewer(one.lastWrite, other.lastWrite)) return true;
+  return !isNewer(other.lastWrite, one.lastWrite) && one.id < other.id;
+}
+
+/** It was started to vote for this recovery. `startedAs` cannot tell: a server that started empty has data by now. */
+function isFollower({ proposal }: Self, state: PeerState): boolean {
+  return proposal !== undefined && state.kind === 'runs' && state.identity?.id === proposal.id;
+}
+
+/** A member whose ensemble the operator replaces with a backup waits for the other members, then sets its data aside. */
+export function yieldToRestore(self: Self, peers: PeerStates): Decision | undefined {
+  for (const [id, state] of peers) {
+    if (state.kind !== 'waits' || !replaces(state.peer, self)) continue;
+    if (state.peer.proposal) return { kind: 'set-aside', id };
+    const reason = 'replaces this ensemble with a backup when all members have restarted';
+    return { kind: 'wait', waitingFor: [{ id, reason, obstacle: 'waits-too' }] };
+  }
+  return undefined;
+}
+
+function replaces(restored: Candidate, member: Candidate): boolean {
+  const isReplaceable = member.content === 'data' && !member.isRestored;
+  return restored.isRestored === true && isReplaceable && restored.replaces === idOf(member.identity);
+}
+
+function idsWhere(peers: PeerStates, matches: (state: PeerState) => boolean): readonly number[] {
+  return [...peers].filter(([, state]) => matches(state)).map(([id]) => id);
+}

@@ -1,0 +1,164 @@
+// Asks a peer what it is: a member that waits too, a server, or nothing that can be reached.
+
+import type { LookupAddress } from 'node:dns';
+import type { LookupFunction } from 'node:net';
+import { rolesInLines } from '../../ensemble/roles.ts';
+import type { ReportedConfiguration } from '../../ensemble/start-outcome.ts';
+import { startedInEnvironment } from '../../ensemble/started-as.ts';
+import { serverValues, versionInLines } from '../../settings/server-line.ts';
+import { ask as askServer } from '../../zookeeper/four-letter.ts';
+import {
+  type Reply,
+  readHoldReason,
+  readMode,
+  readTransactionId,
+  readZxid,
+} from '../../zookeeper/server-reply.ts';
+import type { AbsentObstacle, Membership, PeerState } from '../states.ts';
+import { candidateIn, type Hello, parseHello } from './hello.ts';
+import { helloWord } from './listener.ts';
+import { type Lookup, lookup as lookUpName } from './lookup.ts';
+import { lookUpPods } from './pod-name.ts';
+
+/** A peer that accepts the connection may be busy; one that does not is not there. */
+const connectWithinMs = 1_000;
+const timeoutMs = 5_000;
+
+export interface PeerAddress {
+  readonly id: number;
+  readonly host: string;
+  readonly port: number;
+}
+
+/** How names are looked up and questions are put. */
+export interface Network {
+  readonly lookup: (host: string) => Promise<Lookup>;
+  readonly ask: typeof askServer;
+}
+
+export const systemNetwork: Network = { lookup: lookUpPods(lookUpName), ask: askServer };
+
+/** Sends the hello and finds out what the peer is; ends within half a minute. */
+export async function askPeer(
+  { id, host, port }: PeerAddress,
+  hello: Hello,
+  network = systemNetwork,
+): Promise<PeerState> {
+  const found = await network.lookup(host);
+  if (found.kind === 'failed') return absentByName(found.code);
+  if (found.kind === 'timeout')
+    return absent('name-server-fails', 'name lookup timed out: the name server does not answer');
+  const lookup = always(found.addresses);
+  const put = (word: string) => network.ask({ host, port, word, connectWithinMs, timeoutMs, lookup });
+  const reply = await put(`${helloWord}${JSON.stringify(hello)}\n`);
+  if (reply.kind === 'answer') {
+    const other = parseHello(reply.text);
+    if (other?.id === id) return { kind: 'waits', peer: candidateIn(other) };
+    if (other) return absent('other-process', `${host}:${port} is server ${other.id}`);
+  }
+  // A server closes the connection at a word that it does not have.
+  if (reply.kind === 'closed' || reply.kind === 'answer') return judgeServer(put, id);
+  return absentByReply(reply);
+}
+
+type Put = (word: string) => Promise<Reply>;
+
+async function judgeServer(put: Put, id: number): Promise<PeerState> {
+  const reply = await put('srvr');
+  if (reply.kind !== 'closed' && reply.kind !== 'answer') return absentByReply(reply);
+  const text = reply.kind === 'answer' ? reply.text : '';
+  if (readHoldReason(text)) return absent('held', 'its volume is refused');
+  const mode = readMode(text);
+  if (mode === 'standalone') return { kind: 'serves-standalone' };
+  const environment = await put('envi');
+  // An identity that could not be read must not pass for a missing one.
+  if (environment.kind !== 'closed' && environment.kind !== 'answer') return absentByReply(environment);
+  const started = startedInEnvironment(environment.kind === 'answer' ? environment.text : '');
+  const published = { identity: started?.identity, membershipMode: started?.membershipMode };
+  // Without a quorum, a server answers neither conf nor mntr.
+  if (mode === undefined || mode === 'read-only')
+    return {
+      kind: 'runs',
+      membership: started && { voters: started.voters },
+      startedAs: started?.startedAs,
+      ...published,
+    };
+  const configuration = configurationIn(await textOf(put('conf')));
+  // This toolkit always allows conf alongside envi, so the server has just lost its quorum.
+  if (!configuration && started?.membershipMode && started.membershipMode !== 'static')
+    return { kind: 'runs', membership: undefined, ...published };
+  const membership = configuration
+    ? { voters: rolesInLines(configuration.lines, id).voters }
+    : await voterCount(put);
+  const zxid = readZxid(text) ?? '';
+  return {
+    kind: 'serves',
+    mode,
+    membership,
+    configuration,
+    zxid: readTransactionId(zxid) && BigInt(zxid),
+    ...published,
+  };
+}
+
+function configurationIn(conf: string): ReportedConfiguration | undefined {
+  const all = conf.split('\n');
+  const lines = all.filter((line) => /^(?:server|group|weight)\./.test(line));
+  return serverValues(lines).size > 0 ? { lines, version: versionInLines(all) ?? 0n } : undefined;
+}
+
+/** For a server that does not allow conf; mntr has the number from 3.6 on. */
+async function voterCount(put: Put): Promise<Membership | undefined> {
+  const count = /^zk_quorum_size\t(\d+)/m.exec(await textOf(put('mntr')))?.[1];
+  return count === undefined ? undefined : { count: Number(count) };
+}
+
+async function textOf(asked: Promise<Reply>): Promise<string> {
+  const reply = await asked;
+  return reply.kind === 'answer' ? reply.text : '';
+}
+
+/** Spares the questions a lookup each; the system tries the addresses in turn. */
+function always(addresses: readonly LookupAddress[]): LookupFunction {
+  return (_host, { all }, callback) => {
+    const [first] = addresses;
+    if (all) callback(null, [...addresses]);
+    else callback(null, first?.address ?? '', first?.family);
+  };
+}
+
+function absent(obstacle: AbsentObstacle, reason: string): PeerState {
+  return { kind: 'absent', obstacle, reason };
+}
+
+function absentByName(code: string): PeerState {
+  switch (code) {
+    case 'ENOTFOUND':
+      return absent('name-not-found', 'name not found');
+    case 'EAI_AGAIN':
+      return absent(
+        'name-server-fails',
+        'name lookup failed temporarily (EAI_AGAIN): the name server fails or cannot be reached',
+      );
+    default:
+      return absent('name-server-fails', `name lookup failed (${code})`);
+  }
+}
+
+function absentByReply(reply: Reply): PeerState {
+  switch (reply.kind) {
+    case 'refused':
+      return absent('not-up', 'connection refused');
+    case 'timeout':
+      return reply.isConnected
+        ? absent('other-process', 'connected, but no reply')
+        : absent('not-up', 'connection timed out');
+    case 'unreachable':
+      return absent('not-up', `no connection (${reply.code})`);
+    case 'tls-failed':
+      return absent('other-process', `TLS failed (${reply.code})`);
+    case 'closed':
+    case 'answer':
+      return absent('other-process', 'unexpected reply');
+  }
+}

@@ -1,0 +1,94 @@
+// The ensemble identity, and which data belongs to it. Bootstrap, restore and recovery each create an identity, and
+// servers that join inherit it. Data from earlier releases and other images has none. Pure.
+
+export interface EnsembleIdentity {
+  /** Random, 16 hexadecimal digits. */
+  readonly id: string;
+  readonly createdMs: number;
+  /** Every leader of this ensemble has a higher epoch, and every leader of its ancestors a lower one. 0 after a bootstrap. */
+  readonly epoch: number;
+  /** The IDs of the ensembles that this one replaced, the most recent first. */
+  readonly ancestors: readonly string[];
+  /** After a recovery: the last zxid inherited from the predecessor, in hexadecimal. */
+  readonly forkZxid?: string | undefined;
+}
+
+/** What is known about the origin of a server's data. */
+export interface Lineage {
+  readonly identity?: EnsembleIdentity | undefined;
+  /** The epoch of the last leader that the server synced with. */
+  readonly epoch?: number | undefined;
+  /** When this toolkit last started the server. */
+  readonly startedMs?: number | undefined;
+}
+
+/** Names an ensemble without an identity, in messages and confirmations. */
+export const noIdentity = 'none';
+/** More than the elections that a lagging volume can have missed. */
+export const epochGap = 65_536;
+const maxAncestors = 4;
+
+export function idOf(identity: EnsembleIdentity | undefined): string {
+  return identity?.id ?? noIdentity;
+}
+
+/** @param random a UUID */
+export function newIdentity(
+  random: string,
+  time: string,
+  { epoch = 0, ancestors = [], forkZxid }: Partial<EnsembleIdentity> = {},
+): EnsembleIdentity {
+  return {
+    id: random.replaceAll('-', '').slice(0, 16),
+    createdMs: Date.parse(time),
+    epoch,
+    ancestors: ancestors.slice(0, maxAncestors),
+    forkZxid,
+  };
+}
+
+export function descendsFrom(
+  identity: EnsembleIdentity | undefined,
+  ancestor: EnsembleIdentity | undefined,
+): boolean {
+  return identity?.ancestors.includes(idOf(ancestor)) ?? false;
+}
+
+/** Whether the first ensemble was created after the second. Ancestry takes precedence over the clock. */
+export function isLater(one: EnsembleIdentity | undefined, other: EnsembleIdentity | undefined): boolean {
+  if (one === undefined || descendsFrom(other, one)) return false;
+  return other === undefined || descendsFrom(one, other) || one.createdMs > other.createdMs;
+}
+
+/**
+ * Whether data is part of an ensemble. Its recorded identity can be outdated: a server that keeps running through a
+ * recovery still has the predecessor's, and a rollback to an earlier release erases it. The epoch decides then, and the
+ * time of the last start for a bootstrap, whose epochs are not unique.
+ */
+export function belongsTo(data: Lineage, ensemble: EnsembleIdentity): boolean {
+  const { identity, epoch = 0, startedMs = Number.POSITIVE_INFINITY } = data;
+  if (identity?.id === ensemble.id) return true;
+  if (identity !== undefined && !descendsFrom(ensemble, identity)) return false;
+  return ensemble.epoch > 0 ? epoch >= ensemble.epoch : startedMs >= ensemble.createdMs;
+}
+
+/** The form used in the volume history, the marker, the hello and `envi`: one word that is safe in a class path. */
+export function renderIdentity({ id, createdMs, epoch, ancestors, forkZxid }: EnsembleIdentity): string {
+  const after = ancestors.length > 0 ? `,after=${ancestors.join('+')}` : '';
+  return `${id},created=${createdMs},epoch=${epoch}${after}${forkZxid === undefined ? '' : `,fork=${forkZxid}`}`;
+}
+
+const pattern =
+  /^(\w{1,32}),created=(\d{1,15}),epoch=(\d{1,10})(?:,after=([\w+]+))?(?:,fork=([0-9a-f]{1,16}))?/;
+
+export function parseIdentity(text: unknown): EnsembleIdentity | undefined {
+  const [, id, created, epoch, after, forkZxid] = (typeof text === 'string' && pattern.exec(text)) || [];
+  if (id === undefined) return undefined;
+  return {
+    id,
+    createdMs: Number(created),
+    epoch: Number(epoch),
+    ancestors: after?.split('+') ?? [],
+    forkZxid,
+  };
+}

@@ -1,0 +1,145 @@
+// zk-member recover: records a request to continue the ensemble from this volume. The next startup checks again and decides.
+import { serverName } from '../../bootstrap/problems.ts';
+import { relevantPeers } from '../../bootstrap/rules/identity.ts';
+import { recoveryObstacles } from '../../bootstrap/rules/recovery.ts';
+import type { Awaited, PeerState, PeerStates, Self } from '../../bootstrap/states.ts';
+import { formatColumns } from '../../columns.ts';
+import { volumeNotChosen } from '../../membership/problems.ts';
+import { ownServing } from '../../membership/reconfig/serving.ts';
+import { OperationalError, status } from '../../problem.ts';
+import { invalidValue } from '../../settings/kind.ts';
+import { type Member, parseServerIds } from '../../settings/member-list.ts';
+import { removeFile, writeFile } from '../../system/files.ts';
+import { logInfo } from '../../system/log.ts';
+import { writeStdout } from '../../system/streams.ts';
+import { markerPath } from '../../volume/contents.ts';
+import { lastSyncOf } from '../../volume/evidence.ts';
+import { parseRequest, renderRequest } from '../../volume/marker.ts';
+import type { LastWrite } from '../../zookeeper/last-write.ts';
+import { surveyNow } from '../survey.ts';
+import { becomeServerUser, type RequestCommand, restartAdvice } from './request.ts';
+
+export const recover: RequestCommand = {
+  about: 'Continue the ensemble from this volume after a majority of the volumes is lost',
+  details:
+    'Shows the last write of each member and records a request for the next startup, which checks again. Startup waits for unreachable members unless --lost names them, and drops the request if the ensemble is serving. The command fails if this volume has no data, if a member is serving, or if another member may have newer data.',
+  options: {
+    lost: { about: 'Do not wait for these members: server IDs, separated by commas', value: 'IDS' },
+    'discard-newer': {
+      about: 'Continue from this volume even if another has newer data, which is then lost',
+    },
+    cancel: { about: 'Withdraw the request', excludes: ['lost', 'discard-newer'] },
+  },
+  async run(own, options, { facts, ensemble, network }) {
+    const { dataDir, dataLogDir } = facts.settings.values;
+    const log = (text: string) => logInfo(own.program, text);
+    const refusal = (why: string, fix: string) =>
+      new OperationalError(status.configuration, volumeNotChosen(dataDir, why, fix));
+    const { self: volume, peers, others } = await surveyNow(facts, ensemble, network);
+    becomeServerUser(facts);
+    if (options.has('cancel')) {
+      const isRequested = parseRequest(facts.volume.marker) !== undefined;
+      if (isRequested && (volume.proposal || volume.isRestored))
+        throw refusal('has already started a new ensemble', 'let startup finish, or run zk-member resync');
+      if (isRequested) removeFile(markerPath(dataLogDir));
+      log(isRequested ? 'recovery request withdrawn' : 'no recovery is requested');
+      return status.done;
+    }
+    if (volume.content !== 'data')
+      throw refusal('has no data', 'run the command on the member with the newest data');
+    const lost = readLost(options.get('lost'), volume);
+    const self = { ...volume, isChosen: true, lost, discardsNewer: options.has('discard-newer') };
+    writeStdout(tableOf(self, peers, others));
+    if (await ownServing(own)) throw refusal('needs no recovery: this server is serving', startOthers);
+    const obstacles = recoveryObstacles(self, relevantPeers(self, peers));
+    for (const obstacle of obstacles) {
+      const objection = objectionOf(obstacle, others);
+      if (objection) throw refusal(...objection);
+    }
+    const lastSync = lastSyncOf(facts.volume.evidence);
+    writeFile(markerPath(dataLogDir), renderRequest({ ...self, voters: self.roles.voters, lastSync }));
+
+    const names = (ids: readonly number[]) => ids.map((id) => serverName(id, others)).join(', ');
+    const absent = obstacles.filter(({ obstacle }) => obstacle === 'not-declared-lost').map(({ id }) => id);
+    log(`recovery requested; ${restartAdvice(facts)}`);
+    if (absent.length > 0)
+      log(
+        `startup will wait for ${names(absent)}; if their volumes are lost, add --lost=${[...lost, ...absent]}`,
+      );
+    if (lost.length > 0)
+      log(
+        `fence ${names(lost)}: stop them and delete or detach their volumes, or they can form a second ensemble`,
+      );
+    return status.done;
+  },
+};
+
+const startOthers = 'start the other members; those with empty volumes copy the data';
+
+/** The reason and the fix for an obstacle that waiting does not remove. */
+function objectionOf(
+  { id, obstacle }: Awaited,
+  others: readonly Member[],
+): readonly [string, string] | undefined {
+  const peer = serverName(id, others);
+  switch (obstacle) {
+    case 'serves-without-choice':
+      return [`needs no recovery: ${peer} is serving`, startOthers];
+    case 'may-be-newer':
+      return [
+        `may have older data than ${peer}, which is running and does not report its last write`,
+        'run zk-member recover there too and compare the zxids; then run zk-member recover --discard-newer on the member with the highest one',
+      ];
+    case 'has-newer-data':
+      return [
+        `has older data than ${peer}`,
+        'run zk-member recover there; or, to give up the writes that only that member has: zk-member recover --discard-newer',
+      ];
+    default:
+      return undefined;
+  }
+}
+
+function readLost(text: string | undefined, { surveyed }: Self): readonly number[] {
+  if (text === undefined) return [];
+  const ids = parseServerIds(text);
+  if (ids?.every((id) => surveyed.includes(id))) return ids;
+  const expected = 'server IDs of other members, separated by commas';
+  throw new OperationalError(
+    status.usage,
+    invalidValue('--lost', expected, text, `--lost=${surveyed[0] ?? 2}`),
+  );
+}
+
+function tableOf(self: Self, peers: PeerStates, others: readonly Member[]): string {
+  const rows = others.flatMap(({ id, host }) => {
+    const state = peers.get(id);
+    const isShown = state && (state.kind !== 'absent' || self.required.includes(id));
+    return isShown ? [[String(id), ...columnsOf(state), host]] : [];
+  });
+  return formatColumns([
+    ['id', 'last write', 'state', 'host'],
+    [String(self.id), textOf(self.lastWrite), 'this volume', '-'],
+    ...rows,
+  ]);
+}
+
+function columnsOf(state: PeerState): readonly [lastWrite: string, state: string] {
+  switch (state.kind) {
+    case 'serves':
+    case 'serves-standalone':
+      return ['-', 'serving'];
+    case 'runs':
+      return ['unknown', 'running without a quorum'];
+    case 'absent':
+      return ['unknown', state.reason];
+    case 'waits':
+      return state.peer.content === 'data'
+        ? [textOf(state.peer.lastWrite), 'waiting with data']
+        : ['-', 'waiting without data'];
+  }
+}
+
+function textOf(write: LastWrite | undefined): string {
+  return write ? `${write.time ?? 'unknown'} (zxid 0x${write.zxid})` : 'unknown';
+}

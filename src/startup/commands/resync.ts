@@ -1,0 +1,48 @@
+// zk-member resync: records a request to set this volume's data aside. The next startup checks again and does it.
+import { decideResync } from '../../bootstrap/rules/resync.ts';
+import { OperationalError, status } from '../../problem.ts';
+import { logInfo } from '../../system/log.ts';
+import { hasData } from '../../volume/contents.ts';
+import { removeResyncRequest, writeResyncRequest } from '../../volume/set-aside.ts';
+import { localObstacle, peerObstacle } from '../repair.ts';
+import { surveyNow } from '../survey.ts';
+import { becomeServerUser, type RequestCommand, restartAdvice } from './request.ts';
+
+export const resync: RequestCommand = {
+  about: "Set this volume's data aside and copy it from the other members",
+  details:
+    'Records a request for the next startup, which renames the version-2 directories to version-2.aside-TIME and rejoins with an empty volume. Nothing is deleted. A quorum of the same ensemble must be serving without this server, both now and at startup.',
+  options: {
+    ensemble: { about: 'Join this ensemble even though the volume belongs to another one', value: 'ID' },
+    force: {
+      about: 'Skip all checks; the ensemble loses the writes that only this volume has',
+      excludes: ['ensemble'],
+    },
+    cancel: { about: 'Withdraw the request', excludes: ['ensemble', 'force'] },
+  },
+  async run(own, options, { facts, ensemble, network }) {
+    const { values } = facts.settings;
+    const log = (text: string) => logInfo(own.program, text);
+    if (options.has('cancel')) {
+      removeResyncRequest(values);
+      log('no resync is requested any more');
+      return status.done;
+    }
+    if (!hasData(facts.volume) && facts.volume.history === undefined) {
+      log(`${values.dataDir} is empty; the server copies the data when the ensemble is serving`);
+      return status.done;
+    }
+    const request = { ensemble: options.get('ensemble'), force: options.has('force') };
+    const { self, peers } = await surveyNow(facts, ensemble, network);
+    const decision = decideResync(self, peers, request);
+    // If this server is the leader, the others elect a new one when it restarts.
+    const refusal =
+      localObstacle(facts, ensemble, request) ??
+      (decision.kind === 'electing' ? undefined : peerObstacle(facts, decision));
+    if (refusal) throw new OperationalError(status.configuration, refusal);
+    becomeServerUser(facts);
+    writeResyncRequest(values, request);
+    log(`resync requested; ${restartAdvice(facts)}`);
+    return status.done;
+  },
+};

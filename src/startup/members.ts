@@ -1,0 +1,157 @@
+// Resolves the members: which peers a server surveys, and how it presents itself to them and to the decision. Pure.
+import type { Self } from '../bootstrap/states.ts';
+import type { Survey } from '../bootstrap/wait.ts';
+import { type Ensemble, memberOfOrdinal } from '../ensemble/ensemble.ts';
+import { readNames } from '../ensemble/identity.ts';
+import { hostsInLines, type Roles, rolesInLines, without } from '../ensemble/roles.ts';
+import { memberTexts, serverLine } from '../ensemble/server-lines.ts';
+import type { Facts } from '../generate/facts.ts';
+import { parseConfiguration } from '../membership/configuration.ts';
+import { bootstrapSizeTooLarge, waitingForMembers } from '../membership/problems.ts';
+import { storedLines, storedMembers } from '../membership/stored/lines.ts';
+import type { Wanted } from '../membership/wanted.ts';
+import type { Problem } from '../problem.ts';
+import type { Member } from '../settings/member-list.ts';
+import { spelling } from '../settings/resolve.ts';
+import { isJustRestored } from '../volume/history.ts';
+import { changedAddresses } from '../volume/rules/members.ts';
+import { stateOf, type VolumeState } from '../volume/state.ts';
+
+/** A dynamic ensemble may have grown: these many ordinals after the last known one are probed, and at least the first five. */
+const extraOrdinals = 2;
+const minOrdinals = 5;
+
+/** @param desired undefined before the API server was queried, which an intact member does not wait for */
+export function resolveMembers(facts: Facts, ensemble: Ensemble, desired?: Wanted): Survey {
+  const { myId } = ensemble;
+  const state = stateOf(facts.volume, ensemble);
+  const members = memberTexts(ensemble);
+  const roles = rolesInLines(members, myId);
+  const { committed, pending } = storedLists(facts, state);
+  const last = committed ?? state.last?.members;
+  const stored = storedMembers([...(committed ?? []), ...(pending ?? [])]);
+  const isRenamed = state.content === 'data' && changedAddresses(last ?? [], ensemble) !== undefined;
+  const own = describeVolume(facts, ensemble, state);
+
+  const isDynamic = facts.mode === 'dynamic';
+  const desiredIds = isDynamic && desired?.kind === 'members' ? idsOf(desired.members) : undefined;
+  const listed = state.isChosen && !isDynamic ? roles.voters : idsOf(ensemble.members);
+  // A restore replaces whatever is on the volumes beyond the replicas.
+  const expected = isDynamic && committed ? idsOf(stored) : own.isRestored && desiredIds ? [] : listed;
+  const required = [...expected, ...(desiredIds ?? [])];
+  const known = [...required, ...idsOf(ensemble.members), ...(facts.mode === 'static' ? [] : idsOf(stored))];
+  const lastRoles = last && rolesInLines(last, myId);
+  // A sole voter needs no peer in order to serve, so nothing else would reveal that its volume is stale.
+  const probes = isDynamic && (desired !== undefined || lastRoles?.voters.length === 1);
+  const others = without([...new Set([...known, ...(probes ? nextIds(facts, known) : [])])], [myId])
+    .toSorted((one, other) => one - other)
+    .flatMap(
+      (id) =>
+        memberById(facts, ensemble, id) ?? (isRenamed ? [] : (stored.find((one) => one.id === id) ?? [])),
+    );
+
+  const pendingRoles = pending && rolesInLines(pending, myId);
+  const self: Self = {
+    ...own,
+    roles,
+    last: lastRoles,
+    pending: pendingRoles,
+    standing: standingOf(ensemble, state, committed && lastRoles, pendingRoles),
+    isRenamed,
+    surveyed: idsOf(others),
+    required,
+    knowsDesired: !isDynamic || desired?.kind === 'members' || desired?.kind === 'none',
+    hosts: hostsInLines([
+      ...(last ?? []),
+      ...[...ensemble.members, ...others].map((one) => serverLine(one).join('=')),
+    ]),
+  };
+  const notes = isDynamic && desired ? notesOf(facts, self, desired, others) : [];
+  return { self, others, members, last, clientPort: facts.settings.values.clientPort, notes };
+}
+
+/** The committed member list on the volume, and a newer one that was proposed. */
+function storedLists(
+  { confFolder: { committed, proposal, copy, isForgotten } }: Facts,
+  { hasStoredList }: VolumeState,
+): { readonly committed?: readonly string[]; readonly pending?: readonly string[] } {
+  if (!hasStoredList || committed === undefined) return {};
+  const proposed = parseConfiguration(proposal || copy || '');
+  const isPending = !isForgotten && proposed.version > committed.version;
+  return {
+    committed: storedLines(committed.servers),
+    ...(isPending ? { pending: storedLines(proposed.servers) } : {}),
+  };
+}
+
+type MemberFacts = 'roles' | 'last' | 'standing' | 'surveyed' | 'required' | 'knowsDesired' | 'hosts';
+
+function describeVolume(facts: Facts, ensemble: Ensemble, state: VolumeState): Omit<Self, MemberFacts> {
+  const { history, request, seen } = state;
+  const { ensembleState } = facts.settings.values;
+  const startsOver = ensembleState === 'new' && ensemble.members.length === 1;
+  const withoutData = ensembleState === 'existing' ? 'lost' : startsOver ? 'empty' : state.content;
+  return {
+    id: ensemble.myId,
+    content: state.content === 'data' ? 'data' : withoutData,
+    stage: seen === undefined ? 'waiting' : 'decided',
+    seen: seen ?? [],
+    membershipMode: facts.mode,
+    modes: facts.modes,
+    hasStoredList: state.hasStoredList,
+    isBlank: state.isBlank,
+    identity: state.identity,
+    proposal: state.proposal,
+    epoch: facts.volume.evidence.epoch?.value || 0,
+    startedMs: history && Date.parse(history.started.time),
+    isChosen: state.isChosen,
+    isRestored: state.isChosen && history !== undefined && isJustRestored(history),
+    discardsNewer: request?.discardsNewer,
+    lost: request?.lost,
+    replaces: request?.replaces,
+  };
+}
+
+function standingOf(
+  { myId, members, isJoining }: Ensemble,
+  { hasStoredList }: VolumeState,
+  committed: Roles | undefined,
+  pending: Roles | undefined,
+): Self['standing'] {
+  if (committed === undefined) return hasStoredList || isJoining ? 'unlisted' : 'configured';
+  const observes = !isJoining && members.some(({ id, role }) => id === myId && role === 'observer');
+  const ids = [...committed.voters, ...(pending?.voters ?? []), ...(observes ? committed.observers : [])];
+  return ids.includes(myId) ? 'member' : 'removed';
+}
+
+function nextIds({ settings: { values } }: Facts, known: readonly number[]): readonly number[] {
+  const first = values.ordinalStart + values.idOffset;
+  const length = Math.max(Math.max(...known) - first + 1 + extraOrdinals, minOrdinals);
+  return Array.from({ length }, (_, index) => first + index);
+}
+
+/** The address according to the settings. They take precedence, because a copied volume stores the original's addresses. */
+function memberById({ host, settings }: Facts, { members }: Ensemble, id: number): Member | undefined {
+  const names = readNames(host, settings);
+  const listed = members.find((member) => member.id === id);
+  if (listed || settings.values.members || names.ordinal === undefined) return listed;
+  return memberOfOrdinal(names, id - settings.values.idOffset, 'observer', settings);
+}
+
+function notesOf(
+  { settings }: Facts,
+  self: Self,
+  desired: Wanted,
+  others: readonly Member[],
+): readonly Problem[] {
+  if (!self.knowsDesired || (self.standing === 'unlisted' && !self.isChosen))
+    return [waitingForMembers(desired, others)];
+  if (desired.kind !== 'members' || self.content !== 'empty') return [];
+  const size = self.roles.voters.length + self.roles.observers.length;
+  const replicas = desired.members.length;
+  return replicas < size ? [bootstrapSizeTooLarge(spelling(settings, 'replicas'), size, replicas)] : [];
+}
+
+function idsOf(members: readonly { readonly id: number }[]): readonly number[] {
+  return members.map(({ id }) => id);
+}

@@ -1,0 +1,73 @@
+// The startup pipeline, the same for every membership mode. zk-entrypoint then execs the server.
+import type { MembershipMode } from '../ensemble/started-as.ts';
+import type { Facts } from '../generate/facts.ts';
+import { reread } from '../generate/gather.ts';
+import type { Plan } from '../generate/render.ts';
+import { setDataAside } from '../volume/set-aside.ts';
+import { Hold } from './hold.ts';
+import { resolveMembers } from './members.ts';
+import { repairVolume } from './repair.ts';
+import { surveyAndDecide } from './survey.ts';
+import { checkPeers } from './tls.ts';
+import { Workspace } from './workspace.ts';
+import { acceptRequest, writeOutcome } from './write.ts';
+
+export interface Prepared {
+  readonly plan: Plan;
+  readonly mode: MembershipMode;
+  /** Locked until this process exits; undefined where the file system has no locks. */
+  readonly lockFile: string | undefined;
+}
+
+/** Run the pipeline again, because the volume or the membership mode has changed. */
+interface Again {
+  readonly mode?: MembershipMode;
+}
+
+/** @throws {OperationalError} when the server must not start */
+export async function prepareServer(program: string, gathered: Facts): Promise<Prepared> {
+  const workspace = new Workspace(program);
+  const hold = new Hold(workspace, gathered);
+  // 1. Read the volume.
+  for (let facts = gathered; ; ) {
+    const result = await runStages(workspace, hold, facts).catch(async (error: unknown): Promise<Again> => {
+      await hold.waitOrThrow(error, facts);
+      return {};
+    });
+    if ('plan' in result) return result;
+    facts = reread(facts, result.mode);
+  }
+}
+
+async function runStages(workspace: Workspace, hold: Hold, facts: Facts): Promise<Prepared | Again> {
+  const { program } = workspace;
+
+  // 2. Repair the volume where that is safe, then validate it against the settings.
+  if (await repairVolume(workspace, facts)) return {};
+  const plan = workspace.configure(facts);
+
+  // 3. Resolve the members.
+  const survey = resolveMembers(facts, plan.ensemble);
+
+  // 4. Survey the peers and decide.
+  await hold.release();
+  const decision = await surveyAndDecide(program, facts, plan, survey);
+
+  // 5. Write.
+  if (decision === undefined) return {};
+  switch (decision.kind) {
+    case 'switch-mode':
+      return { mode: decision.mode };
+    case 'accept-request':
+      acceptRequest(program, facts, plan, survey.self);
+      return {};
+    case 'set-aside':
+      setDataAside(program, facts, plan.ensemble.myId, 'the ensemble is being replaced with a backup');
+      return {};
+    default: {
+      const written = writeOutcome(program, facts, plan, decision);
+      await checkPeers(program, written, facts);
+      return { plan: written, mode: facts.mode, lockFile: workspace.lockFile };
+    }
+  }
+}

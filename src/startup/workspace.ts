@@ -1,0 +1,59 @@
+// What a startup does only once, however often the pipeline runs: drop privileges, lock the volume, print each warning.
+import type { Facts } from '../generate/facts.ts';
+import { makePlan } from '../generate/plan.ts';
+import { planOrRefuse, startNotes } from '../generate/refuse.ts';
+import { baseFolders, type Plan } from '../generate/render.ts';
+import { writeConfiguration } from '../generate/write.ts';
+import type { Problem } from '../problem.ts';
+import { dropPrivileges } from '../system/accounts.ts';
+import { makeFolder } from '../system/folders.ts';
+import { logProblems } from '../system/log.ts';
+import { lockVolume } from '../volume/lock.ts';
+
+export class Workspace {
+  readonly program: string;
+  lockFile: string | undefined;
+  readonly #locks: boolean;
+  readonly #printed = new Set<string>();
+  #isOpen = false;
+
+  /** @param locks false for zk-gen-config without --wait, which may run while the server does */
+  constructor(program: string, locks = true) {
+    this.program = program;
+    this.#locks = locks;
+  }
+
+  /**
+   * Creates directories, becomes the server's user and locks the volume. Nothing after this needs root, so a symlink that
+   * this user has planted leads nowhere.
+   */
+  open(facts: Facts, directories = baseFolders(facts)): void {
+    for (const directory of directories) makeFolder(directory, this.#isOpen ? undefined : facts.account);
+    if (this.#isOpen) return;
+    this.#isOpen = true;
+    if (facts.account) dropPrivileges(facts.account);
+    if (!this.#locks) return;
+    const lock = lockVolume(facts.settings.values.dataDir);
+    if ('problem' in lock) logProblems(this.program, [lock.problem]);
+    else this.lockFile = lock.path;
+  }
+
+  /**
+   * Validates the settings and the volume, and writes the configuration and myid.
+   * @throws {OperationalError} with every problem, before anything is written
+   */
+  configure(facts: Facts): Plan {
+    const result = makePlan(facts);
+    const plan = planOrRefuse(this.program, result, facts.settings, (warnings) => this.logOnce(warnings));
+    this.logOnce(startNotes(result));
+    this.open(facts, plan.folders);
+    writeConfiguration(this.program, plan, facts);
+    return plan;
+  }
+
+  logOnce(problems: readonly Problem[]): void {
+    const fresh = problems.filter(({ message }) => !this.#printed.has(message));
+    for (const { message } of fresh) this.#printed.add(message);
+    logProblems(this.program, fresh);
+  }
+}

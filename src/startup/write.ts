@@ -1,0 +1,110 @@
+// Writes startup's decisions to the volume. Each write first verifies that the volume is still what the peers were told.
+import { readlinkSync, renameSync, rmSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import { proposalOf } from '../bootstrap/outcome.ts';
+import type { Self } from '../bootstrap/states.ts';
+import type { StartOutcome } from '../ensemble/start-outcome.ts';
+import type { Facts } from '../generate/facts.ts';
+import { refresh } from '../generate/gather.ts';
+import { makePlan, volumeErrors } from '../generate/plan.ts';
+import { errorsOf, refusalStatus } from '../generate/refuse.ts';
+import { type Plan, renderVolume } from '../generate/render.ts';
+import { writeFiles } from '../generate/write.ts';
+import { writeSecrets } from '../membership/reconfig/secrets.ts';
+import { zooCfgPath } from '../membership/stored/conf-folder.ts';
+import { errorCode, OperationalError, type Problem, status } from '../problem.ts';
+import { hasUsableData } from '../volume/contents.ts';
+import { readLastWrite } from '../volume/last-write.ts';
+import { renderRequest } from '../volume/marker.ts';
+import type { WaitProgress } from '../volume/start.ts';
+import { stateOf } from '../volume/state.ts';
+import type { LastWrite } from '../zookeeper/last-write.ts';
+
+/**
+ * The facts with the volume as it is now.
+ * @throws {OperationalError} when its content has changed, or it is refused
+ */
+export function verifyVolume(facts: Facts, { ensemble }: Plan): Facts {
+  const now = refresh(facts);
+  // Before the volume's problems, which would mislead while data is still being copied to it.
+  if (stateOf(now.volume, ensemble).content !== stateOf(facts.volume, ensemble).content)
+    throw changedVolume(facts);
+  const errors = volumeErrors(now, ensemble);
+  if (errors.length > 0) throw refusalOf(errors);
+  return now;
+}
+
+/** Whether the operator has added, changed or removed a recovery request. */
+export function hasNewRequest(before: Facts, now: Facts, { ensemble }: Plan): boolean {
+  const textOf = ({ volume }: Facts) => {
+    const { request } = stateOf(volume, ensemble);
+    return request && renderRequest({ ...request, voters: undefined });
+  };
+  return textOf(before) !== textOf(now);
+}
+
+export function writeProgress(program: string, facts: Facts, plan: Plan, progress: WaitProgress): void {
+  writeFiles(program, renderVolume(verifyVolume(facts, plan), plan.ensemble, progress).volumeFiles);
+}
+
+export function acceptRequest(program: string, facts: Facts, plan: Plan, self: Self): void {
+  const proposal = proposalOf({ ...self, lastWrite: lastWriteOf(facts) }, facts.newVolumeId, facts.time);
+  writeProgress(program, facts, plan, { kind: 'requested', proposal });
+}
+
+/** @returns why the volume is refused from now on */
+export function leaveBehind(program: string, facts: Facts, plan: Plan, progress: WaitProgress): Error {
+  writeProgress(program, facts, plan, progress);
+  const errors = volumeErrors(refresh(facts), plan.ensemble);
+  return errors.length > 0 ? refusalOf(errors) : changedVolume(facts);
+}
+
+/** @returns the plan that the server starts with */
+export function writeOutcome(program: string, facts: Facts, first: Plan, outcome: StartOutcome): Plan {
+  const result = makePlan(verifyVolume(facts, first), outcome);
+  const { plan } = result;
+  if (plan === undefined) throw refusalOf(errorsOf(result));
+  // java.env publishes the identity, which was not known when the configuration was first written.
+  const changed = plan.files.filter(({ text }, index) => text !== first.files[index]?.text);
+  writeFiles(program, [...changed, ...plan.volumeFiles]);
+  for (const path of plan.removedFiles) rmSync(path, { force: true });
+  if (facts.mode !== 'static') {
+    const { dataDir, confDir } = facts.settings.values;
+    linkTo(zooCfgPath(dataDir), join(confDir, 'zoo.cfg'));
+    writeSecrets(facts.settings, facts.superUser);
+  }
+  return plan;
+}
+
+export function lastWriteOf({ volume, settings }: Facts): LastWrite | undefined {
+  if (!hasUsableData(volume) || volume.lacksLogFolder) return undefined;
+  return readLastWrite(settings.values.dataLogDir, volume.evidence.newestSnapshot);
+}
+
+function refusalOf(errors: readonly Problem[]): OperationalError {
+  return new OperationalError(refusalStatus(errors), errors);
+}
+
+export function changedVolume({ settings: { values } }: Facts): OperationalError {
+  const directories = [...new Set([values.dataDir, values.dataLogDir])].join(' and ');
+  return new OperationalError(status.configuration, {
+    id: 'volume-changed-while-waiting',
+    severity: 'error',
+    subject: directories,
+    message: `${directories} changed while this server was waiting; the state that it reported to its peers is outdated`,
+    fix: 'restart the server',
+  });
+}
+
+/** So that zkCli.sh and operators find zoo.cfg in the configuration directory. */
+function linkTo(target: string, path: string): void {
+  try {
+    if (readlinkSync(path) === target) return;
+  } catch (error) {
+    if (!['ENOENT', 'EINVAL'].includes(errorCode(error))) throw error;
+  }
+  const sibling = `${path}.new`;
+  rmSync(sibling, { force: true });
+  symlinkSync(target, sibling);
+  renameSync(sibling, path);
+}

@@ -1,0 +1,84 @@
+// Sets a volume's data aside, so that the server rejoins as one that has lost its data. Nothing is deleted. An intent file
+// is written first and removed last, so that the next startup completes an interrupted run before it does anything else.
+import { existsSync, readdirSync, renameSync } from 'node:fs';
+import { dirname } from 'node:path';
+import type { MembershipMode } from '../ensemble/started-as.ts';
+import { attemptWrite, readText, removeFile, syncFolder, writeFile } from '../system/files.ts';
+import { logInfo } from '../system/log.ts';
+import { historyPath, markerPath } from './contents.ts';
+import { historyOfLost, renderHistory } from './history.ts';
+
+interface Directories {
+  readonly dataDir: string;
+  readonly dataLogDir: string;
+}
+
+interface Server {
+  readonly settings: { readonly values: Directories };
+  readonly mode: MembershipMode;
+  readonly toolkit: string;
+  readonly time: string;
+}
+
+const intentPath = ({ dataDir }: Directories) => `${dataDir}/zk-set-aside`;
+const requestPath = ({ dataDir }: Directories) => `${dataDir}/zk-resync`;
+const suffix = '.aside-';
+
+export function isSetAsidePending(directories: Directories): boolean {
+  return existsSync(intentPath(directories));
+}
+
+/** The caller holds the volume's lock. Every step can be repeated. */
+export function setDataAside(program: string, server: Server, id: number, reason: string): void {
+  const { settings, mode, toolkit, time } = server;
+  const { dataDir, dataLogDir } = settings.values;
+  const intent = intentPath(settings.values);
+  if (!existsSync(intent)) writeFile(intent, `${time.replace(/[-:.]/g, '')}\n`);
+  const stamp = readText(intent).trim();
+  // A leftover marker would let the empty volume vote.
+  removeFile(markerPath(dataLogDir));
+  removeResyncRequest(settings.values);
+  for (const directory of new Set([dataDir, dataLogDir]))
+    move(`${directory}/version-2`, `${directory}/version-2${suffix}${stamp}`);
+  // The metadata goes with the data that it describes.
+  for (const path of [`${dataDir}/membership`, historyPath(dataDir)]) move(path, `${path}${suffix}${stamp}`);
+  const history = historyOfLost({ id, zookeeper: null, toolkit, time }, mode !== 'static');
+  writeFile(historyPath(dataDir), renderHistory(history));
+  removeFile(intent);
+  logInfo(program, `data set aside in ${setAsideCopies(settings.values).join(', ')}: ${reason}`);
+}
+
+function move(from: string, to: string): void {
+  if (!existsSync(from) || existsSync(to)) return;
+  attemptWrite(from, () => renameSync(from, to));
+  syncFolder(dirname(from));
+}
+
+/** The directories that hold set-aside snapshots and transaction logs. */
+export function setAsideCopies({ dataDir, dataLogDir }: Directories): readonly string[] {
+  return [...new Set([dataDir, dataLogDir])].filter(existsSync).flatMap((directory) =>
+    readdirSync(directory)
+      .filter((name) => name.startsWith(`version-2${suffix}`))
+      .map((name) => `${directory}/${name}`),
+  );
+}
+
+/** What `zk-member resync` leaves for the next startup. */
+interface StoredRequest {
+  readonly ensemble?: string | undefined;
+  readonly force?: boolean | undefined;
+}
+
+export function writeResyncRequest(directories: Directories, { ensemble, force }: StoredRequest): void {
+  writeFile(requestPath(directories), `${force ? 'force' : ensemble ? `ensemble ${ensemble}` : 'resync'}\n`);
+}
+
+export function readResyncRequest(directories: Directories): StoredRequest | undefined {
+  if (!existsSync(requestPath(directories))) return undefined;
+  const [word, ensemble] = readText(requestPath(directories)).trim().split(' ');
+  return { force: word === 'force', ensemble };
+}
+
+export function removeResyncRequest(directories: Directories): void {
+  removeFile(requestPath(directories));
+}
