@@ -84,6 +84,7 @@ export const typedBy: Readonly<Record<string, Readonly<Record<string, readonly s
   },
   'docs/probes.md': { 'The whole ensemble': [containers] },
   'docs/quickstart.md': { Install: [clientSide], Look: [containers] },
+  'docs/repair.md': { Resync: [clientSide] },
   'docs/scaling.md': {
     Dynamic: [scaling, pods, scale, compose],
     'From static to dynamic': [scaling],
