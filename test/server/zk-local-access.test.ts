@@ -143,7 +143,8 @@ describe('with --sasl', () => {
       zookeeper.ssl.keyStore.location=DIR/tls/client/keystore.pem
       zookeeper.ssl.keyStore.type=PEM
       zookeeper.ssl.trustStore.location=DIR/tls/client/ca.crt
-      zookeeper.ssl.trustStore.type=PEM"
+      zookeeper.ssl.trustStore.type=PEM
+      zookeeper.ssl.enabledProtocols=TLSv1.3,TLSv1.2"
     `);
   });
 });

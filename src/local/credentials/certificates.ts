@@ -159,6 +159,8 @@ function renderClientProperties({ ca, keyStore }: ClientCertificates): string {
     'zookeeper.ssl.keyStore.type=PEM',
     `zookeeper.ssl.trustStore.location=${ca}`,
     'zookeeper.ssl.trustStore.type=PEM',
+    // By default, a 3.9.3 client and a 3.8.0 server have no protocol in common.
+    'zookeeper.ssl.enabledProtocols=TLSv1.3,TLSv1.2',
     '',
   ].join('\n');
 }
