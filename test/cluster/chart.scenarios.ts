@@ -7,7 +7,7 @@ import { checkout, Namespace } from './kubectl.ts';
 import { scenario } from './scenario.ts';
 
 const guide = 'docs/kubernetes.md';
-const pods = ['zk-zookeeper-0', 'zk-zookeeper-1', 'zk-zookeeper-2'];
+const pods = ['zk-0', 'zk-1', 'zk-2'];
 
 /** The programs by their names, as the documents and the notes call them. */
 const withPrograms = (commands: string) =>
@@ -23,7 +23,7 @@ function commandsIn(notes: string): readonly string[] {
 }
 
 describe('the chart', () => {
-  const [, install = ''] = blocksOf(guide, 'Install');
+  const [install = ''] = blocksOf(guide, 'Install');
   const [installCommand = '', testCommand = ''] = install.split(/^(?=helm -n)/m);
   let namespace: Namespace;
   beforeAll(async () => {
@@ -50,7 +50,7 @@ describe('the chart', () => {
       'the last pod to be refused',
       async () =>
         /warning\[unknown-variable\]: ZK_TICKTIME[\s\S]*error\[warnings-refused\]/.test(
-          await namespace.kubectl('describe', 'pod', 'zk-zookeeper-2'),
+          await namespace.kubectl('describe', 'pod', 'zk-2'),
         ),
       120_000,
     );

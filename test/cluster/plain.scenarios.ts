@@ -42,7 +42,7 @@ async function untilReplaced(names: readonly string[], work: () => Promise<unkno
 scenario('install', async () => {
   const [overlay = ''] = blocksOf(guide, 'Install', 'yaml');
   namespace.write('kustomization.yaml', namespace.here(overlay));
-  const [install = ''] = blocksOf(guide, 'Install');
+  const [, install = ''] = blocksOf(guide, 'Install');
   const start = Date.now();
   // The namespace is there: the suite makes it, with the Pod Security Standard.
   await namespace.type(install.replace(/^kubectl create namespace .*$/m, ''));
@@ -119,7 +119,7 @@ describe('under a writer and a reader', () => {
       );
       expect(await namespace.isReady('zk-0')).toBe(true);
       expect(await namespace.isReady('zk-1')).toBe(true);
-      await namespace.type(linesOf(guide, 'Update', 'kubectl')[1] ?? '');
+      await namespace.type(linesOf(guide, 'Roll back', 'kubectl')[0] ?? '');
     }),
   );
 

@@ -140,14 +140,14 @@ describe('a static list', () => {
 });
 
 describe('helm upgrade', () => {
-  const [, install = ''] = blocksOf(guide, 'Install');
+  const [install = ''] = blocksOf(guide, 'Install');
   const [installCommand = ''] = install.split(/^(?=helm -n)/m);
   let ensemble: Ensemble;
   beforeAll(async () => {
     const namespace = await Namespace.create('upgrade', 'restricted');
     await namespace.type(`helm() { ${helm} "$@"; }\n${installCommand.trimEnd()} `);
-    await namespace.untilReady([0, 1, 2].map((ordinal) => `zk-zookeeper-${ordinal}`));
-    ensemble = { namespace, traffic: await Traffic.create(namespace), name: 'zk-zookeeper' };
+    await namespace.untilReady([0, 1, 2].map((ordinal) => `zk-${ordinal}`));
+    ensemble = { namespace, traffic: await Traffic.create(namespace), name: 'zk' };
   });
   afterAll(() => ensemble.namespace[Symbol.asyncDispose]());
 

@@ -19,6 +19,7 @@ const clientSide = 'test/kubernetes/documents.test.ts';
 const plain = 'test/cluster/plain.scenarios.ts';
 const chart = 'test/cluster/chart.scenarios.ts';
 const scaling = 'test/cluster/scaling.scenarios.ts';
+const lifecycle = 'test/cluster/lifecycle.scenarios.ts';
 const otherChart = 'test/cluster/other-chart.scenarios.ts';
 
 /** By page and heading: for each block of `sh` or `console` its test, or the reason why it has none. */
@@ -54,13 +55,15 @@ export const typedBy: Readonly<Record<string, Readonly<Record<string, readonly s
     'Restricted containers': [containers, containers],
   },
   'docs/kubernetes.md': {
-    Install: ['takes a registry, or a cluster of kind', plain, chart],
+    Install: ['takes a registry, or a cluster of kind', chart, plain],
     Verify: [containers, programs],
-    Update: [plain],
+    Update: [lifecycle],
+    'Roll back': [plain],
+    'Expand the volumes': [clientSide],
     'Drain a node': [clientSide],
-    'A refused volume': [clientSide],
+    'Inspect a volume': [clientSide],
     TLS: [clientSide, chart, chart, clientSide],
-    'Go back, uninstall': [clientSide],
+    Uninstall: [clientSide, clientSide],
   },
   'docs/local.md': {
     '': [installed],

@@ -1,0 +1,120 @@
+// The life of one Helm release under a writer: each upgrade followed by a rollback, then uninstall and reinstall.
+import { cpSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import { afterAll, beforeAll, describe, expect } from 'vitest';
+import { blocksOf, linesOf } from '../support/documents/blocks.ts';
+import { chart } from '../support/kubernetes/kubernetes.ts';
+import { checkout } from './kubectl.ts';
+import { Release } from './release.ts';
+import { scenario, secondsSince } from './scenario.ts';
+
+const guide = 'docs/kubernetes.md';
+
+describe('a Helm release', () => {
+  let release: Release;
+  beforeAll(async () => {
+    release = await Release.create('lifecycle');
+    const earlier = join(release.namespace.folder, 'earlier');
+    cpSync(chart, earlier, { recursive: true });
+    cpSync(join(checkout, 'test/kubernetes/released-values/da00a23.yaml'), join(earlier, 'values.yaml'));
+    await release.run(`helm install zk ${earlier} -f values.yaml --set membership=static`, 3);
+  });
+  afterAll(() => release.namespace[Symbol.asyncDispose]());
+
+  const upgradeAndRollBack = (values: string, servers: number) =>
+    release.underWriter(3, async () => {
+      await release.upgrade(values, servers);
+      await release.run('helm rollback zk', 3);
+    });
+
+  scenario('reuse-values', () =>
+    release.underWriter(3, async () => {
+      await release.run(`helm upgrade zk ${chart} --reuse-values`, 3);
+      await release.run('helm rollback zk', 3);
+    }),
+  );
+
+  scenario('rollback-mode-and-size', () =>
+    release.underWriter(3, async () => {
+      await release.upgrade('membership=dynamic', 3);
+      await release.upgrade('servers=5', 5);
+      await release.run('helm rollback zk 1', 3);
+    }),
+  );
+
+  scenario('rollback-static', async () => {
+    await release.upgrade('membership=dynamic', 3);
+    return upgradeAndRollBack('membership=static', 3);
+  });
+
+  scenario('rollback-size', () => upgradeAndRollBack('servers=5', 5));
+
+  scenario('backup-pvc', () =>
+    release.underWriter(3, async () => {
+      const { namespace } = release;
+      await namespace.kubectl('apply', '-f', `${checkout}/deploy/kubernetes/components/backup/claim.yaml`);
+      await release.upgrade('backup.enabled=true,backup.claimName=zk-backups', 3);
+      await namespace.kubectl('create', 'job', 'backup-now', '--from=cronjob/zk-backup');
+      await namespace.kubectl('wait', '--for=condition=Complete', 'job/backup-now', '--timeout=2m');
+      await namespace.kubectl('delete', 'pvc/data-zk-0', 'pod/zk-0', '--timeout=3m');
+      await release.run('helm rollback zk', 3);
+    }),
+  );
+
+  // What helm template renders when bootstrapServers is not pinned.
+  scenario('rollback-template-and-size', () => upgradeAndRollBack('servers=1,bootstrapServers=1', 1));
+
+  scenario('storage', async () => {
+    const history = await release.type('helm history zk');
+    await expect(release.upgrade('storage=20Gi', 3)).rejects.toThrow('--cascade=orphan');
+    expect(await release.type('helm history zk')).toBe(history);
+    const uid = await release.namespace.uidOf('zk-2');
+    const measured = await release.underWriter(3, async () => {
+      await release.type(linesOf(guide, 'Expand the volumes', 'kubectl -n zookeeper delete').join('\n'));
+      await release.upgrade('storage=20Gi,membership=dynamic,bootstrapServers=3', 3);
+    });
+    expect(await release.namespace.uidOf('zk-2')).toBe(uid);
+    return { ...measured, note: 'no failed revision, no pod restarted; the PVCs were not expanded' };
+  });
+
+  scenario('reinstall', async () => {
+    let note = '';
+    const measured = await release.underWriter(3, async () => {
+      const start = Date.now();
+      await release.type('helm uninstall zk');
+      await release.untilPods(0);
+      note = `pods gone ${secondsSince(start)} s after helm uninstall`;
+      await release.run(`helm install zk ${chart} -f values.yaml`, 3);
+    });
+    return { ...measured, note };
+  });
+});
+
+scenario('rollback-rejected', async () => {
+  const release = await Release.create('rejected');
+  await using _ = release.namespace;
+  await release.run(`helm install zk ${chart} -f values.yaml --set membership=static,servers=1`, 1);
+  await release.type(`helm upgrade zk ${chart} -f values.yaml --set updateStrategy.type=OnDelete`);
+  await release.run('kubectl delete pod zk-0', 3);
+  return await release.underWriter(3, async () => {
+    await expect(release.type('helm rollback zk 1')).rejects.toThrow('would lose the quorum');
+    await release.run('helm rollback zk', 3);
+    expect(await release.type('helm status zk')).toContain('STATUS: deployed');
+  });
+});
+
+scenario('kustomize-static', async () => {
+  const release = await Release.create('to-static');
+  await using namespace = release.namespace;
+  symlinkSync(checkout, join(namespace.folder, 'zk-bootstrap'));
+  const overlay = namespace.here(blocksOf(guide, 'Install', 'yaml')[0] ?? '');
+  namespace.write('kustomization.yaml', overlay);
+  await release.run('kubectl apply -k .', 3);
+  namespace.write(
+    'kustomization.yaml',
+    overlay.replace('components/metrics', 'components/static-membership'),
+  );
+  return await release.underWriter(3, () =>
+    release.run('kubectl apply -k . && kubectl delete serviceaccount,role,rolebinding zk', 3),
+  );
+});
