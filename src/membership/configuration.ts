@@ -26,8 +26,15 @@ export function parseConfiguration(text: string, version = 0n): Configuration {
  * ensemble has.
  */
 export function isSameOrNext(one: Configuration, next: Configuration): boolean {
-  if (one.version === next.version) return renderServers(one.servers) === renderServers(next.servers);
-  return one.version < next.version && [...one.servers].some(([id, line]) => next.servers.get(id) === line);
+  const common = [...one.servers].filter(
+    ([id, line]) => withoutClientAddress(next.servers.get(id) ?? '') === withoutClientAddress(line),
+  ).length;
+  if (one.version === next.version) return common === one.servers.size && common === next.servers.size;
+  return one.version < next.version && common > 0;
+}
+
+export function withoutClientAddress(line: string): string {
+  return line.replace(/;.*/, '');
 }
 
 /** The text of a file of the server; its name has the version. */

@@ -18,7 +18,7 @@ async function untilMembers(server: NamespacedServer, ids: string): Promise<void
     async () => {
       const reply = await ask({ host: server.address, port: 2181, word: 'conf', timeoutMs: 1_000 });
       const text = reply.kind === 'answer' ? reply.text : '';
-      found = [...text.matchAll(/^server\.(\d+)=\S*:participant;/gm)].map(([, id]) => id).join();
+      found = [...text.matchAll(/^server\.(\d+)=\S*:participant\b/gm)].map(([, id]) => id).join();
       return found === ids;
     },
     120_000,

@@ -59,6 +59,11 @@ describe.skipIf(!isRoot)('pods with dynamic membership, which need root for thei
       expect(tried, name).toMatchObject({ exitCode: 1, stderr: expect.stringContaining('waiting: ') });
       expect((await set.stateOf(first))?.ids, name).toEqual([1, 2]);
     }
+    // A pod that only restarts completes a scale-down first, while its vote is still available.
+    set.answer = () => undefined;
+    set.replicas = 1;
+    expect(await set.member(first, ['leave'])).toMatchObject({ exitCode: 0 });
+    expect((await set.stateOf(first))?.ids).toEqual([1]);
   });
 
   it('a pod that was killed before it could leave is settled by hand', { timeout }, async () => {
@@ -148,8 +153,8 @@ describe.skipIf(!isRoot)('pods with dynamic membership, which need root for thei
     for (const pod of added) pod.signal('SIGSTOP');
     const password = readFileSync(join(only.folder, 'conf/zk-member/password'), 'utf8').trim();
     const session = await openSession({ host: only.address, port: 2181, password, timeoutMs: 2_000 });
-    const join23 = added.map(({ id, host }) => `server.${id}=${host}:2888:3888:participant;2181`);
-    const change = session.reconfigure({ join: join23, leave: [], from: -1n });
+    const servers = new Map(set.pods.map(({ id, host }) => [id, `${host}:2888:3888:participant`]));
+    const change = session.reconfigure({ servers, from: -1n });
     await expect(change).rejects.toMatchObject({ code: 'ConnectionLoss' });
     expect(readFileSync(proposalPath(dataDirOf(only)), 'utf8')).toContain('server.3=');
     await Promise.all(set.pods.map((pod) => pod.end('SIGKILL')));
@@ -181,7 +186,7 @@ describe.skipIf(!isRoot)('pods with dynamic membership, which need root for thei
     const untilServing = () =>
       until('zk-member to find its server, with the address of its first start', async () => {
         const { stdout } = await set.member(only, ['status', '--json']);
-        return stdout.includes('"from": "server"') && stdout.includes(':2888:3888:participant;');
+        return stdout.includes('"from": "server"') && stdout.includes(':2888:3888:participant');
       });
     set.start(only, ['--client-port=2182']);
     await untilServing();

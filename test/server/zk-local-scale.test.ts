@@ -78,7 +78,7 @@ it('all servers vote as soon as it is done', async () => {
     for (const { ports } of servers) {
       const reply = await ask({ host: '127.0.0.1', port: ports.client, word: 'conf', timeoutMs: 5_000 });
       const text = reply.kind === 'answer' ? reply.text : '';
-      expect(text.match(/^server\.\d+=.*:participant;/gm)).toHaveLength(size);
+      expect(text.match(/^server\.\d+=.*:participant\b/gm)).toHaveLength(size);
     }
   }
 });

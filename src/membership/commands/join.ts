@@ -13,9 +13,9 @@ import type { Subcommand } from './subcommand.ts';
 const patienceMs = 10_000;
 
 export const join: Subcommand = {
-  about: 'Add this server to the members when it serves; zk-entrypoint runs it beside the server',
+  about: 'Add this server to the ensemble once it has synced (run by zk-entrypoint)',
   details:
-    'Waits until this server serves, adds it together with the other wanted members that serve, removes members that are not wanted any more, and ends. It ends as well when the server ends, or leaves.',
+    'Waits until this server is serving, adds it along with any other desired members that are serving, removes members that are no longer desired, and exits. It also exits if the server stops or leaves.',
   options: {},
   async run(own) {
     const isEnded = watchServer();

@@ -1,115 +1,127 @@
-// zk-member leave: removes this server from the members before it is stopped for good, as the preStop hook of a pod or by
-// hand. The removal holds also when the server is killed afterwards.
-
+// zk-member leave: removes this server from the ensemble before it stops permanently, as a preStop hook or by hand.
 import { status } from '../../problem.ts';
 import { logInfo } from '../../system/log.ts';
 import { deadlineAfter, poll } from '../../system/poll.ts';
-import { roleOf } from '../configuration.ts';
+import { roleOf, type Servers } from '../configuration.ts';
 import { type OwnServer, openOwnSession } from '../own-server.ts';
-import { type ChangeOptions, changeMembers } from '../reconfig/change.ts';
+import { changeMembers } from '../reconfig/change.ts';
 import { passingCode } from '../reconfig/failures.ts';
 import { markLeaving, unmarkLeaving, waitForTurn } from '../reconfig/secrets.ts';
 import { ownConfiguration, ownServing } from '../reconfig/serving.ts';
 import { readConfFolder } from '../stored/read.ts';
-import { wantedMembers } from '../wanted.ts';
+import { type Wanted, wantedMembers } from '../wanted.ts';
 import type { Subcommand } from './subcommand.ts';
 import { readTimeout, timeoutOption } from './timeout.ts';
 
-const retryMs = 300;
-/** How long a server that does not serve may still come to serve, and be added. */
+const intervalMs = 300;
+/** How long a server that is not serving may still start to serve and be added. */
 const outsideMs = 5_000;
+/** A deleted ServiceAccount or blocked egress does not recover, and would delay every pod termination. */
+const apiServerMs = 8_000;
+/** How long a restart is delayed for a scale-down in progress. */
+const scaleDownMs = 20_000;
 
 export const leave: Subcommand = {
-  about: 'Take this server out of the members before it is stopped for good; for preStop',
+  about: 'Remove this server from the ensemble before it stops permanently (preStop hook)',
   details:
-    'In a pod the replicas of its StatefulSet decide: when they include this pod, it only restarts, and stays a member. Anywhere else the command itself is the decision. Afterwards the other servers go on without this one, which can be stopped; a later start joins again.',
+    'In a pod, the server leaves only if its ordinal is beyond the StatefulSet replicas. Otherwise it completes any scale-down in progress and stays a member. Outside Kubernetes, the server always leaves. It rejoins the next time it starts.',
   options: { timeout: timeoutOption('45') },
   async run(own, options) {
-    const { settings } = own.pod;
     const deadlineMs = deadlineAfter(readTimeout(options, 45));
-    const say = (text: string) => logInfo(own.program, text);
-    const reason = await whyStaying(own, deadlineMs);
-    if (reason !== undefined) {
-      say(`server ${own.myId} stays a member: ${reason}`);
-      return status.done;
-    }
-    // Otherwise zk-member join, which runs since the start, would add this server again.
-    markLeaving(settings);
-    if (await isOutside(own)) {
-      say(`server ${own.myId} was no member yet and can be stopped`);
-      return status.done;
-    }
-    const hasTurn = await waitForTurn(settings, deadlineMs);
-    if (hasTurn && (await untilLeft(own, deadlineMs, say))) {
-      say(`server ${own.myId} is no member any more and can be stopped`);
-      return status.done;
-    }
-    unmarkLeaving(settings);
-    say(`server ${own.myId} is still a member: the other servers could not go on without it in time`);
-    return status.unhealthy;
+    if (!own.pod.host.isPod) return removeSelf(own, deadlineMs);
+    const wanted = await queryWanted(own, Math.min(deadlineMs, deadlineAfter(apiServerMs)));
+    if (wanted.kind !== 'members')
+      return stay(own, 'why' in wanted ? wanted.why : 'the desired number of replicas is unknown');
+    const ids = wanted.members.map(({ id }) => id);
+    if (!ids.includes(own.myId)) return removeSelf(own, deadlineMs);
+    if (!wanted.isShared) await completeScaleDown(own, ids, Math.min(deadlineMs, deadlineAfter(scaleDownMs)));
+    return stay(own, 'this is a restart');
   },
 };
 
-/** Why this server is not to leave; undefined when it is. */
-async function whyStaying({ pod, myId }: OwnServer, deadlineMs: number): Promise<string | undefined> {
-  if (!pod.host.isPod) return undefined;
-  let failure = '';
-  const query = async () => {
-    const wanted = await wantedMembers(pod);
-    if (wanted.kind !== 'unknown') return wanted;
-    failure = wanted.why;
-    return undefined;
+function stay({ program, myId }: OwnServer, reason: string): number {
+  logInfo(program, `server ${myId} stays a member: ${reason}`);
+  return status.done;
+}
+
+/** The desired members, or the last failure at the deadline. */
+async function queryWanted({ pod }: OwnServer, deadlineMs: number): Promise<Wanted> {
+  let wanted: Wanted = { kind: 'none' };
+  const isKnown = async () => {
+    wanted = await wantedMembers(pod);
+    return wanted.kind !== 'unknown';
   };
-  const wanted = await poll(query, { deadlineMs, intervalMs: retryMs });
-  if (wanted === undefined) return failure;
-  switch (wanted.kind) {
-    case 'none':
-      return 'nothing tells how many replicas there are to be';
-    case 'ending':
-      return wanted.why;
-    case 'members':
-      return wanted.members.some(({ id }) => id === myId) ? 'it is wanted, so this is a restart' : undefined;
-  }
+  await poll(isKnown, { deadlineMs, intervalMs });
+  return wanted;
 }
 
 /**
- * Whether this server has not become a member yet: it does not serve, so no server can have added it, and its volume does
- * not list it.
+ * When one update changes both the replicas and the pod template, as a rollback does, Kubernetes restarts a pod while
+ * others are leaving. They may need its vote, and it must not restart with the old members on its volume.
  */
+async function completeScaleDown(
+  own: OwnServer,
+  wanted: readonly number[],
+  deadlineMs: number,
+): Promise<void> {
+  const hasSurplus = [...storedServers(own).keys()].some((id) => !wanted.includes(id));
+  if (hasSurplus) await removeMembers(own, [], deadlineMs);
+}
+
+async function removeSelf(own: OwnServer, deadlineMs: number): Promise<number> {
+  const { program, myId, pod } = own;
+  // Otherwise zk-member join, which runs alongside the server, would add it again.
+  markLeaving(pod.settings);
+  if (await isOutside(own)) {
+    logInfo(program, `server ${myId} has not joined the ensemble and can be stopped`);
+    return status.done;
+  }
+  // Even if it is desired again by now: it rejoins at its next start.
+  if ((await waitForTurn(pod.settings, deadlineMs)) && (await removeMembers(own, [myId], deadlineMs))) {
+    logInfo(program, `server ${myId} has left the ensemble and can be stopped`);
+    return status.done;
+  }
+  unmarkLeaving(pod.settings);
+  logInfo(program, `server ${myId} is still a member: timed out waiting for a quorum without it`);
+  return status.unhealthy;
+}
+
+function storedServers({ pod }: OwnServer): Servers {
+  return readConfFolder(pod.settings.values.dataDir).committed?.servers ?? new Map();
+}
+
+/** Whether this server never joined: its volume does not list it, and no peer adds a server that is not serving. */
 async function isOutside(own: OwnServer): Promise<boolean> {
   const mayBeMember = async () => {
-    const line = readConfFolder(own.pod.settings.values.dataDir).committed?.servers.get(own.myId);
-    const isListed = line !== undefined && roleOf(line) === own.role;
-    return isListed || (await ownServing(own)) !== undefined;
+    const line = storedServers(own).get(own.myId);
+    return (line !== undefined && roleOf(line) === own.role) || (await ownServing(own)) !== undefined;
   };
-  return !(await poll(mayBeMember, { deadlineMs: deadlineAfter(outsideMs), intervalMs: retryMs }));
+  return !(await poll(mayBeMember, { deadlineMs: deadlineAfter(outsideMs), intervalMs }));
 }
 
-async function untilLeft(own: OwnServer, deadlineMs: number, say: (text: string) => void): Promise<boolean> {
-  const options: ChangeOptions = {
-    // Also when it is wanted again by now: its next start joins again.
-    removed: [own.myId],
-    adds: 'none',
-    patienceMs: 0,
-    deadlineMs,
-    isOver: () => false,
-    say,
-  };
-  const hasLeft = async () => (await changeMembers(own, options)) && isConfirmed(own);
-  return (await poll(hasLeft, { deadlineMs, intervalMs: retryMs })) ?? false;
+/** Removes `removed` and every member that is no longer desired. False at the deadline. */
+async function removeMembers(
+  own: OwnServer,
+  removed: readonly number[],
+  deadlineMs: number,
+): Promise<boolean> {
+  const say = (text: string) => logInfo(own.program, text);
+  const options = { removed, adds: 'none', patienceMs: 0, deadlineMs, isOver: () => false, say } as const;
+  const isRemoved = async () => (await changeMembers(own, options)) && isConfirmed(own, removed);
+  return (await poll(isRemoved, { deadlineMs, intervalMs })) ?? false;
 }
 
 /**
- * Whether the other servers go on without this one. A new session is a write, and a leader that was removed commits no
- * write after that. So when a session opens, a leader of the new configuration has that configuration on its volume.
+ * Opening a session is a write, and a removed leader commits no more writes. So if a session opens, a leader of the new
+ * configuration has that configuration on its volume.
  */
-async function isConfirmed(own: OwnServer): Promise<boolean> {
+async function isConfirmed(own: OwnServer, removed: readonly number[]): Promise<boolean> {
   try {
     const session = await openOwnSession(own);
     try {
       await session.sync();
       const configuration = await ownConfiguration(own);
-      return configuration !== undefined && !configuration.servers.has(own.myId);
+      return configuration !== undefined && !removed.some((id) => configuration.servers.has(id));
     } finally {
       await session.close();
     }

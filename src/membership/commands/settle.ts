@@ -12,11 +12,11 @@ import type { Subcommand } from './subcommand.ts';
 import { readTimeout, timeoutOption } from './timeout.ts';
 
 export const settle: Subcommand = {
-  about: 'Make the members the wanted ones now, or remove a server that is lost for good',
+  about: 'Reconcile the members now, or remove a permanently lost server',
   details:
-    'Run it in any member that serves. It removes members that are not wanted any more, such as one that was killed before it could leave, and adds wanted ones that serve. Where nobody tells the wanted members, it removes those of --remove alone.',
+    'Run it on any serving member. It adds desired members that are serving and removes members that are no longer desired, such as a pod that was killed before it could leave. If no StatefulSet or member list defines the desired members, only the IDs passed to --remove are removed.',
   options: {
-    remove: { about: 'Members to remove, by id, separated by commas', value: 'ID' },
+    remove: { about: 'Comma-separated server IDs to remove', value: 'ID' },
     timeout: timeoutOption('60'),
   },
   async run(own, options) {
@@ -25,9 +25,7 @@ export const settle: Subcommand = {
     const say = (text: string) => logInfo(own.program, text);
     if (removed.length > 0) refuseWanted(await wantedMembers(own.pod), removed);
     if (!(await waitForTurn(own.pod.settings, deadlineMs))) {
-      say(
-        'another zk-member beside this server is still about to change the members; its log says what it waits for',
-      );
+      say('another zk-member process is changing the members through this server; see the server log');
       return status.unhealthy;
     }
     const isDone = await changeMembers(own, {
@@ -38,7 +36,7 @@ export const settle: Subcommand = {
       isOver: () => false,
       say,
     });
-    say(isDone ? 'the members are settled' : 'the members could not be settled in time');
+    say(isDone ? 'the members are settled' : 'timed out settling the members');
     return isDone ? status.done : status.unhealthy;
   },
 };

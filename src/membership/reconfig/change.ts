@@ -1,13 +1,15 @@
 // Looks at the members and changes them, step by step, until they are the wanted ones.
 import { poll } from '../../system/poll.ts';
+import { inFormatOf } from '../client-addresses.ts';
 import {
   type Configuration,
   isSameOrNext,
+  lineOf,
   membersIn,
   type Servers,
   type WantedMember,
 } from '../configuration.ts';
-import { joiningLine, memberOf, type OwnServer, openOwnSession } from '../own-server.ts';
+import { memberOf, type OwnServer, openOwnSession } from '../own-server.ts';
 import { readConfFolder } from '../stored/read.ts';
 import { wantedMembers } from '../wanted.ts';
 import { passingCode } from './failures.ts';
@@ -49,7 +51,7 @@ export async function changeMembers(own: OwnServer, options: ChangeOptions): Pro
     if (serving === undefined) {
       patientUntilMs = elapsedMs + options.patienceMs;
       const why = elapsedMs > servedMs + electedMs ? await findStranded(own) : undefined;
-      say(why === undefined ? 'waiting until this server serves' : `waiting: ${why}`);
+      say(why === undefined ? 'waiting for this server to start serving' : `waiting: ${why}`);
       return undefined;
     }
     servedMs = elapsedMs;
@@ -58,7 +60,7 @@ export async function changeMembers(own: OwnServer, options: ChangeOptions): Pro
       if (step.kind === 'done') return 'done';
       say(step.kind === 'wait' ? `waiting: ${step.why}` : changeText(step));
     } catch (error) {
-      say(`looking again after ${passingCode(error, `${own.host}:${own.port}`)}`);
+      say(`retrying after ${passingCode(error, `${own.host}:${own.port}`)}`);
     }
     return undefined;
   };
@@ -88,7 +90,7 @@ async function look(
   try {
     await session.sync();
     const configuration = await newestConfiguration(own);
-    if (configuration === undefined) return { kind: 'wait', why: 'this server does not serve any more' };
+    if (configuration === undefined) return { kind: 'wait', why: 'this server stopped serving' };
     const { servers: committed, version } = configuration;
     const wanted = await membersToBe(own, committed, options.removed);
     if ('why' in wanted) return { kind: 'wait', why: wanted.why };
@@ -96,10 +98,10 @@ async function look(
     const serves = await readyAmong(own, membersToAdd(members), configuration, epoch);
     const step = plan({ ...members, serves, isPatient });
     if (step.kind === 'change') {
-      const join = step.join
-        .flatMap((one) => memberOf(own, one) ?? [])
-        .map((member) => joiningLine(own, member));
-      await session.reconfigure({ join, leave: step.leave, from: version });
+      const servers = new Map([...committed].filter(([id]) => !step.leave.includes(id)));
+      for (const member of step.join.flatMap((one) => memberOf(own, one) ?? []))
+        servers.set(member.id, inFormatOf(committed, lineOf(member, own.pod.settings.values)));
+      await session.reconfigure({ servers, from: version });
     }
     return step;
   } finally {

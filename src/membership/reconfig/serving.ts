@@ -1,4 +1,6 @@
 // Which members serve, in which epoch, and with which configuration.
+import { once } from 'node:events';
+import { connect } from 'node:net';
 import { parseServerLine } from '../../settings/server-line.ts';
 import type { Reply } from '../../zookeeper/server-reply.ts';
 import { readServerFacts, readTransactionId } from '../../zookeeper/server-reply.ts';
@@ -83,9 +85,34 @@ async function askMember(own: OwnServer, wanted: WantedMember, word: string): Pr
 export async function isGone(own: OwnServer, line: string): Promise<boolean> {
   const server = parseServerLine(line);
   if (server === undefined) return false;
-  const port = server.client?.port ?? own.port;
-  const { kind } = await own.ask({ host: server.host, port, word: 'srvr', timeoutMs: questionMs });
+  const { host, client, electionPort } = server;
+  if (client === undefined) {
+    // Its client port may differ from ours, but a running server always listens on its election port.
+    if (!(await isClosed(host, electionPort))) return false;
+    // On a shared host, another member would answer.
+    if (own.pod.settings.values.members?.some((member) => member.host === host)) return true;
+  }
+  const { kind } = await own.ask({
+    host,
+    port: client?.port ?? own.port,
+    word: 'srvr',
+    timeoutMs: questionMs,
+  });
   return kind === 'refused' || kind === 'unreachable';
+}
+
+/** Disconnects immediately, because an idle connection blocks ZooKeeper's election listener. */
+async function isClosed(host: string, port: number): Promise<boolean> {
+  const signal = AbortSignal.timeout(questionMs);
+  const socket = connect({ host, port });
+  try {
+    await once(socket, 'connect', { signal });
+    return false;
+  } catch {
+    return !signal.aborted;
+  } finally {
+    socket.destroy();
+  }
 }
 
 function configurationIn(reply: Reply): Configuration | undefined {

@@ -12,9 +12,8 @@ export interface SessionOptions {
 }
 
 export interface Change {
-  /** Server lines with `server.N=`. */
-  readonly join: readonly string[];
-  readonly leave: readonly number[];
+  /** The complete new member list, by ID. The incremental form of reconfig rejects lines without a client address. */
+  readonly servers: ReadonlyMap<number, string>;
   /** The version that the change is made from; ZooKeeper refuses it when another one is committed. */
   readonly from: bigint;
 }
@@ -58,9 +57,9 @@ export async function openSession({ host, port, password, timeoutMs }: SessionOp
     async sync() {
       await request(requests.sync, [{ text: '/' }]);
     },
-    async reconfigure({ join, leave, from }) {
-      const lists = [join, leave].map((list) => ({ text: list.length > 0 ? list.join(',') : null }));
-      await request(requests.reconfig, [...lists, { text: null }, { long: from }]);
+    async reconfigure({ servers, from }) {
+      const members = [...servers].map(([id, line]) => `server.${id}=${line}`).join(',');
+      await request(requests.reconfig, [{ text: null }, { text: null }, { text: members }, { long: from }]);
     },
     async close() {
       await request(requests.close, []).catch(() => {});

@@ -1,5 +1,6 @@
 // A member of an ensemble as zk-member sees it: it answers srvr and conf, and takes changes of the members like a server, or
 // refuses them with the codes that a test wants.
+import { serverValues } from '../../../src/settings/server-line.ts';
 import { type Packet, writePacket } from '../../../src/zookeeper/wire/packets.ts';
 import { type FakeServer, fakeServer } from './fake-server.ts';
 
@@ -24,23 +25,22 @@ export async function fakeMember({
   version: first = 0x100000000n,
   codes = [],
 }: Behavior): Promise<FakeMember> {
-  const servers = new Map(given);
+  let servers = given;
   const left = [...codes];
   const changes: string[] = [];
   let version = first;
   const text = () =>
     `${[...servers].map(([id, line]) => `server.${id}=${line}\n`).join('')}version=${version.toString(16)}`;
 
-  const change = (joining: string, leaving: string, from: bigint): number => {
-    const parts = [joining && `+${joining}`, leaving && `-${leaving}`, `from ${from.toString(16)}`];
-    changes.push(parts.filter((part) => part !== '').join(' '));
+  const change = (members: string, from: bigint): number => {
+    const next = serverValues(members.split(','));
+    const added = [...next].filter(([id, line]) => servers.get(id) !== line);
+    const removed = [...servers.keys()].filter((id) => !next.has(id));
+    const parts = [...added.map(([id, line]) => `+server.${id}=${line}`), ...removed.map((id) => `-${id}`)];
+    changes.push([...parts, `from ${from.toString(16)}`].join(' '));
     const code = left.shift() ?? 0;
     if (code !== 0) return code;
-    for (const line of joining === '' ? [] : joining.split(',')) {
-      const [, id, server = ''] = /^server\.(\d+)=(.*)$/.exec(line) ?? [];
-      servers.set(Number(id), server);
-    }
-    for (const id of leaving === '' ? [] : leaving.split(',')) servers.delete(Number(id));
+    servers = next;
     version += 1n;
     return 0;
   };
@@ -59,8 +59,8 @@ export async function fakeMember({
       at += 4 + length;
       return request.toString('utf8', at - length, at);
     };
-    const [joining, leaving] = [next(), next(), next()];
-    return change(joining ?? '', leaving ?? '', request.readBigInt64BE(at));
+    const [, , members] = [next(), next(), next()];
+    return change(members, request.readBigInt64BE(at));
   };
 
   const server = await fakeServer((socket) => {

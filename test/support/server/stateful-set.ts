@@ -139,7 +139,7 @@ export class StatefulSet {
     const [srvr, conf] = await Promise.all([put('srvr'), put('conf')]);
     const mode = /^Mode: (\S+)/m.exec(srvr)?.[1];
     const zxid = /^Zxid: 0x([0-9a-f]+)/m.exec(srvr)?.[1];
-    const ids = [...conf.matchAll(/^server\.(\d+)=\S*:participant;/gm)].map(([, id]) => Number(id));
+    const ids = [...conf.matchAll(/^server\.(\d+)=\S*:participant\b/gm)].map(([, id]) => Number(id));
     return mode === undefined || zxid === undefined
       ? undefined
       : { mode, epoch: Number(BigInt(`0x${zxid}`) >> 32n), ids };

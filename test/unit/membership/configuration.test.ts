@@ -55,6 +55,7 @@ describe('a configuration', () => {
     ['another one of the same version', configuration(5n, 'a', 'c'), false],
     ['a newer one with a member of it', configuration(6n, 'a', 'c'), true],
     ['a newer one without any', configuration(6n, 'c', 'd'), false],
+    ['a newer one without client addresses', { servers: new Map([[1, 'a:1:2']]), version: 6n }, true],
     ['an older one', configuration(4n, 'a', 'b'), false],
   ])('is followed by %s', (_what, next, expected) => {
     expect(isSameOrNext(configuration(5n, 'a', 'b'), next)).toBe(expected);

@@ -3,6 +3,7 @@ import { afterAll, describe, expect, it } from 'vitest';
 import type { OwnServer } from '../../../../src/membership/own-server.ts';
 import { type ChangeOptions, changeMembers, readyAmong } from '../../../../src/membership/reconfig/change.ts';
 import { writeSecrets } from '../../../../src/membership/reconfig/secrets.ts';
+import { isGone } from '../../../../src/membership/reconfig/serving.ts';
 import { ask } from '../../../../src/zookeeper/four-letter.ts';
 import { type FakeMember, fakeMember } from '../../../support/process/fake-member.ts';
 import { closedPort } from '../../../support/process/fake-server.ts';
@@ -48,6 +49,12 @@ describe('a change of the members', () => {
     expect(member.changes).toEqual([`+server.2=${line(1)} from 100000000`]);
   });
 
+  it('publishes no client address if the ensemble has none', async () => {
+    await using member = await fakeMember({ servers: new Map([[1, 'zk-0.zk:2888:3888:participant']]) });
+    expect(await join(member)).toBe(true);
+    expect(member.changes).toEqual(['+server.2=zk-1.zk:2888:3888:participant from 100000000']);
+  });
+
   it('names the version of the leader where a change was committed while this server copied the data', async () => {
     await using member = await fakeMember({ servers: one });
     const grown = new Map([...one, [3, line(2)] as const]);
@@ -57,7 +64,7 @@ describe('a change of the members', () => {
     const asked: OwnServer['ask'] = (question) =>
       ask(question.host === 'zk-0.zk' ? { ...question, host: '127.0.0.1', port: leader.port } : question);
     expect(await changeMembers({ ...own, ask: asked }, options)).toBe(true);
-    expect(member.changes).toEqual([`+server.2=${line(1)} from 100000001`]);
+    expect(member.changes).toEqual([`+server.3=${line(2)} +server.2=${line(1)} from 100000001`]);
   });
 
   it.each([
@@ -72,7 +79,7 @@ describe('a change of the members', () => {
     const said: string[] = [];
     expect(await join(member, { say: (text) => said.push(text) })).toBe(true);
     expect(member.changes).toHaveLength(2);
-    expect(said[0]).toMatch(/^looking again after [A-Z]/);
+    expect(said[0]).toMatch(/^retrying after [A-Z]/);
   });
 
   it.each([
@@ -142,4 +149,12 @@ describe('a server is ready to be a member', () => {
     const ready = await readyAmong(asked, [{ id: 3, role: 'participant' }], configuration, 1);
     expect([...ready]).toEqual(isReady ? [3] : []);
   });
+});
+
+it('a member without a client address is gone only if neither its election port nor the client port is open', async () => {
+  await using open = await fakeMember({ servers: one });
+  const closed = await closedPort();
+  expect(await isGone(ownServer(closed), `127.0.0.1:1:${open.port}`)).toBe(false);
+  expect(await isGone(ownServer(open.port), `127.0.0.1:1:${closed}`)).toBe(false);
+  expect(await isGone(ownServer(closed), `127.0.0.1:1:${closed}`)).toBe(true);
 });
