@@ -34,8 +34,11 @@ of each value.
 3. The file named by the \`_FILE\` variable: \`${table.tickTime.env}_FILE=/run/config/tick-time\`
 4. The default
 
-Setting both a variable and its \`_FILE\` variant produces a warning. Surrounding whitespace is trimmed, and an empty value
-is treated as unset. If any value is invalid, the command reports all problems, writes nothing and exits with code 78.
+Setting both a variable and its \`_FILE\` variant produces a warning. An empty value is treated as unset. Surrounding
+whitespace is trimmed, except from secrets, which lose only trailing line breaks. A password that starts or ends with
+whitespace is used unchanged, with the warning \`secret-has-whitespace\`.
+
+If any value is invalid, the command reports all problems, writes nothing and exits with code 78.
 
 **Flag names.** Drop \`ZK_\`, and use lowercase and hyphens: \`${table.tickTime.env}\` becomes \`--tick-time\`.
 Flags from older images also work: \`--tick_time=2000\`, \`--servers=3\`, \`--heap=2G\`. There are two exceptions:

@@ -124,7 +124,7 @@ export const table = {
     group: 'Ensemble',
     example: 'official',
     about:
-      'Image whose environment variables (ZOO_..., ZOOKEEPER_...) are also read; detected from the variables when unset',
+      'Image whose environment variables (ZOO_..., ZOOKEEPER_...) are also read; when unset, detected from existing data, mounted volumes and the variables',
   },
   snapshotTrustEmpty: {
     env: 'ZK_SNAPSHOT_TRUST_EMPTY',

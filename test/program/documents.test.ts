@@ -17,6 +17,6 @@ it.each(blocks)('$page, $heading', async (block) => {
   });
   if (block.language === 'console') {
     expect(`${all}\n`).toBe(block.code.replace(/^\$ .*\n/, ''));
-    expect(exitCode).toBe(78);
+    expect(exitCode).toBe(block.code.includes('error[') ? 78 : 0);
   } else expect(exitCode, all).toBe(0);
 });

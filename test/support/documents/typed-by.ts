@@ -31,15 +31,16 @@ export const typedBy: Readonly<Record<string, Readonly<Record<string, readonly s
     'Add a test': ['takes a cluster of kind'],
   },
   'README.md': {
-    'Install, run, test': ['installs packages of the system, and runs all tests', installed],
-    'In a container': [containers, clientSide, programs],
+    '': ['starts an ensemble, runs the tests and builds the image', programs],
+    Deploy: [containers, clientSide],
+    'What it prevents': [programs],
+    'Test your application': [installed],
   },
   'bench/README.md': { '': ['a benchmark against an older commit'] },
   'deploy/helm/zk-bootstrap/README.md': { '': [clientSide] },
   'deploy/monitoring/README.md': {
-    '': ['changes files of the clone'],
-    Apply: [clientSide, clientSide],
-    Change: ['runs the generator and the tests'],
+    'Set up': ['edits files in the clone', clientSide, clientSide],
+    'Develop the rules and dashboard': ['runs the generator and the tests'],
   },
   'docs/backup.md': {
     'Back up': [plain],
@@ -86,7 +87,11 @@ export const typedBy: Readonly<Record<string, Readonly<Record<string, readonly s
     'Replacing a server': [procedures],
   },
   'docs/probes.md': { 'The whole ensemble': [containers] },
-  'docs/quickstart.md': { Install: [clientSide], Look: [containers] },
+  'docs/quickstart.md': {
+    Install: ['needs a registry', clientSide, clientSide],
+    Verify: [containers],
+    'Change the configuration': [clientSide],
+  },
   'docs/repair.md': { Resync: [clientSide] },
   'docs/scaling.md': {
     Dynamic: [scaling, pods, scale, compose],
@@ -98,7 +103,8 @@ export const typedBy: Readonly<Record<string, Readonly<Record<string, readonly s
     Clients: [
       'takes files of an application; test/server/zk-local-access.test.ts gives zkCli.sh the same lines',
     ],
-    Looking: [composeWithTls],
+    'Check certificates': [composeWithTls],
+    'Rotate a CA': [clientSide, clientSide, clientSide, clientSide],
   },
   'docs/troubleshooting.md': {
     'First look': [containers],

@@ -48,7 +48,7 @@ words=() isRendered=
 for word; do
   case $word in
     install | upgrade) words+=(template --kube-version ${supported.newest}) isRendered=yes ;;
-    --install | --take-ownership | --force-conflicts) ;;
+    --install | --reuse-values | --take-ownership | --force-conflicts) ;;
     *) words+=("$word") ;;
   esac
 done
