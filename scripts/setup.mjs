@@ -1,4 +1,4 @@
-// Installs what the project needs on a machine that has npm: its packages, and with apt-get a ZooKeeper.
+// Installs the npm packages, and Java and Maven if they are missing. zk-local downloads ZooKeeper itself, without root.
 // Plain JavaScript that an old Node can run: the Node that the project uses is one of the packages.
 import { spawnSync } from 'node:child_process';
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, statSync } from 'node:fs';
@@ -10,11 +10,15 @@ const unavailable = 69;
 const lockSeconds = 300;
 const root = fileURLToPath(new URL('..', import.meta.url));
 const log = join(root, '.cache/setup.log');
-const zooKeeperByHand = 'unpack a release from zookeeper.apache.org and set ZK_HOME to its folder';
+const javaInstallers = [
+  ['dnf', 'sudo dnf install maven'],
+  ['pacman', 'sudo pacman -S jdk-openjdk maven'],
+  ['brew', 'brew install --cask temurin && brew install maven'],
+];
 
 process.chdir(root);
 installPackages();
-installZooKeeper();
+installJavaTools();
 
 function installPackages() {
   const installed = 'node_modules/.package-lock.json';
@@ -25,28 +29,34 @@ function installPackages() {
     fail(`npm ci ended with status ${status}`, 'correct what npm reports above, and run the command again');
 }
 
-function installZooKeeper() {
-  const packages = ['zookeeper', 'liblogback-java'];
-  if (process.env.ZK_HOME || process.env.ZOOKEEPER_HOME || isOnPath('zkServer.sh')) return;
-  if (areInstalled(packages)) return;
-  if (!isOnPath('apt-get')) fail('no ZooKeeper found, and no apt-get to install one', zooKeeperByHand);
+function installJavaTools() {
+  const { JAVA_HOME } = process.env;
+  // macOS has a java stub that fails when no runtime is installed.
+  const hasJava = run([JAVA_HOME ? join(JAVA_HOME, 'bin/java') : 'java', '-version']) === 0;
+  if (!hasJava && JAVA_HOME)
+    fail(`JAVA_HOME=${JAVA_HOME} has no working bin/java`, 'correct or unset JAVA_HOME');
+  const packages = [...(hasJava ? [] : ['default-jre-headless']), ...(canGetZooKeeper() ? [] : ['maven'])];
+  if (packages.length === 0) return;
   const isRoot = process.getuid?.() === 0;
-  if (!isRoot && run(['sudo', '-n', 'true']) !== 0) {
-    const command = `sudo apt-get install ${packages.join(' ')}`;
-    fail('no ZooKeeper found, and only root can install one', `${command}; or ${zooKeeperByHand}`);
+  if (isOnPath('apt-get') && (isRoot || run(['sudo', '-n', 'true']) === 0)) {
+    print(`installing ${packages.join(' ')}`);
+    const asRoot = [...(isRoot ? [] : ['sudo', '-n']), 'env', 'DEBIAN_FRONTEND=noninteractive', 'LC_ALL=C'];
+    runApt(asRoot, ['update']);
+    runApt(asRoot, ['install', '-y', '--no-install-recommends', ...packages]);
+    return;
   }
-  print(`installing ZooKeeper with a Java runtime: ${packages.join(' ')}`);
-  const asRoot = [...(isRoot ? [] : ['sudo', '-n']), 'env', 'DEBIAN_FRONTEND=noninteractive', 'LC_ALL=C'];
-  runApt(asRoot, ['update']);
-  runApt(asRoot, ['install', '-y', '--no-install-recommends', ...packages]);
+  // Without Maven, zk-local can still use its cache or an installed ZooKeeper, and reports the fix if it cannot.
+  if (hasJava) return;
+  const installers = [['apt-get', `sudo apt-get install ${packages.join(' ')}`], ...javaInstallers];
+  const command = installers.find(([installer]) => isOnPath(installer))?.[1];
+  fail('ZooKeeper needs Java, which is not installed', command ?? 'install Java 17 or later, and Maven');
 }
 
-function areInstalled(packages) {
-  const { stdout } = spawnSync('dpkg-query', ['-W', '-f=${db:Status-Status}\n', ...packages], {
-    encoding: 'utf8',
-  });
-  const states = (stdout ?? '').trim().split('\n');
-  return states.length === packages.length && states.every((state) => state === 'installed');
+function canGetZooKeeper() {
+  const { ZK_HOME, ZOOKEEPER_HOME, ZK_LOCAL_MIRROR } = process.env;
+  if (ZK_HOME || ZOOKEEPER_HOME || ZK_LOCAL_MIRROR || ['zkServer.sh', 'mvn'].some(isOnPath)) return true;
+  const query = ['-W', '-f=${db:Status-Status}', 'zookeeper'];
+  return spawnSync('dpkg-query', query, { encoding: 'utf8' }).stdout === 'installed';
 }
 
 /** Runs apt-get with its output in the log; on failure prints the end of the log and ends. */
@@ -65,7 +75,7 @@ function runApt(asRoot, words) {
     const end = output.split('\n').slice(-12);
     fail(
       `${command.join(' ')} ended with status ${status}; the end of ${log}:\n${end.map((line) => `    ${line}`).join('\n')}`,
-      `correct what apt-get reports, and run the command again; or ${zooKeeperByHand}`,
+      'correct what apt-get reports, and run the command again',
     );
   }
 }

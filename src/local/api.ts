@@ -52,7 +52,7 @@ export interface RunningEnsemble {
 }
 
 export interface StartedEnsemble extends RunningEnsemble, AsyncDisposable {
-  /** The connect string of all servers. */
+  /** The connect string of all servers, updated by `scale()`. */
   readonly connect: string;
   readonly folder: string;
   /** The files of a client; null without `tls`. */
@@ -74,7 +74,8 @@ export async function startEnsemble(options: EnsembleOptions = {}): Promise<Star
     stdio: ['ignore', 'pipe', 'pipe'],
   });
   const ended = once(child, 'close');
-  const { connect, folder, tls, sasl } = await readDocument(child, ended);
+  let document = await readDocument(child, ended);
+  const { folder, tls, sasl } = document;
   // It does not keep this process running; zk-local ends when its stdout has no reader any more.
   const handles = [child, child.stdout, child.stderr] as readonly (ChildProcess | Socket)[];
   for (const handle of handles) handle.unref();
@@ -83,7 +84,22 @@ export async function startEnsemble(options: EnsembleOptions = {}): Promise<Star
     child.kill('SIGTERM');
     await ended;
   };
-  return { ...openEnsemble(folder), connect, folder, tls, sasl, close, [Symbol.asyncDispose]: close };
+  const running = openEnsemble(folder);
+  return {
+    ...running,
+    get connect() {
+      return document.connect;
+    },
+    async scale(servers) {
+      document = await running.scale(servers);
+      return document;
+    },
+    folder,
+    tls,
+    sasl,
+    close,
+    [Symbol.asyncDispose]: close,
+  };
 }
 
 /**

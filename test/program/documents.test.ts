@@ -2,13 +2,18 @@
 import { execa } from 'execa';
 import { expect, it } from 'vitest';
 import { blocksTypedBy, commandsIn } from '../support/documents/typed-by.ts';
-import { program } from '../support/process/run.ts';
+import { program, temporaryFolder } from '../support/process/run.ts';
 
 const blocks = blocksTypedBy('test/program/documents.test.ts');
 
 it.each(blocks)('$page, $heading', async (block) => {
+  using volume = temporaryFolder();
   const { exitCode, all } = await execa('bash', ['-c', commandsIn(block)], {
-    env: { PATH: `${program('')}:${process.env.PATH}` },
+    env: {
+      PATH: `${program('')}:${process.env.PATH}`,
+      ZK_DATA_DIR: `${volume.path}/data`,
+      ZK_DATA_LOG_DIR: `${volume.path}/log`,
+    },
     extendEnv: false,
     reject: false,
     // From a socket, which is what it would be, bash reads ~/.bashrc.

@@ -17,10 +17,13 @@ const named: readonly { readonly use: RegExp; readonly fact: RegExp; readonly wo
 const isNamed = (name: string, text: string) =>
   named.some(({ use, fact }) => use.test(name) && fact.test(text));
 
-it.concurrent.each(Object.entries(recording.uses))('%s', async (name, { use, observed }) => {
+it.concurrent.for(Object.entries(recording.uses))('%s', async ([name, { use, observed }], { skip }) => {
   // --help lists only the main settings.
   const args = (use.args ?? []).map((arg) => (arg === '--help' ? '--help-all' : arg));
   const now = await observe(root, { ...use, args });
+  // Debian's zookeeper package creates the default data directory with mode 0750.
+  const isDenied = now.facts.includes('error: volume-unreadable') && process.getuid?.() !== 0;
+  skip(isDenied && !use.environment?.ZK_DATA_DIR, 'this user cannot read the default data directory');
   const missing = [`status ${observed.status}`, ...observed.facts]
     .filter((fact) => ![`status ${now.status}`, ...now.facts].includes(fact))
     .filter((fact) => !isNamed(name, fact));

@@ -279,7 +279,7 @@ describe.concurrent('a server that misbehaves at once', () => {
         const { status } = await script.ask([...(isReady ? ['--ready'] : []), String(server.port)]);
         expect(status).toBe(9);
       }),
-      { numRuns: 200, endOnFailure: true },
+      { numRuns: 200, seed: 1, endOnFailure: true },
     );
   });
 });

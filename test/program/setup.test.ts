@@ -21,6 +21,7 @@ function project(programs: Readonly<Record<string, string>> = {}) {
     'apt-get': '',
     'dpkg-query': 'exit 1',
     sudo: 'shift; exec "$@"',
+    true: '',
     env: 'shift 2; exec "$@"',
     ...programs,
   };
@@ -44,34 +45,40 @@ function project(programs: Readonly<Record<string, string>> = {}) {
   };
 }
 
-describe('ZooKeeper', () => {
+describe('Java with Maven', () => {
   it('is installed without a word of apt, which waits for the lock of dpkg', async () => {
     using here = project({ 'apt-get': 'echo "Reading package lists"' });
     expect(await here.setUp()).toEqual({
       status: 0,
       stdout: '',
-      stderr: 'setup: installing ZooKeeper with a Java runtime: zookeeper liblogback-java',
+      stderr: 'setup: installing default-jre-headless maven',
     });
     expect(here.calls()).toEqual([
       'apt-get -o DPkg::Lock::Timeout=300 update',
-      'apt-get -o DPkg::Lock::Timeout=300 install -y --no-install-recommends zookeeper liblogback-java',
+      'apt-get -o DPkg::Lock::Timeout=300 install -y --no-install-recommends default-jre-headless maven',
     ]);
   });
 
   it.each([
-    ['its packages are', { 'dpkg-query': 'printf "installed\\ninstalled\\n"' }, {}],
+    ['Maven is on PATH', { mvn: '' }, {}],
+    ['a mirror is configured', {}, { ZK_LOCAL_MIRROR: 'http://127.0.0.1:1' }],
+    ['the ZooKeeper package is installed', { 'dpkg-query': 'printf installed' }, {}],
     ['ZK_HOME is set', {}, { ZK_HOME: '/opt/zookeeper' }],
     ['ZOOKEEPER_HOME is set', {}, { ZOOKEEPER_HOME: '/opt/zookeeper' }],
     ['zkServer.sh is on PATH', { 'zkServer.sh': '' }, {}],
-  ])('is not installed when %s', async (_what, programs, environment) => {
-    using here = project(programs);
+    ['there is no apt-get', { 'apt-get': 'absent', 'dpkg-query': 'absent' }, {}],
+  ])('is not installed when Java works and %s', async (_what, programs, environment) => {
+    using here = project({ java: '', ...programs });
     expect(await here.setUp(environment)).toEqual({ status: 0, stdout: '', stderr: '' });
     expect(here.calls()).toEqual([]);
   });
 
-  it('is installed when a package of it was removed', async () => {
-    using here = project({ 'dpkg-query': 'printf "installed\\nconfig-files\\n"' });
-    expect((await here.setUp()).status).toBe(0);
+  it.each([
+    ['maven', { java: '', 'dpkg-query': 'printf config-files' }],
+    ['default-jre-headless', { java: 'exit 1', 'zkServer.sh': '' }],
+  ])('installs only %s when nothing else is missing', async (name, programs) => {
+    using here = project(programs);
+    expect(await here.setUp()).toMatchObject({ status: 0, stderr: `setup: installing ${name}` });
     expect(here.calls()).toHaveLength(2);
   });
 
@@ -100,10 +107,10 @@ describe('stops with status 69, one error and a fix', () => {
     expect(rest.slice(-3)).toEqual([
       '    line 40',
       '    E: Unable to locate package zookeeper',
-      expect.stringMatching(/^ {2}fix: .*ZK_HOME/),
+      expect.stringMatching(/^ {2}fix: .*apt-get/),
     ]);
     expect(rest.length).toBeLessThan(20);
-    expect(stderr.match(/error:|no ZooKeeper/g)).toHaveLength(1);
+    expect(stderr.match(/error:/g)).toHaveLength(1);
     expect(readFileSync(join(here.path, '.cache/setup.log'), 'utf8')).toContain('line 1\n');
   });
 
@@ -115,11 +122,16 @@ describe('stops with status 69, one error and a fix', () => {
     expect(here.calls()).toHaveLength(1);
   });
 
-  it('when there is no apt-get', async () => {
-    using here = project({ 'apt-get': 'absent', 'dpkg-query': 'absent' });
-    const { status, stderr } = await here.setUp();
+  it.each([
+    [{ dnf: '' }, {}, 'sudo dnf install maven'],
+    [{ brew: '' }, {}, 'brew install --cask temurin && brew install maven'],
+    [{}, {}, 'install Java 17 or later, and Maven'],
+    [{ java: '' }, { JAVA_HOME: '/nowhere' }, 'correct or unset JAVA_HOME'],
+  ])('when Java is missing and cannot be installed: %j %j', async (programs, environment, fix) => {
+    using here = project({ 'apt-get': 'absent', 'dpkg-query': 'absent', ...programs });
+    const { status, stderr } = await here.setUp(environment);
     expect(status).toBe(69);
-    expect(stderr).toMatch(/^setup: error: no ZooKeeper found.*\n {2}fix: .*ZK_HOME.*$/);
+    expect(stderr.split('\n')).toEqual([expect.stringMatching(/^setup: error: /), `  fix: ${fix}`]);
   });
 
   it('when npm fails to install the packages', async () => {

@@ -18,12 +18,18 @@ it('zk-gen-config reports twelve problems at once, and leaves the conf dir as it
     ['ZK_MAX_CLIENT_CNXNS', '-1'],
     ['ZK_SNAP_RETAIN_COUNT', '3.5'],
     ['ZK_PURGE_INTERVAL', '0x10'],
-    ['ZK_DATA_DIR', 'relative/data'],
+    ['ZK_LOG_DIR', 'relative/data'],
     ['ZK_QUORUM_LISTEN_ON_ALL_IPS', 'maybe'],
     ['ZK_REPLICAS', '3 4'],
     ['ZK_OBSERVERS', 'some'],
   ];
-  const environment = { ...Object.fromEntries(mistakes), ZK_CONF_DIR: conf, ZK_HOST_NAME: 'zk-0.zk' };
+  const environment = {
+    ...Object.fromEntries(mistakes),
+    ZK_CONF_DIR: conf,
+    ZK_DATA_DIR: join(folder.path, 'data'),
+    ZK_DATA_LOG_DIR: join(folder.path, 'log'),
+    ZK_HOST_NAME: 'zk-0.zk',
+  };
   const { status, stdout, stderr } = await run('zk-gen-config', [], environment);
   expect(status).toBe(78);
   expect(stdout).toBe('');

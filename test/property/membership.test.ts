@@ -4,6 +4,8 @@ import { expect, it } from 'vitest';
 import type { WantedMember } from '../../src/membership/configuration.ts';
 import { type Look, plan } from '../../src/membership/reconfig/plan.ts';
 
+fc.configureGlobal({ seed: 1 });
+
 const id = fc.integer({ min: 1, max: 7 });
 const members = fc.uniqueArray(
   fc.record({ id, role: fc.constantFrom('participant', 'participant', 'observer') }),

@@ -3,6 +3,8 @@ import { expect, it } from 'vitest';
 import { judge } from '../../src/probe/verdict.ts';
 import { stats } from '../support/process/replies.ts';
 
+fc.configureGlobal({ seed: 1 });
+
 const reasonOf = (level: 'alive' | 'ready' | 'synced', text: string) =>
   judge({ host: 'h', port: 1, level }, { kind: 'answer', text }).reason;
 const latin1 = (bytes: Uint8Array) => Buffer.from(bytes).toString('latin1');

@@ -1,4 +1,4 @@
-// zk-ok --all against real ensembles of every release, in every state that an ensemble can be in.
+// zk-ok --all against real ensembles, in every state that an ensemble can be in.
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
@@ -8,7 +8,7 @@ import { until } from '../support/process/poll.ts';
 import { program, run } from '../support/process/run.ts';
 import { makeCertificate, tlsConfiguration } from '../support/server/certificates.ts';
 import { type JvmServers, startServers } from '../support/server/jvm-server.ts';
-import { current, releases } from '../support/server/zookeeper-jars.ts';
+import { current, releaseMatrix } from '../support/server/zookeeper-jars.ts';
 
 /** Asks the members in the zoo.cfg of the server 1. */
 const askAll = ({ folder }: JvmServers, ...flags: readonly string[]) =>
@@ -48,7 +48,8 @@ async function untilConcluded(
 
 const indexOf = (report: Report, mode: string) => report.servers.findIndex((server) => server.mode === mode);
 
-describe.each(releases)('three voters and an observer of %s', (release) => {
+// Before 3.6, mntr reports fewer fields.
+describe.each(releaseMatrix('3.4'))('three voters and an observer of %s', (release) => {
   it('are ok, degraded and down as members are frozen, killed and started', {
     timeout: 300_000,
   }, async () => {

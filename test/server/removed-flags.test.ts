@@ -34,7 +34,9 @@ describe.each(javaRuntimes())('with Java $release', ({ home, release }) => {
     expect(names.filter((name) => isReported(`-XX:+${name}`))).toEqual([]);
   });
 
-  it.runIf(release >= 17)('a server is not started with one, and the message names it', async () => {
+  if (release < 17) return;
+
+  it('a server is not started with one, and the message names it', async () => {
     using folder = temporaryFolder();
     const { status, stderr } = await run('zk-entrypoint', [], {
       ...environmentIn(folder.path),

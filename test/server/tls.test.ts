@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest';
 import { type Authority, createAuthority } from '../../src/local/credentials/authority.ts';
 import { printedIds, program } from '../support/process/run.ts';
 import { type NamespacedServer, NamespacedServers } from '../support/server/namespaced-servers.ts';
-import { current } from '../support/server/zookeeper-jars.ts';
+import { current, isFullMatrix } from '../support/server/zookeeper-jars.ts';
 import { keyText, projectSecret, secretFiles, valid } from '../support/tls/secrets.ts';
 
 type Environment = Readonly<Record<string, string>>;
@@ -52,11 +52,9 @@ async function startAll(
 const probe = (server: NamespacedServer, ...words: readonly string[]) =>
   server.exec([program('zk-ok'), ...words], withClientTls(server));
 
-/** TLS_RELEASES=all takes minutes. */
-const releases: readonly string[] =
-  process.env.TLS_RELEASES === 'all'
-    ? ['3.5.10', '3.6.4', '3.7.2', '3.8.6', '3.9.3', '3.9.4', current]
-    : ['3.5.10', current];
+const releases: readonly string[] = isFullMatrix
+  ? ['3.5.10', '3.6.4', '3.7.2', '3.8.6', '3.9.3', '3.9.4', current]
+  : ['3.5.10', current];
 
 describe.each(releases)('ZooKeeper %s', (release) => {
   it(

@@ -1,4 +1,4 @@
-import { globSync } from 'node:fs';
+import { globSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { projects } from '../../vitest.config.ts';
@@ -14,6 +14,13 @@ describe('the projects of vitest', () => {
 
   it.each(projects.map(({ test }) => test))('have tests: $name', ({ include }) => {
     expect(filesOf(include)).not.toEqual([]);
+  });
+
+  it('each run exactly once in CI', () => {
+    const { scripts } = JSON.parse(readFileSync(`${root}/package.json`, 'utf8'));
+    const tiers = readFileSync(`${root}/.ci/run`, 'utf8').match(/(?<=tier npm (?:run )?)test[:\w]*/g) ?? [];
+    const names = tiers.flatMap((tier) => scripts[tier].match(/(?<=--project )\w+/g));
+    expect(names.sort()).toEqual(projects.map(({ test }) => test.name).sort());
   });
 
   it.each([

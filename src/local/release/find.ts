@@ -41,7 +41,7 @@ export function findLocalZooKeeper(environment: NodeJS.ProcessEnv, folder: strin
   const source = findInstalled(environment);
   if (source?.kind === 'release') return source.home;
   if (source?.kind === 'debian') return layOutDebianPackage(folder);
-  throw new Error('expected ZooKeeper to be installed');
+  throw new Error('ZooKeeper is not installed: set ZK_HOME, or apt-get install zookeeper liblogback-java');
 }
 
 function findInstalled(environment: NodeJS.ProcessEnv): Source | undefined {

@@ -52,8 +52,8 @@ export const systemProblems: readonly ProblemCase[] = [
 function followPlantedLink(): void {
   using folder = temporaryFolder();
   const link = join(folder.path, 'data');
-  symlinkSync('/etc', link);
-  lchownSync(link, 12_345, 12_345);
+  symlinkSync(folder.path, link);
+  if (process.getuid?.() === 0) lchownSync(link, 12_345, 12_345);
   makeFolder(link, { uid: 12_345, gid: 12_345 });
 }
 

@@ -43,6 +43,7 @@ export async function observe(root: string, use: Use): Promise<Observation> {
 function settled(fact: string, folder: string, port: string): string {
   return fact
     .replaceAll(folder, 'FOLDER')
+    .replace(`ZK_USER.value=${process.getuid?.()}:${process.getgid?.()}`, 'ZK_USER.value=0:0')
     .replaceAll(port, 'PORT')
     .replace(/\b[0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12}\b/g, 'ID')
     .replace(/\d{4}-\d\d-\d\dT[\d:.]+Z/g, 'TIME');

@@ -9,6 +9,7 @@ export async function until<T>(
 ): Promise<NonNullable<Exclude<T, false>>> {
   const deadline = Date.now() + timeoutMs;
   for (;;) {
+    const start = Date.now();
     const found = await look();
     if (found !== undefined && found !== null && found !== false)
       return found as NonNullable<Exclude<T, false>>;
@@ -16,7 +17,8 @@ export async function until<T>(
       const words = typeof what === 'string' ? what : what();
       throw new Error(`expected within ${timeoutMs} ms ${words}`);
     }
-    await pause(25);
+    // A check that spawns a process would otherwise take a whole core from the servers that it waits for.
+    await pause(Math.min(Math.max(25, 2 * (Date.now() - start)), 300));
   }
 }
 

@@ -15,6 +15,14 @@ export const releases = Object.keys(listed).map((release) => (release === '3.8.7
 /** The one of the line that the image has. */
 export const current = releases.find((release) => release.startsWith('3.9.')) ?? '';
 
+export const isFullMatrix = process.env.ZK_TEST_RELEASES === 'all';
+
+/** The current release and the given lines, such as `3.4`, which behave differently in a test. */
+export function releaseMatrix(...lines: readonly string[]): readonly string[] {
+  const differs = (release: string) => lines.some((line) => release.startsWith(`${line}.`));
+  return releases.filter((release) => isFullMatrix || release === current || differs(release));
+}
+
 // The parser only looks for the provider's class, so that one release of it serves every line that has metrics.
 const metricsProvider = '3.9.4';
 const nettyForTls = ['netty-handler', 'netty-transport-classes-epoll'].map(

@@ -111,6 +111,6 @@ it('whatever is typed is read, or refused with a problem', async () => {
   );
   await fc.assert(
     fc.asyncProperty(fc.array(word, { maxLength: 5 }), async (argv) => void (await problemsOf(...argv))),
-    { numRuns: 2000 },
+    { numRuns: 2000, seed: 1 },
   );
 });

@@ -1,0 +1,42 @@
+// .ci/run with a stand-in for npm, and the result line that it gets from each tier.
+import { writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { execa } from 'execa';
+import { expect, it } from 'vitest';
+import { temporaryFolder } from '../support/process/run.ts';
+
+it.each([
+  ['passes', 'report "2 passed, 0 failed"', 0, '7 passed, 0 failed'],
+  ['skips tests', 'report "2 passed, 0 failed, 4 skipped"', 0, '7 passed, 0 failed, 4 skipped'],
+  ['has failing tests', 'report "2 passed, 3 failed"; exit 1', 1, '7 passed, 3 failed'],
+  ['fails before its tests', 'exit 2', 1, '5 passed, 1 failed'],
+])('runs all tiers and prints the total when one %s', async (_what, script, code, total) => {
+  using bin = temporaryFolder();
+  const npm = `#!/bin/sh
+report() { echo "$1" >"$ZK_TEST_RESULT_FILE"; }
+if [ "$2" = test:server ]; then ${script}; else report '1 passed, 0 failed'; fi`;
+  writeFileSync(join(bin.path, 'npm'), npm, { mode: 0o755 });
+  const env = { PATH: `${bin.path}:/usr/bin:/bin` };
+  const { exitCode, stdout } = await execa(resolve('.ci/run'), {
+    env,
+    extendEnv: false,
+    reject: false,
+    lines: true,
+  });
+  expect([exitCode, stdout.at(-1)]).toEqual([code, total]);
+});
+
+it.each([
+  [undefined, 0, '1 passed, 0 failed, 1 skipped'],
+  ['true', 1, '1 passed, 1 failed'],
+])('a skipped test with CI=%s exits with code %i', async (CI, code, line) => {
+  using project = temporaryFolder();
+  const files = {
+    'a.test.mjs': "it('runs', () => {}); it('does not run', ({ skip }) => skip());",
+    'vitest.config.mjs': `import { PlainLineReporter } from '${resolve('test/support/plain-line-reporter.ts')}';
+      export default { test: { globals: true, reporters: [new PlainLineReporter()] } };`,
+  };
+  for (const [name, text] of Object.entries(files)) writeFileSync(join(project.path, name), text);
+  const options = { cwd: project.path, env: { PATH: process.env.PATH, CI }, extendEnv: false, reject: false };
+  expect(await execa('vitest', ['run'], options)).toMatchObject({ exitCode: code, stdout: line });
+});

@@ -1,0 +1,61 @@
+// The main job from end to end, on real servers. It needs only Java: zk-local finds or downloads ZooKeeper.
+import { readFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { userInfo } from 'node:os';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import type * as Api from '../../src/index.ts';
+import { create, read, untilRead } from '../support/client/clients.ts';
+import { until } from '../support/process/poll.ts';
+import { run, temporaryFolder } from '../support/process/run.ts';
+
+// The built package, which starts the built commands.
+const { startEnsemble }: typeof Api = createRequire(import.meta.url)('zk-bootstrap');
+
+const settings = { ZK_HEAP_SIZE: '64m', ZK_JVM_FLAGS: '-XX:TieredStopAtLevel=1 -XX:+UseSerialGC' };
+const ready = ({ ports }: Api.ServerDocument) => run('zk-ok', ['--ready', String(ports.client)]);
+
+async function runOnVolume(directory: string, command: string, ...args: readonly string[]): Promise<void> {
+  const { uid, gid } = userInfo();
+  const { status, stderr } = await run(command, args, {
+    ZK_DATA_DIR: join(directory, 'data'),
+    ZK_DATA_LOG_DIR: join(directory, 'log'),
+    ZK_CONF_DIR: join(directory, 'conf'),
+    ZK_USER: `${uid}:${gid}`,
+  });
+  expect(status, stderr).toBe(0);
+}
+
+it('configures, starts, probes, scales, backs up and restores a three-server ensemble', async () => {
+  using scratch = temporaryFolder();
+  const backup = join(scratch.path, 'backup.tar');
+
+  await using ensemble = await startEnsemble({ servers: 3, membership: 'dynamic', settings });
+  const { servers } = await ensemble.describe();
+  expect(servers.map(({ role }) => role).sort()).toEqual(['follower', 'follower', 'leader']);
+  for (const server of servers) {
+    expect(readFileSync(join(server.folder, 'data/myid'), 'utf8')).toBe(`${server.id}\n`);
+    expect(await ready(server)).toMatchObject({ status: 0 });
+  }
+  await create(ensemble.connect, '/before', 'kept');
+
+  const joiner = (await ensemble.scale(4)).servers[3];
+  expect.assert(joiner);
+  expect(ensemble.connect.split(',')).toContain(joiner.address);
+  await untilRead(joiner.address, '/before', 'kept');
+  await runOnVolume(joiner.folder, 'zk-backup', '--output', backup);
+  await create(ensemble.connect, '/after', 'not in the backup');
+
+  await Promise.all([ensemble.kill('zk-0'), ensemble.kill('zk-1')]);
+  await until('readiness to fail without a quorum', async () => (await ready(joiner)).status === 1);
+  expect(await run('zk-ok', [String(joiner.ports.client)])).toMatchObject({ status: 0 });
+  await ensemble.close();
+
+  const dataDir = join(scratch.path, 'new');
+  await runOnVolume(join(dataDir, 'zk-0'), 'zk-restore', backup);
+  await using restored = await startEnsemble({ servers: 3, dataDir, settings });
+  for (const address of restored.connect.split(',')) {
+    await untilRead(address, '/before', 'kept');
+    expect(await read(address, '/after')).toBeUndefined();
+  }
+});

@@ -1,0 +1,17 @@
+// Vitest's global setup for the tiers that run ZooKeeper's own scripts and create network namespaces.
+import { existsSync } from 'node:fs';
+import { findProgram } from '../../../src/system/find-program.ts';
+import { installPackages } from './debian-packages.ts';
+import { installJavaTools } from './zookeeper-jars.ts';
+
+export async function setup(): Promise<void> {
+  const isInstalled = {
+    zookeeper: existsSync('/usr/share/zookeeper/bin/zkServer.sh'),
+    'liblogback-java': existsSync('/usr/share/java/logback-classic.jar'),
+    iproute2: findProgram('ip', process.env.PATH) !== undefined,
+    iptables: findProgram('iptables', process.env.PATH) !== undefined,
+  };
+  const missing = Object.entries(isInstalled).flatMap(([name, installed]) => (installed ? [] : [name]));
+  if (missing.length > 0) await installPackages(missing);
+  await installJavaTools();
+}
