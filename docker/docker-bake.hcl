@@ -5,7 +5,8 @@
 variable "REGISTRY" {}
 variable "ACCOUNT" {}
 variable "VERSION" { default = "0.1.0" }
-variable "ZOOKEEPER_VERSION" { default = "3.9.7" }
+# A release line, because the official image gets a patch version's tag months after the release.
+variable "ZOOKEEPER_VERSION" { default = "3.9" }
 variable "NODE_IMAGE" { default = "node:24" }
 variable "ZOOKEEPER_IMAGE" { default = "zookeeper:${ZOOKEEPER_VERSION}" }
 variable "JRE_IMAGE" { default = "eclipse-temurin:25-jre" }
@@ -19,7 +20,7 @@ function "tags" {
 }
 
 group "default" {
-  targets = ["final", "compat", "official", "toolkit"]
+  targets = ["final", "compat", "confluent", "official", "toolkit"]
 }
 
 target "base" {
@@ -48,6 +49,12 @@ target "compat" {
   inherits = ["base"]
   target   = "compat"
   tags     = tags("-compat")
+}
+
+target "confluent" {
+  inherits = ["base"]
+  target   = "confluent"
+  tags     = tags("-confluent")
 }
 
 target "official" {

@@ -1,7 +1,5 @@
-// The ZooKeeper releases that zk-local knows and the image is built with: the newest of each line. Writes their jars with
-// checksums to src/local/release/jars.ts, and the version of the image to docker/docker-bake.hcl; with --check it only
-// reports lines that are behind, status 1. Maven brings versions and jars, and compares them with the checksums of its
-// repository.
+// Pins the newest ZooKeeper of each release line for zk-local: writes its jars and their checksums to
+// src/local/release/jars.ts. With --check, only reports outdated lines and exits with code 1.
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -11,9 +9,6 @@ import { releases } from '../src/local/release/jars.ts';
 import { isAtLeast } from '../src/zookeeper/version.ts';
 
 const jarsFile = 'src/local/release/jars.ts';
-const bakeFile = 'docker/docker-bake.hcl';
-/** That of the image. */
-const imageLine = '3.9';
 
 /** What a server of each line needs beside its dependencies: logging, and the provided ones. */
 const log4j = ['org.slf4j:slf4j-reload4j:1.7.36', 'ch.qos.reload4j:reload4j:1.2.26'];
@@ -95,7 +90,8 @@ const newest = newestReleases();
 const behind = [...newest].filter(([, version]) => !(version in releases));
 if (process.argv[2] === '--check') {
   for (const [line, version] of behind) console.error(`ZooKeeper ${line}: ${version} is out`);
-  if (behind.length > 0) console.error('fix: node scripts/releases.ts, then npm test');
+  if (behind.length > 0)
+    console.error('fix: node scripts/releases.ts, then ZK_TEST_RELEASES=all npm run test:all');
   process.exit(behind.length > 0 ? 1 : 0);
 }
 const jars: Record<string, Readonly<Record<string, string>>> = {};
@@ -111,10 +107,5 @@ writeFileSync(
 
 export const releases: Readonly<Record<string, Readonly<Record<string, string>>>> = ${JSON.stringify(jars, null, 2)};
 `,
-);
-const bake = readFileSync(bakeFile, 'utf8');
-writeFileSync(
-  bakeFile,
-  bake.replace(/("ZOOKEEPER_VERSION" \{ default = ")[^"]*/, `$1${newest.get(imageLine)}`),
 );
 execFileSync('npx', ['biome', 'check', '--write', jarsFile], { stdio: 'inherit' });

@@ -1,21 +1,73 @@
-# Everything that can be tested on one machine. The container tests take the runner's Docker.
+# One job per test tier. The weekly run and releases use the full ZooKeeper version matrix.
 name: ci
 on:
   push:
     branches: [main]
   pull_request:
+  schedule:
+    - cron: "17 2 * * 1"
+  workflow_call:
 permissions:
   contents: read
 concurrency:
-  group: ci-${{ github.ref }}
+  group: ci-${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: true
 jobs:
-  test:
+  quick:
+    name: npm test without root, Node ${{ matrix.node }}
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 20
+    strategy:
+      fail-fast: false
+      matrix:
+        node: [22, 24]
     steps:
       - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
         with:
           persist-credentials: false
-      - run: sudo apt-get update && sudo apt-get install --yes --no-install-recommends default-jdk-headless maven prometheus
-      - run: .ci/run
+      - uses: actions/setup-node@49933ea5288caeca8642d1e84afbd3f7d6820020 # v4.4.0
+        with:
+          node-version: ${{ matrix.node }}
+      # The launchers prefer node/bin/node. The build and the test runner keep using the pinned Node.
+      - run: mkdir -p node/bin && ln -s "$(command -v node)" node/bin/node
+      - run: npm test
+
+  tier:
+    name: ${{ matrix.script }}
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    strategy:
+      fail-fast: false
+      matrix:
+        script: [test, "test:kubernetes", "test:server", "test:monitoring", "test:chaos", "test:container"]
+    env:
+      SCRIPT: ${{ matrix.script }}
+      ZK_TEST_RELEASES: ${{ (github.event_name == 'schedule' || github.ref_type == 'tag') && 'all' || '' }}
+    steps:
+      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@49933ea5288caeca8642d1e84afbd3f7d6820020 # v4.4.0
+        with:
+          node-version-file: .node-version
+      - name: Let tests that switch users read the checkout
+        run: chmod o+x "$HOME"
+      - name: Test as root, which namespaces, mounts and package installation require
+        run: sudo --preserve-env --set-home env "PATH=$PATH" npm run "$SCRIPT"
+
+  macos:
+    name: zk-local on macOS
+    runs-on: macos-15
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@49933ea5288caeca8642d1e84afbd3f7d6820020 # v4.4.0
+        with:
+          node-version-file: .node-version
+      - run: npm start -- --exit
+      - run: npx vitest run --project smoke
+      - run: ZK_LOG_FORMAT=json bin/zk-local --tls --membership dynamic --exit
+      - name: Check that clean keeps a running ensemble
+        run: bin/zk-local --servers 1 -- sh -c 'bin/zk-local clean && bin/zk-local status'

@@ -1,4 +1,4 @@
-# Fails when a line of ZooKeeper has a newer release than the one that zk-local and the image are pinned to.
+# Fails when a ZooKeeper release line has a newer version than the one that zk-local pins.
 name: releases
 on:
   workflow_dispatch:

@@ -3,6 +3,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { expect, it } from 'vitest';
+import { parse } from 'yaml';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const workflows = readdirSync(`${root}/.github/workflows`);
@@ -18,9 +19,15 @@ it('actionlint has nothing to say', async () => {
   expect({ exitCode, stdout }, stderr).toEqual({ exitCode: 0, stdout: '' });
 }, 300_000);
 
+it('the ci workflow has a job for every tier of .ci/run', () => {
+  const { jobs } = parse(readFileSync(`${root}/.github/workflows/ci.yml`, 'utf8'));
+  const tiers = readFileSync(`${root}/.ci/run`, 'utf8').match(/(?<=tier npm (?:run )?)test[:\w]*/g);
+  expect(jobs.tier.strategy.matrix.script).toEqual(tiers);
+});
+
 it.each(workflows)('%s takes actions by commit, and names no registry', (name) => {
   const text = readFileSync(`${root}/.github/workflows/${name}`, 'utf8');
-  const actions = [...text.matchAll(/uses: (.*)/g)].map(([, action]) => action);
+  const actions = [...text.matchAll(/uses: (?!\.\/)(.*)/g)].map(([, action]) => action);
   expect(actions.filter((action) => !/^[\w-]+\/[\w-]+@[0-9a-f]{40} # v[\d.]+$/.test(action ?? ''))).toEqual(
     [],
   );

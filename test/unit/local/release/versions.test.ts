@@ -29,7 +29,8 @@ it('a release that is not listed has its own jars with the checked libraries of 
   expect(notesOn(chooseVersion('3.9'))).toEqual([]);
 });
 
-it('the image is built with the listed release of its line', () => {
+it('the release uses the same ZooKeeper base tag as the Dockerfile', () => {
+  const line = /ZOOKEEPER_IMAGE=zookeeper:(3\.\d+)$/m.exec(readFileSync('Dockerfile', 'utf8'))?.[1];
   const bake = readFileSync('docker/docker-bake.hcl', 'utf8');
-  expect(bake).toContain(`"ZOOKEEPER_VERSION" { default = "${chooseVersion('3.9')}" }`);
+  expect(bake).toContain(`"ZOOKEEPER_VERSION" { default = "${line}" }`);
 });

@@ -1,0 +1,26 @@
+version: 2
+updates:
+  - package-ecosystem: npm
+    directory: /
+    schedule: { interval: weekly }
+    groups:
+      compatible:
+        update-types: [minor, patch]
+  - package-ecosystem: github-actions
+    directory: /
+    schedule: { interval: monthly }
+    groups:
+      all:
+        patterns: ["*"]
+  - package-ecosystem: gomod
+    directory: /test/support/kubernetes/tools
+    schedule: { interval: monthly }
+    groups:
+      all:
+        patterns: ["*"]
+  - package-ecosystem: pip
+    directory: /test/support/kubernetes/tools
+    schedule: { interval: monthly }
+    groups:
+      all:
+        patterns: ["*"]
