@@ -1,11 +1,13 @@
 // Bundles each program of src/ into one readable CommonJS file in dist/, with the notices of what it holds.
 // CommonJS because Node starts it several milliseconds sooner than a module.
-import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type BuildOptions, build } from 'esbuild';
+import { bundledPackages, notices, readPackage, sbom } from './bundled-packages.ts';
 import { writeTypes } from './types.ts';
 
+const importMetaUrl = "const importMetaUrl = require('node:url').pathToFileURL(__filename).href;";
 // The first lines of every bundle: an error for an old Node, a clean environment, and the value of import.meta.url.
 const banner = [
   "if (typeof process.execve !== 'function') {",
@@ -20,7 +22,7 @@ const banner = [
   "if (process.env.NODE_COMPILE_CACHE === require('node:path').join(__dirname, '../compile-cache')) {",
   '  delete process.env.NODE_COMPILE_CACHE;',
   '}',
-  "const importMetaUrl = require('node:url').pathToFileURL(__filename).href;",
+  importMetaUrl,
 ].join('\n');
 
 const programs = readdirSync('src').filter((file) => file.startsWith('zk-'));
@@ -40,7 +42,7 @@ const logger = 'pino';
 const gzip = 'minizlib';
 rmSync('dist', { recursive: true, force: true });
 mkdirSync('dist');
-const { version } = JSON.parse(readFileSync('package.json', 'utf8')) as { version: string };
+const { version } = readPackage('.');
 const options = {
   outdir: 'dist',
   outExtension: { '.js': '.cjs' },
@@ -97,32 +99,25 @@ const bundles = await Promise.all([
   }),
 ]);
 
-// For programs that import the package.
-await build({
+// The API, as an ES module and as CommonJS, which Jest needs by default.
+const api = {
   entryPoints: ['src/index.ts'],
-  outdir: 'dist',
   bundle: true,
   platform: 'node',
-  format: 'esm',
   target: 'node22',
   charset: 'utf8',
   logLevel: 'warning',
+} satisfies BuildOptions;
+await build({ ...api, format: 'esm', outfile: 'dist/index.js' });
+await build({
+  ...api,
+  format: 'cjs',
+  outfile: 'dist/index.cjs',
+  banner: { js: importMetaUrl },
+  define: options.define,
 });
 writeTypes('index', 'dist');
 
-const packages = new Set<string>();
-for (const input of bundles.flatMap(({ metafile }) => Object.keys(metafile.inputs))) {
-  const name = /^.*node_modules\/((?:@[^/]+\/)?[^/]+)\//.exec(input)?.[1];
-  if (name) packages.add(name);
-}
-const notices = [...packages].sort().map((name) => {
-  const folder = `node_modules/${name}`;
-  const licence = readdirSync(folder).find((file) => /^licen[cs]e/i.test(file));
-  const about = JSON.parse(readFileSync(`${folder}/package.json`, 'utf8')) as {
-    version: string;
-    license: string;
-  };
-  const text = licence ? readFileSync(`${folder}/${licence}`, 'utf8').trim() : `License: ${about.license}`;
-  return `${name} ${about.version}\n\n${text}\n`;
-});
-writeFileSync('dist/THIRD-PARTY-NOTICES.txt', notices.join(`\n${'-'.repeat(78)}\n\n`));
+const packages = bundledPackages(bundles.map(({ metafile }) => metafile));
+writeFileSync('dist/THIRD-PARTY-NOTICES.txt', notices(packages));
+writeFileSync('dist/sbom.cdx.json', sbom(readPackage('.'), packages));

@@ -1,6 +1,6 @@
 // The types of the package: the declarations of its entry, and of the files whose types they name.
 import { execFileSync } from 'node:child_process';
-import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
+import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 
@@ -19,6 +19,7 @@ export function writeTypes(name: string, folder: string): void {
       }
       mkdirSync(dirname(join(folder, file)), { recursive: true });
       copyFileSync(join(made, file), join(folder, file));
+      writeFileSync(join(folder, file.replace(/ts$/, 'cts')), text.replaceAll(".ts'", ".cjs'"));
     }
   } finally {
     rmSync(made, { recursive: true });
