@@ -1,30 +1,21 @@
 // Compares a planned file with the one on disk, line by line.
+import { diffArrays } from 'diff';
 
 export interface Comparison {
   readonly path: string;
   readonly state: 'same' | 'different' | 'missing';
-  /** Lines on disk alone, then planned ones alone, as `-line` and `+line`. */
+  /** The changed lines in file order: `-line` is on disk, `+line` is planned. */
   readonly lines: readonly string[];
 }
 
 /** @param existing the text on disk, undefined when there is no file */
 export function compareTexts(path: string, planned: string, existing: string | undefined): Comparison {
   if (existing === planned) return { path, state: 'same', lines: [] };
-  const [disk, plan] = [existing ?? '', planned].map((text) =>
-    text.split('\n').filter((line) => line !== ''),
-  );
-  const lines = [...onlyIn(disk ?? [], plan ?? [], '-'), ...onlyIn(plan ?? [], disk ?? [], '+')];
+  const changes = diffArrays(existing?.split('\n') ?? [], planned.split('\n'))
+    .filter(({ added, removed }) => added || removed)
+    .flatMap(({ added, value }) => value.map((line) => `${added ? '+' : '-'}${line}`));
+  // Blank lines are shown only when nothing else differs.
+  const nonBlank = changes.filter((line) => line.length > 1);
+  const lines = nonBlank.length > 0 ? nonBlank : changes;
   return { path, state: existing === undefined ? 'missing' : 'different', lines };
-}
-
-function onlyIn(lines: readonly string[], others: readonly string[], sign: string): readonly string[] {
-  const counts = new Map<string, number>();
-  for (const line of others) counts.set(line, (counts.get(line) ?? 0) + 1);
-  return lines
-    .filter((line) => {
-      const left = counts.get(line) ?? 0;
-      counts.set(line, left - 1);
-      return left <= 0;
-    })
-    .map((line) => `${sign}${line}`);
 }
