@@ -1,9 +1,9 @@
 // The check that people make after an installation: create a node through one server, get it from the others.
 import { setTimeout as pause } from 'node:timers/promises';
 import type { ConnectionOptions } from 'node:tls';
-import zookeeper from 'node-zookeeper-client';
+import type zookeeper from 'node-zookeeper-client';
 import { OperationalError, status } from '../../problem.ts';
-import { localPortOf, openTlsPipe } from '../../zookeeper/tls-pipe.ts';
+import { reply, withSession } from '../../zookeeper/client.ts';
 import type { LocalServer } from './local-server.ts';
 
 type TestedServer = Pick<LocalServer, 'name' | 'address' | 'logFile'>;
@@ -15,7 +15,7 @@ export function createFoo(
   timeoutMs: number,
   tls?: ConnectionOptions,
 ): Promise<void> {
-  return withSession(server, 'create /foo', timeoutMs, tls, async (client) => {
+  return runCheck(server, 'create /foo', timeoutMs, tls, async (client) => {
     const data = Buffer.from(value);
     try {
       await reply<string>((callback) => client.create('/foo', data, callback));
@@ -33,7 +33,7 @@ export function getFoo(
   timeoutMs: number,
   tls?: ConnectionOptions,
 ): Promise<void> {
-  return withSession(server, 'get /foo', timeoutMs, tls, async (client) => {
+  return runCheck(server, 'get /foo', timeoutMs, tls, async (client) => {
     while ((await read(client)) !== value) await pause(20);
   });
 }
@@ -47,32 +47,16 @@ async function read(client: zookeeper.Client): Promise<string | undefined> {
   }
 }
 
-async function withSession(
+async function runCheck(
   server: TestedServer,
   operation: string,
   timeoutMs: number,
   tls: ConnectionOptions | undefined,
   work: (client: zookeeper.Client) => Promise<void>,
 ): Promise<void> {
-  // The client library has no TLS.
-  using pipe =
-    tls &&
-    (await openTlsPipe(
-      { ...tls, ...hostAndPort(server) },
-      (socket) => socket.remotePort === localPortOf(client),
-    ));
-  const client = zookeeper.createClient(pipe?.address ?? server.address, {
-    sessionTimeout: timeoutMs,
-    retries: 2,
-  });
-  let timer: NodeJS.Timeout | undefined;
-  const timeout = new Promise<never>((_, fail) => {
-    timer = setTimeout(() => fail(new Error(`timeout after ${timeoutMs / 1000} s`)), timeoutMs);
-  });
-  const connected = new Promise<void>((settle) => client.once('connected', settle));
   try {
-    client.connect();
-    await Promise.race([connected.then(() => work(client)), timeout, ...(pipe ? [pipe.failed] : [])]);
+    const outcome = await withSession({ ...hostAndPort(server), tls }, { timeoutMs, retries: 2 }, work);
+    if (outcome === 'timeout') throw new Error(`timeout after ${timeoutMs / 1000} s`);
   } catch (error) {
     throw new OperationalError(
       status.unavailable,
@@ -85,21 +69,12 @@ async function withSession(
       },
       { cause: error },
     );
-  } finally {
-    clearTimeout(timer);
-    client.close();
   }
 }
 
 function hostAndPort({ address }: TestedServer): { readonly host: string; readonly port: number } {
   const { hostname, port } = new URL(`zookeeper://${address}`);
   return { host: hostname.replace(/^\[(.*)\]$/, '$1'), port: Number(port) };
-}
-
-function reply<T>(
-  send: (callback: (error: Error | zookeeper.Exception | null, value: T) => void) => void,
-): Promise<T> {
-  return new Promise((settle, fail) => send((error, value) => (error ? fail(error) : settle(value))));
 }
 
 function isException(error: unknown, name: string): boolean {

@@ -1,0 +1,75 @@
+// Runs work in a ZooKeeper client session, with a deadline and optional TLS, and always closes the session.
+import { setTimeout as pause } from 'node:timers/promises';
+import type { ConnectionOptions } from 'node:tls';
+import zookeeper from 'node-zookeeper-client';
+import { addressText } from '../ensemble/server-lines.ts';
+import { localPortOf, openTlsPipe } from './tls-pipe.ts';
+
+export interface SessionServer {
+  readonly host: string;
+  readonly port: number;
+  /** Undefined for a plaintext connection. */
+  readonly tls: ConnectionOptions | undefined;
+}
+
+/** How long the server may take to close a session. */
+const closeMs = 200;
+
+/** @throws when the TLS connection or the work fails */
+export async function withSession(
+  { tls, ...target }: SessionServer,
+  { timeoutMs, retries }: { readonly timeoutMs: number; readonly retries: number },
+  work: (client: zookeeper.Client) => Promise<void>,
+): Promise<'done' | 'timeout'> {
+  // The client library has no TLS.
+  using pipe =
+    tls && (await openTlsPipe({ ...tls, ...target }, (socket) => socket.remotePort === localPortOf(client)));
+  const client = zookeeper.createClient(pipe?.address ?? addressText(target), {
+    sessionTimeout: Math.max(timeoutMs, 1000),
+    retries,
+  });
+  const outcome = Promise.withResolvers<'done' | 'timeout'>();
+  const deadline = setTimeout(() => outcome.resolve('timeout'), timeoutMs);
+  const refusal = unknownCode();
+  let hasSession = false;
+  client.once('connected', () => {
+    hasSession = true;
+    // Deferred until the library has finished handling the connect response.
+    Promise.resolve(client)
+      .then(work)
+      .then(() => outcome.resolve('done'), outcome.reject);
+  });
+  try {
+    client.connect();
+    return await Promise.race([outcome.promise, refusal.thrown, ...(pipe ? [pipe.failed] : [])]);
+  } finally {
+    clearTimeout(deadline);
+    refusal.stop();
+    client.close();
+    // The request to close the session is still in the pipe.
+    if (pipe && hasSession) await Promise.race([pipe.closed, pause(closeMs)]);
+  }
+}
+
+/** Turns a callback request into a promise. */
+export function reply<T>(
+  send: (callback: (error: Error | zookeeper.Exception | null, value: T) => void) => void,
+): Promise<T> {
+  return new Promise((resolve, reject) => send((error, value) => (error ? reject(error) : resolve(value))));
+}
+
+/** Of ZooKeeper: the server closes the sessions of clients that do not log in. */
+const mustLogIn = '-124';
+
+/** At a code that it does not know, the library throws where nothing can catch it. */
+function unknownCode() {
+  const thrown = Promise.withResolvers<never>();
+  thrown.promise.catch(() => {});
+  const listener = (error: Error) => {
+    const [, code] = /^Unknown code: (-?\d+)$/.exec(error.message) ?? [];
+    if (code === undefined) throw error;
+    thrown.reject(new Error(code === mustLogIn ? 'clients must log in' : `code ${code}`));
+  };
+  process.on('uncaughtException', listener);
+  return { thrown: thrown.promise, stop: () => void process.off('uncaughtException', listener) };
+}
