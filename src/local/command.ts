@@ -1,13 +1,21 @@
 // The command that zk-local runs beside an ensemble: its process, the signals that it is sent, its status.
-import { spawn } from 'node:child_process';
 import { constants } from 'node:os';
 import { isatty } from 'node:tty';
+import { execa } from 'execa';
 
 export interface Command {
   /** With the status of the command, 128 + n when signal n ended it. */
   readonly ended: Promise<number>;
   kill(signal: NodeJS.Signals): void;
 }
+
+/** execa options for a child whose environment, signals and exit code zk-local handles itself. */
+export const supervised = {
+  extendEnv: false,
+  reject: false,
+  cleanup: false,
+  forceKillAfterDelay: false,
+} as const;
 
 /** Signals that mean nothing to zk-local itself. */
 const passedOn = ['SIGUSR1', 'SIGUSR2'] as const;
@@ -17,14 +25,13 @@ export function startCommand(
   [file, ...words]: readonly [string, ...string[]],
   environment: NodeJS.ProcessEnv,
 ): Command {
-  const child = spawn(file, words, { stdio: 'inherit', env: environment });
+  const child = execa(file, words, { ...supervised, stdio: 'inherit', env: environment });
   const kill = (signal: NodeJS.Signals) => void child.kill(signal);
   for (const signal of passedOn) process.on(signal, kill);
-  const ended = new Promise<number>((settle, fail) => {
-    child.once('error', fail);
-    child.once('exit', (code, signal) =>
-      settle(signal === null ? (code ?? 0) : 128 + constants.signals[signal]),
-    );
+  const ended = child.then(({ exitCode, signal, cause }) => {
+    if (signal !== undefined) return 128 + constants.signals[signal];
+    if (exitCode === undefined) throw cause;
+    return exitCode;
   });
   return { ended, kill };
 }

@@ -1,7 +1,8 @@
 // What can be done to the servers of a running ensemble: which one is meant, what is refused, what follows.
-import { setTimeout as pause } from 'node:timers/promises';
+
 import { OperationalError, status } from '../../problem.ts';
 import type { ProblemId } from '../../problems/index.ts';
+import { deadlineAfter, poll } from '../../system/poll.ts';
 import type { LocalServer } from '../servers/local-server.ts';
 
 export const faults = ['kill', 'stop', 'start', 'restart', 'freeze', 'thaw', 'wipe'] as const;
@@ -40,11 +41,14 @@ export async function findMember(
     if (former !== undefined) return former;
     throw noneInRole(members, word, `no server that was ${word} is ${states.join(' or ')}`);
   }
-  const deadline = Date.now() + electionMs;
-  do {
-    for (const member of members) if ((await member.findRole()) === word) return member;
-    await pause(pollMs);
-  } while (Date.now() < deadline);
+  const found = await poll(
+    async () => {
+      for (const member of members) if ((await member.findRole()) === word) return member;
+      return undefined;
+    },
+    { deadlineMs: deadlineAfter(electionMs), intervalMs: pollMs },
+  );
+  if (found) return found;
   throw noneInRole(members, word, `no server is ${word} now`);
 }
 

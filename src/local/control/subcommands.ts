@@ -2,13 +2,13 @@
 // print.
 import { isIP } from 'node:net';
 import { join, resolve } from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
 import { OperationalError, status } from '../../problem.ts';
 import { readCommandLine } from '../../settings/command-line.ts';
 import { unknownSubcommand } from '../../settings/flag-problems.ts';
 import { invalidValue } from '../../settings/kind.ts';
 import { hostName, wholeNumber } from '../../settings/kinds.ts';
 import type { Program, ProgramOption } from '../../settings/program.ts';
+import { deadlineAfter, poll } from '../../system/poll.ts';
 import type { EnsembleDocument, ServerDocument, StopDocument } from '../document.ts';
 import { folderVariable } from '../folder.ts';
 import { cleanUp } from './clean.ts';
@@ -183,7 +183,7 @@ async function stopAll(folder: string | undefined, options: ReadonlyMap<string, 
 
 /** The process has replied last of all; its end is a matter of milliseconds. */
 async function untilEnded(pid: number): Promise<void> {
-  for (const deadline = Date.now() + endMs; isRunning(pid) && Date.now() < deadline; ) await pause(10);
+  await poll(() => !isRunning(pid), { deadlineMs: deadlineAfter(endMs), intervalMs: 10 });
 }
 
 function isRunning(pid: number): boolean {

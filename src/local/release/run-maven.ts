@@ -1,8 +1,7 @@
 // Downloads jars with Maven, which has the mirrors, logins, proxies and certificates that its user has configured.
-import { execFile } from 'node:child_process';
 import { rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
+import { execa } from 'execa';
 import { OperationalError, status } from '../../problem.ts';
 import { mirrorVariable } from './maven.ts';
 
@@ -25,7 +24,13 @@ export async function runMaven(
   // With other checksums than those of the repository it fails.
   const words = ['--batch-mode', '--quiet', '--strict-checksums', '--file', project, 'dependency:copy'];
   try {
-    await promisify(execFile)(maven, words, { env: environment, timeout: longestMs, killSignal: 'SIGKILL' });
+    await execa(maven, words, {
+      env: environment,
+      extendEnv: false,
+      stdin: 'ignore',
+      timeout: longestMs,
+      killSignal: 'SIGKILL',
+    });
   } catch (error) {
     const { stdout = '', message } = error as { readonly stdout?: string; readonly message: string };
     const [, reason = message.split('\n')[0]] = /^\[ERROR\] (.*?)(?: -> \[Help 1\])?$/m.exec(stdout) ?? [];

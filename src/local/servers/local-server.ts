@@ -2,8 +2,8 @@
 // may do, is left to control/.
 import { existsSync, mkdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { setTimeout as pause } from 'node:timers/promises';
 import { OperationalError, type Problem, status } from '../../problem.ts';
+import { deadlineAfter, poll } from '../../system/poll.ts';
 import { ask } from '../../zookeeper/four-letter.ts';
 import { readServerFacts } from '../../zookeeper/server-reply.ts';
 import type { ServerDocument } from '../document.ts';
@@ -136,15 +136,15 @@ export function createServer(
       return reply.kind === 'answer' && own.test(reply.text);
     },
     async untilReady(timeoutMs) {
-      const deadline = Date.now() + timeoutMs;
       const current = run;
-      while (current !== undefined && run === current && Date.now() < deadline) {
-        const role = await member.findRole();
-        if (role !== undefined && run === current) return role;
-        await Promise.race([pause(pollMs), current.ended]);
-      }
-      if (run === undefined || run !== current)
+      const hasExited = () => run === undefined || run !== current;
+      const role = await poll(async () => hasExited() || member.findRole(), {
+        deadlineMs: deadlineAfter(timeoutMs),
+        intervalMs: pollMs,
+      });
+      if (hasExited())
         throw new OperationalError(status.unavailable, explain((await current?.ended) ?? 'does not run'));
+      if (typeof role === 'string') return role;
       throw new OperationalError(status.unavailable, {
         id: 'server-not-ready',
         severity: 'error',

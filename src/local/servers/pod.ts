@@ -1,13 +1,11 @@
 // What a server of a local ensemble has instead of a pod: its folders, its environment, its process.
-import { spawn } from 'node:child_process';
-import { once } from 'node:events';
 import { closeSync, openSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
-import { text } from 'node:stream/consumers';
-import { errorCode } from '../../problem.ts';
+import { execa } from 'execa';
 import { table } from '../../settings/table.ts';
 import { findProgram } from '../../system/find-program.ts';
+import { supervised } from '../command.ts';
 import { type Access, accessSettings } from '../credentials/access.ts';
 import type { Ports } from '../document.ts';
 import { defaultHeap } from './memory.ts';
@@ -50,12 +48,17 @@ export function launch(index: number, ensemble: LocalEnsemble, logFile: string):
   const [file = '', ...words] = command;
   const log = openSync(logFile, 'a');
   try {
-    const child = spawn(file, words, { env, stdio: ['ignore', log, log], detached: true });
-    const ended = new Promise<string>((settle) => {
-      child.once('error', (error) => settle(`was not started: ${errorCode(error)}`));
-      child.once('exit', (code, signal) =>
-        settle(signal === null ? `ended with status ${code}` : `was ended by ${signal}`),
-      );
+    // execa passes any descriptor to the child, but its types allow only the standard ones.
+    const output = log as 1;
+    const child = execa(file, words, {
+      ...supervised,
+      env,
+      stdio: ['ignore', output, output],
+      detached: true,
+    });
+    const ended = child.then(({ exitCode, signal, code }) => {
+      if (signal !== undefined) return `was ended by ${signal}`;
+      return exitCode === undefined ? `was not started: ${code}` : `ended with status ${exitCode}`;
     });
     return { pid: child.pid, ended, kill: (signal) => void child.kill(signal) };
   } finally {
@@ -68,14 +71,13 @@ export async function runBeside(
   index: number,
   ensemble: LocalEnsemble,
   [program = '', ...words]: readonly string[],
-): Promise<{ readonly end: number | null; readonly output: string }> {
-  const child = spawn(join(ensemble.bin, program), words, {
+): Promise<{ readonly end: number | undefined; readonly output: string }> {
+  const { exitCode, stderr } = await execa(join(ensemble.bin, program), words, {
+    ...supervised,
     env: podEnvironment(index, ensemble),
-    stdio: ['ignore', 'ignore', 'pipe'],
+    stdin: 'ignore',
   });
-  const output = text(child.stderr);
-  const [end] = (await once(child, 'close')) as [number | null];
-  return { end, output: await output };
+  return { end: exitCode, output: stderr };
 }
 
 /** The shell ends when the parent ended before the kernel was asked. */

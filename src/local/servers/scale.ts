@@ -1,7 +1,8 @@
 // Changes how many servers a local ensemble with dynamic membership has: new ones join it, the last ones leave it before
 // they are stopped.
-import { setTimeout as pause } from 'node:timers/promises';
+
 import { OperationalError, type Problem, status } from '../../problem.ts';
+import { deadlineAfter, poll } from '../../system/poll.ts';
 import type { Ports } from '../document.ts';
 import type { LocalServer } from './local-server.ts';
 import { checkMemory } from './memory.ts';
@@ -90,11 +91,11 @@ export function createScale(
 
 /** Until then it serves as an observer, or as a follower that does not count. */
 async function untilMember(member: LocalServer): Promise<void> {
-  const deadline = Date.now() + readyMs;
-  while ((await member.untilReady(readyMs)) && !(await member.isVoter())) {
-    if (Date.now() > deadline) throw notScaled(member, `it does not vote after ${readyMs / 1000} s`);
-    await pause(pollMs);
-  }
+  const votes = await poll(() => member.untilReady(readyMs).then(member.isVoter), {
+    deadlineMs: deadlineAfter(readyMs),
+    intervalMs: pollMs,
+  });
+  if (!votes) throw notScaled(member, `it does not vote after ${readyMs / 1000} s`);
 }
 
 function notScaled({ name, logFile }: LocalServer, why: string): OperationalError {
