@@ -72,7 +72,7 @@ export function isLocalFolder(path: string): boolean {
   return readMark(path) !== undefined;
 }
 
-/** The temporary folders whose ensemble does not run, with the kept ones or without. */
+/** The temporary directories whose ensemble has stopped. One that cannot be locked may be in use, and is left out. */
 export function abandonedFolders(includesKept: boolean): readonly string[] {
   const user = process.getuid?.();
   return readdirSync(tmpdir())
@@ -81,7 +81,7 @@ export function abandonedFolders(includesKept: boolean): readonly string[] {
     .filter((path) => statSync(path, { throwIfNoEntry: false })?.uid === user)
     .filter((path) => {
       const mark = readMark(path);
-      return mark?.temporary && (includesKept || !mark.kept) && lockFolder(path).kind !== 'taken';
+      return mark?.temporary && (includesKept || !mark.kept) && lockFolder(path).kind === 'held';
     });
 }
 

@@ -122,7 +122,7 @@ async function runToEnd(
   }
   if (!options.isFixture) printHowToConnect(document, home, output);
   if (options.stopsWhenChecked) return { status: status.done, isFailure: false };
-  if (!options.isDetached) output.print('Ctrl-C stops it');
+  if (!options.isFixture) output.print('Ctrl-C stops it');
   const last = await endings.first;
   return { status: last.kind === 'failure' ? statusOf(last) : status.done, isFailure: false };
 }

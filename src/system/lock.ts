@@ -1,7 +1,7 @@
 // An advisory lock on a file, as flock(2) has it, which ends with the process that holds it: of a volume, and of a folder
 // of zk-local.
 // Node has no flock; flock(1) locks the file that this process has open, and the lock stays when it ends.
-import { spawnSync } from 'node:child_process';
+import { type SpawnSyncReturns, spawnSync } from 'node:child_process';
 import { closeSync, constants, ftruncateSync, openSync, writeSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { errorCode } from '../problem.ts';
@@ -25,10 +25,7 @@ export function lockFile(path: string): Lock {
   } catch (error) {
     return { kind: 'impossible', why: errorCode(error) };
   }
-  const { status, error, stderr } = spawnSync('flock', ['-n', '-E', String(taken), '3'], {
-    stdio: ['ignore', 'ignore', 'pipe', file],
-    encoding: 'utf8',
-  });
+  const { status, error, stderr } = flock(file);
   if (status === 0) {
     writeHolder(file);
     return { kind: 'held' };
@@ -36,6 +33,20 @@ export function lockFile(path: string): Lock {
   closeSync(file);
   if (status === taken) return { kind: 'taken', holder: readHolder(path) };
   return { kind: 'impossible', why: error ? `flock: ${errorCode(error)}` : stderr.trim() };
+}
+
+/** macOS has Perl but no flock command. bin/run-server has the same fallback. */
+function flock(file: number): SpawnSyncReturns<string> {
+  const run = (command: string, ...args: readonly string[]) =>
+    spawnSync(command, args, { stdio: [file, 'ignore', 'pipe', file], encoding: 'utf8' });
+  const result = run('flock', '-n', '-E', String(taken), '3');
+  if (!result.error) return result;
+  // 6 is LOCK_EX | LOCK_NB.
+  return run(
+    'perl',
+    '-e',
+    `flock(STDIN, 6) and exit; $!{EWOULDBLOCK} and exit ${taken}; warn "$!\\n"; exit 1`,
+  );
 }
 
 /** For the message that another process prints; without it, on a full disk, the lock is as good. */

@@ -13,11 +13,12 @@ it('an ensemble lasts for a block or for its process, faults are methods, and a 
 }
 await startEnsemble({ servers: 1, settings: { ZK_HEAP_SIZE: '4096g' } }).catch(({ message }) => console.log(message));
 await startEnsemble({ servers: 1 });`;
-  const { stdout } = await execa(process.execPath, ['--input-type=module', '--eval', script], {
+  const { stdout, stderr } = await execa(process.execPath, ['--input-type=module', '--eval', script], {
     env: place.environment(),
     extendEnv: false,
     reject: false,
   });
   expect(stdout).toMatch(/^stopped standalone\n.*error\[not-enough-memory\]/);
+  expect(stderr).not.toContain('Ctrl-C');
   await until('nothing to be left', () => place.leftovers().length + place.processes().length === 0, 30_000);
 });

@@ -12,11 +12,15 @@ const watch = 'while ! read -rt 0 -u 3; do read -rt 1; (($? > 128)) || exit 1; d
 export function watchReader(gone: () => void): void {
   const stdout = fstatSync(1);
   if (!stdout.isFIFO() && !stdout.isSocket()) return;
+  const parent = process.ppid;
   const shell = spawn('bash', ['-c', watch], { stdio: ['pipe', 'ignore', 'ignore', 1], env: {} });
   // Without bash no server starts, which is reported there.
   shell.once('error', () => {});
   shell.once('exit', (status) => {
     if (status === 0) gone();
+    // bash 3.2 (macOS) has no `read -t 0`. A socket comes from a Node parent, which is the reader.
+    else if (status === 1 && stdout.isSocket())
+      setInterval(() => process.ppid !== parent && gone(), 1000).unref();
   });
   shell.unref();
 }

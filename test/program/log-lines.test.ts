@@ -1,0 +1,19 @@
+// The levels that bin/log-lines assigns to what the JVM prints outside of the server log.
+import { execa } from 'execa';
+import { expect, it } from 'vitest';
+import { program } from '../support/process/run.ts';
+
+it.each([
+  ['Picked up JAVA_TOOL_OPTIONS: -XX:+ExitOnOutOfMemoryError', ['INFO']],
+  ['OpenJDK 64-Bit Server VM warning: Options -Xverify:none was deprecated', ['WARN']],
+  ["Unrecognized VM option 'X'\n\nError: Could not create the Java Virtual Machine.", ['ERROR', 'ERROR']],
+  ['Error occurred during initialization of VM\nToo small maximum heap', ['ERROR', 'ERROR']],
+  ['Exception in thread "main" java.lang.Error\nUsing config: zoo.cfg', ['ERROR', 'INFO']],
+])('%j', async (input, levels) => {
+  const { stderr } = await execa(program('log-lines'), {
+    input,
+    env: { ZK_LOG_FORMAT: 'JSON' },
+    lines: true,
+  });
+  expect(stderr.map((line) => JSON.parse(line).level)).toEqual(levels);
+});

@@ -1,0 +1,84 @@
+// The commands on the least capable platforms that are supported: the oldest Node, and a system without util-linux.
+import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { expect, it } from 'vitest';
+import { findServersWithPs } from '../../src/local/control/clean.ts';
+import { lockFile } from '../../src/system/lock.ts';
+import { cachePath, fillOnce } from '../support/cache.ts';
+import { printedIds } from '../support/process/run.ts';
+import { localPlace } from '../support/server/local.ts';
+
+const { engines, bin } = JSON.parse(readFileSync('package.json', 'utf8'));
+const oldestNode = `${engines.node.replace('>=', '')}.0`;
+
+async function installNode(version: string): Promise<string> {
+  const name = `node-${process.platform}-${process.arch}`;
+  const prefix = await fillOnce(cachePath(`node-${version}`), (staging) =>
+    execa('npm', ['install', '--ignore-scripts', '--prefix', staging, `${name}@${version}`]),
+  );
+  return join(prefix, 'node_modules', name);
+}
+
+const everyCommand = `
+for command in ${Object.keys(bin).join(' ')}; do $command --help; done >/dev/null
+pod=$ZK_LOCAL_DIR/zk-0
+zk-local scale 2
+zk-local certificates --renew
+zk-ok --host "$ZK_CONNECT" --session --write
+zk-metrics --host "$ZK_CONNECT" --prometheus >/dev/null
+zk-backup --data-dir "$pod/data" --data-log-dir "$pod/log" --output backup.tar
+zk-backup verify backup.tar
+zk-local scale 1 # runs zk-member leave
+export ZK_USER=$(id -u):$(id -g) ZK_DATA_DIR=$PWD/data ZK_DATA_LOG_DIR=$PWD/log ZK_CONF_DIR=$PWD/conf ZK_LOG_DIR=$PWD/logs
+zk-gen-config --replicas 1 --host-name zk-0
+zk-gen-config --replicas 1 --host-name zk-0 --check
+zk-restore backup.tar
+node --eval 'require("./dist/index.cjs").openEnsemble().describe().then(() => console.log(process.version))'
+`;
+
+it(`every command works on Node ${oldestNode}`, { timeout: 400_000 }, async () => {
+  await using place = localPlace();
+  for (const name of ['bin', 'dist']) cpSync(name, join(place.path, name), { recursive: true });
+  symlinkSync(await installNode(oldestNode), join(place.path, 'node'));
+  const PATH = `${place.path}/bin:${place.path}/node/bin:${process.env.PATH}`;
+  const flags = ['--servers', '1', '--membership', 'dynamic', '--tls'];
+  const { exitCode, stdout, all } = await execa('zk-local', [...flags, '--', 'bash', '-exc', everyCommand], {
+    cwd: place.path,
+    env: place.environment({ PATH, ZK_LOG_FORMAT: 'json' }),
+    extendEnv: false,
+    stdin: 'ignore',
+    reject: false,
+    all: true,
+  });
+  expect(exitCode, all).toBe(0);
+  expect(stdout.split('\n').at(-1)).toBe(`v${oldestNode}`);
+});
+
+it('without flock and setpriv, locks hold and clean removes only abandoned ensembles', async () => {
+  await using place = localPlace();
+  const without = (...missing: readonly string[]) => {
+    const PATH = join(place.path, missing.join('-'));
+    mkdirSync(PATH);
+    for (const name of readdirSync('/usr/bin'))
+      if (!missing.includes(name)) symlinkSync(`/usr/bin/${name}`, join(PATH, name));
+    return { PATH };
+  };
+  const macOs = without('flock', 'setpriv');
+  const local = place.start(['--servers', '1', '--json'], macOs);
+  const { folder, servers } = await local.untilReady();
+
+  for (const system of [macOs, without('flock', 'perl')]) {
+    expect(await place.run(['clean'], system)).toMatchObject({ status: 0 });
+    expect(existsSync(folder)).toBe(true);
+  }
+  const second = await place.run(['--servers', '1', '--data-dir', folder, '--', 'true'], macOs);
+  expect(printedIds(second.stderr)).toEqual(['folder-in-use']);
+  expect(lockFile(join(folder, 'zk-0/data/zk-bootstrap.lock')).kind).toBe('taken');
+
+  local.kill('SIGKILL');
+  await local.ended();
+  expect(findServersWithPs(folder)).toEqual(servers.map(({ pid }) => pid));
+  await place.run(['clean'], macOs);
+  expect(existsSync(folder)).toBe(false);
+});
