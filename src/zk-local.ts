@@ -24,12 +24,19 @@ const name = 'zk-local';
 
 const program = {
   name,
-  usage: `${name} [flags]\n${name} [flags] -- COMMAND [words]\n${name} ${subcommandNames.join('|')} [words]\n\nRuns a ZooKeeper ensemble on this machine. With a command, it runs beside the ensemble, which is empty; ZK_CONNECT in its environment is the connect string, and the ensemble ends with it. Without, creates /foo through one server and gets it from the others, and runs until Ctrl-C. Other ZK_* variables, such as ZK_TICK_TIME, are settings of every server.`,
+  usage: `${name} [flags]\n${name} [flags] -- COMMAND [args]\n${name} ${subcommandNames.join('|')} [args]\n\nRuns a ZooKeeper ensemble on this machine. With COMMAND, starts an empty ensemble, runs COMMAND with the connect string in ZK_CONNECT, and stops when it exits. Otherwise, checks that a write to /foo replicates, and runs until Ctrl-C. ZK_* variables, such as ZK_TICK_TIME, apply to every server.`,
   options,
+  examples: [
+    { about: 'Run a test suite against three servers', command: 'zk-local -- npm test' },
+    {
+      about: 'Start five ZooKeeper 3.9 servers in the background',
+      command: 'zk-local --detach --servers 5 --zookeeper 3.9',
+    },
+  ],
   completeWords: subcommandNames,
   takesSettings: false,
   epilogue:
-    'Status: that of the command; 0 done, 64 wrong command line, 69 no ZooKeeper, no Java, a port in use, too little memory, or a server that does not become ready, 74 a folder that cannot be made, 126 and 127 a command that cannot be executed or does not exist, 128+n stopped by signal n before the ensemble was ready.',
+    'Exit codes: the exit code of COMMAND, or 0 success, 64 usage error, 69 startup failed (no ZooKeeper or Java, port in use, not enough memory, server not ready), 74 I/O error, 126 COMMAND not executable, 127 COMMAND not found, 128+n interrupted by signal n during startup.',
 };
 
 async function main(argv: readonly string[]): Promise<number> {

@@ -48,7 +48,7 @@ export function claimFolder(given: string | undefined): LocalFolder {
       severity: 'error',
       subject: path,
       message: `${path} is in use by another zk-local: ${lock.holder}`,
-      fix: `zk-local stop ${path} ends it; or choose another folder with --data-dir`,
+      fix: `run zk-local stop ${path}, or choose another directory with --data-dir`,
     });
   }
   const folder = { path, isTemporary: given === undefined };
@@ -111,6 +111,6 @@ function pathTooLong(path: string): OperationalError {
     severity: 'error',
     subject: path,
     message: `${path} is too long: the path of its control socket would have more than ${longestSocketPath} bytes`,
-    fix: 'choose a folder with a shorter path: --data-dir DIR, or TMPDIR for the temporary one',
+    fix: 'use a shorter path for --data-dir or TMPDIR',
   });
 }

@@ -11,30 +11,30 @@ import { checkFreePorts, checkKeptPorts, checkPortRanges } from './servers/port-
 import { loopback } from './servers/ports.ts';
 
 const numbers = {
-  servers: { about: 'Number of servers that vote', value: 'N', kind: wholeNumber(1, 99), default: 3 },
-  observers: { about: 'Number of observers besides', value: 'N', kind: wholeNumber(0, 99), default: 0 },
+  servers: { about: 'Number of voting servers', value: 'N', kind: wholeNumber(1, 99), default: 3 },
+  observers: { about: 'Number of additional observers', value: 'N', kind: wholeNumber(0, 99), default: 0 },
   'client-port': {
     about:
-      'First of the ports for clients; 0 uses free ports for every role, as without this flag a command, --detach and --json do',
+      'First client port; 0 picks free ports for all roles, and is the default with a command, --detach or --json',
     value: 'PORT',
     kind: wholeNumber(0, 65_535, 'a port'),
     default: 2181,
   },
   'secure-client-port': {
-    about: 'First of the ports for clients with TLS',
+    about: 'First TLS client port',
     value: 'PORT',
     kind: wholeNumber(1, 65_535, 'a port'),
     default: 2281,
     needs: ['tls'],
   },
   'server-port': {
-    about: 'First of the ports for followers',
+    about: 'First quorum port',
     value: 'PORT',
     kind: wholeNumber(1, 65_535, 'a port'),
     default: 2888,
   },
   'election-port': {
-    about: 'First of the ports for leader election',
+    about: 'First leader election port',
     value: 'PORT',
     kind: wholeNumber(1, 65_535, 'a port'),
     default: 3888,
@@ -57,33 +57,31 @@ export const options: Readonly<Record<string, ProgramOption>> = {
     ]),
   ),
   membership: {
-    about:
-      'Who changes the members: with dynamic ZooKeeper itself, so that zk-local scale works [default static]',
+    about: 'Membership mode; zk-local scale requires dynamic [default static]',
     value: 'static|dynamic',
     complete: async () => memberships.choices ?? [],
   },
   tls: {
-    about:
-      'Clients need TLS and a certificate, and servers use TLS between them; certificates are made in the folder',
+    about: 'Require mTLS for clients and between servers, with generated certificates',
   },
   sasl: {
-    about: 'Clients and servers log in; users and passwords are made in the folder',
+    about: 'Require SASL authentication, with generated credentials',
   },
   listen: { about: `Address that the client ports are bound to [default ${loopback}]`, value: 'ADDRESS' },
   zookeeper: {
-    about: 'Folder of a ZooKeeper release, or a version such as 3.9, which is downloaded once',
+    about: 'ZooKeeper installation directory, or a version such as 3.9, which is downloaded once',
     value: 'DIR|VERSION',
   },
   'data-dir': {
-    about: 'Folder for configuration, data and logs, which is never removed [default a new temporary one]',
+    about: 'Persistent directory for configuration, data and logs [default a temporary directory]',
     value: 'DIR',
   },
-  dir: { about: 'Earlier name of --data-dir', value: 'DIR', excludes: ['data-dir'] },
-  keep: { about: 'Keep the temporary folder', excludes: ['data-dir', 'dir'] },
+  dir: { about: 'Deprecated alias of --data-dir', value: 'DIR', excludes: ['data-dir'] },
+  keep: { about: 'Keep the temporary directory', excludes: ['data-dir', 'dir'] },
   json: { about: 'Print one line of JSON on stdout when the ensemble is ready' },
-  detach: { about: 'Return when the ensemble is ready, and print its folder', excludes: ['exit'] },
-  exit: { about: 'Stop when the ensemble is up and checked' },
-  'exit-on-failure': { about: 'Stop with status 69 when a server ends by itself' },
+  detach: { about: 'Run in the background, and print the ensemble directory when ready', excludes: ['exit'] },
+  exit: { about: 'Exit after the startup check' },
+  'exit-on-failure': { about: 'Exit with code 69 if a server exits unexpectedly' },
 };
 
 export interface Options extends ServerOptions {

@@ -144,7 +144,7 @@ async function runCommand(
 
 /** The client library of this program cannot log in. */
 async function check(members: readonly LocalServer[], access: Access, output: Output): Promise<void> {
-  if (access.logins) output.print('without a write and reads: clients need a login');
+  if (access.logins) output.print('skipping the write and read check: clients must authenticate');
   else await writeAndRead(members, clientConnection(access), output);
 }
 

@@ -121,7 +121,7 @@ describe('a command', () => {
     expect(await kill([])).toMatchObject({
       status: 0,
       stdout: 'on',
-      stderr: expect.stringContaining('error[server-ended]: zk-0 was ended by SIGKILL'),
+      stderr: expect.stringContaining('error[server-ended]: zk-0 was terminated by SIGKILL'),
     });
     expect(await kill(['--exit-on-failure'])).toMatchObject({ status: 69, stdout: '' });
     expect(place.processes()).toEqual([]);
@@ -214,7 +214,7 @@ describe('--detach', () => {
     await using place = localPlace();
     const { status, stdout, stderr } = await place.run([...one, '--detach'], { ZK_TICK_TIME: 'fast' });
     expect({ status, stdout }).toEqual({ status: 69, stdout: '' });
-    expect(stderr).toMatch(/error\[server-ended\]: zk-0 ended with status 78/);
+    expect(stderr).toMatch(/error\[server-ended\]: zk-0 exited with code 78/);
     expect(place.processes()).toEqual([]);
   });
 

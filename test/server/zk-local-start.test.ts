@@ -142,7 +142,7 @@ describe('without --exit it stays', () => {
     const patient = place.start(args);
     await patient.untilPrinted(/Ctrl-C/);
     for (const pid of place.servers()) process.kill(pid, 'SIGKILL');
-    await patient.untilPrinted(/^zk-local: error\[server-ended\]: zk-0 was ended by SIGKILL/m);
+    await patient.untilPrinted(/^zk-local: error\[server-ended\]: zk-0 was terminated by SIGKILL/m);
     await patient.untilPrinted(/\n {2}fix: .*zk-0\/server\.log\n/);
     patient.kill('SIGTERM');
     expect((await patient.ended()).status).toBe(0);
@@ -152,7 +152,7 @@ describe('without --exit it stays', () => {
     for (const pid of place.servers()) process.kill(pid, 'SIGKILL');
     const { status, stderr } = await strict.ended();
     expect(status).toBe(69);
-    expect(stderr).toMatch(/^zk-local: error\[server-ended\]: zk-0 was ended by SIGKILL/m);
+    expect(stderr).toMatch(/^zk-local: error\[server-ended\]: zk-0 was terminated by SIGKILL/m);
     expect(place.leftovers(), 'kept').toHaveLength(1);
   });
 });
@@ -244,7 +244,7 @@ exit 3
     await using place = localPlace();
     const { status, stderr } = await place.run([...free, '--servers', '3', '--exit'], { ZK_HOME: home });
     expect(status).toBe(69);
-    expect(stderr).toMatch(/zk-local: error\[server-ended\]: zk-1 ended with status 3/);
+    expect(stderr).toMatch(/zk-local: error\[server-ended\]: zk-1 exited with code 3/);
     const [kept = ''] = place.leftovers();
     expect(stderr).toContain(`no luck today with ${place.path}/${kept}/zk-1/conf`);
     expect(stderr).toMatch(/\n {2}fix: .*zk-1\/server\.log/);
@@ -272,7 +272,7 @@ exit 3
     await using place = localPlace();
     const { status, stderr } = await place.run([...free, '--servers', '1', '--exit'], { ZK_HOME: home });
     expect(status).toBe(69);
-    expect(stderr).toMatch(/zk-0 ended with status 1.*org\.apache\.zookeeper\.Main/s);
+    expect(stderr).toMatch(/zk-0 exited with code 1.*org\.apache\.zookeeper\.Main/s);
   });
 
   it('a wrong setting: the problem that the entrypoint reports', async () => {
@@ -280,7 +280,7 @@ exit 3
     const args = [...free, '--servers', '1', '--exit'];
     const { status, stderr } = await place.run(args, { ZK_TICK_TIME: 'fast' });
     expect(status).toBe(69);
-    expect(stderr).toMatch(/zk-0 ended with status 78.*error\[invalid-value\]: ZK_TICK_TIME: .*"fast"/s);
+    expect(stderr).toMatch(/zk-0 exited with code 78.*error\[invalid-value\]: ZK_TICK_TIME: .*"fast"/s);
   });
 
   it('data of another server in the folder: it is not touched', async () => {
@@ -292,7 +292,7 @@ exit 3
     writeFileSync(join(data, 'zk-0/data/version-2/snapshot.0'), '');
     const { status, stderr } = await place.run([...free, '--servers', '1', '--exit', '--data-dir', data]);
     expect(status).toBe(69);
-    expect(stderr).toMatch(/zk-0 ended with status 78.*error\[myid-differs\]: /s);
+    expect(stderr).toMatch(/zk-0 exited with code 78.*error\[myid-differs\]: /s);
     expect(readFileSync(join(data, 'zk-0/data/myid'), 'utf8')).toBe('7\n');
   });
 

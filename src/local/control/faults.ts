@@ -58,7 +58,7 @@ function noneInRole(members: readonly LocalServer[], word: string, what: string)
     severity: 'error',
     subject: word,
     message: `${what}: ${members.map(({ name, state }) => `${name} ${state}`).join(', ')}`,
-    fix: 'zk-local status shows the role of each server; name one of them, or wait until an election has ended',
+    fix: 'wait for the election to finish, or specify a server by name; zk-local status lists the servers',
   });
 }
 
@@ -112,7 +112,7 @@ function unknownMember(members: readonly LocalServer[], word: string): Operation
     severity: 'error',
     subject: word,
     message: `${word} is not a server of this ensemble, which has ${names}`,
-    fix: 'give a name, an id, leader, follower or observer',
+    fix: 'specify a server name, an ID, or a role: leader, follower or observer',
   });
 }
 

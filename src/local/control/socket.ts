@@ -111,8 +111,8 @@ function notLocal(folder: string): OperationalError {
     id: 'not-a-local-ensemble',
     severity: 'error',
     subject: folder,
-    message: `${folder} is not the folder of an ensemble of zk-local: it has no file zk-local.json`,
-    fix: 'give the folder that zk-local --detach or --json has printed',
+    message: `${folder} is not a zk-local directory: it does not contain zk-local.json`,
+    fix: 'pass the directory printed by zk-local --detach or --json',
   });
 }
 
@@ -121,7 +121,7 @@ export function notRunning(folder: string, why: string): OperationalError {
     id: 'ensemble-not-running',
     severity: 'error',
     subject: folder,
-    message: `no ensemble runs in ${folder} (${why})`,
-    fix: 'start one with zk-local; zk-local clean removes what an ensemble that was killed has left',
+    message: `no ensemble is running in ${folder} (${why})`,
+    fix: 'start one with zk-local; zk-local clean removes the leftovers of a killed ensemble',
   });
 }

@@ -23,6 +23,7 @@ interface LocalSubcommand {
   readonly words: readonly string[];
   readonly completeWords?: readonly string[];
   readonly options: Readonly<Record<string, ProgramOption>>;
+  readonly examples: NonNullable<Program['examples']>;
   run(line: SubcommandCall): Promise<string>;
 }
 
@@ -37,21 +38,20 @@ interface SubcommandCall {
 const roles = ['leader', 'follower', 'observer'];
 
 const dir = {
-  about: `Folder of the ensemble [default ${folderVariable}, which its command has]`,
+  about: `Ensemble directory [default $${folderVariable}]`,
   value: 'DIR',
 };
 const json = { about: 'Print JSON' };
-const wait = { about: 'Return when the server serves clients' };
+const wait = { about: 'Wait until the server is ready' };
 
 const sentences: Readonly<Record<Fault, string>> = {
   kill: 'Kills a server with SIGKILL. It stays down until it is started.',
-  stop: 'Stops a server with SIGTERM; with a folder instead of a server, the whole ensemble.',
-  start: 'Starts a server that was stopped or has ended.',
+  stop: 'Stops a server with SIGTERM, or the whole ensemble if the argument is a directory.',
+  start: 'Starts a server that was stopped or has exited.',
   restart: 'Stops a server and starts it.',
-  freeze:
-    'Stops all threads of a server with SIGSTOP. Its connections stay open, and nothing answers on them.',
-  thaw: 'Lets a frozen server continue.',
-  wipe: 'Removes the data and the transaction log of a stopped server, as a lost volume does.',
+  freeze: 'Suspends a server with SIGSTOP. Its connections stay open but get no replies.',
+  thaw: 'Resumes a frozen server.',
+  wipe: 'Deletes the snapshots and transaction logs of a stopped server, to simulate a lost volume.',
 };
 
 const subcommands: Readonly<Record<string, LocalSubcommand>> = {
@@ -59,20 +59,28 @@ const subcommands: Readonly<Record<string, LocalSubcommand>> = {
     usage: '[DIR] [flags]\n\nShows the servers of an ensemble.',
     words: ['DIR'],
     options: { dir, json },
+    examples: [
+      { about: 'Show the servers', command: 'zk-local status ./ensemble' },
+      { about: 'Print the connect string', command: 'zk-local status --json | jq -r .connect' },
+    ],
     run: showStatus,
   },
   scale: {
     usage:
-      'N [flags]\n\nChanges the number of servers of an ensemble with --membership dynamic. It returns when all are members. Servers that leave keep their data.',
+      'N [flags]\n\nScales an ensemble started with --membership dynamic and waits for the change to complete. Removed servers keep their data.',
     words: ['N'],
     options: { dir, json },
+    examples: [
+      { about: 'Scale to five servers', command: 'zk-local scale 5' },
+      { about: 'Scale a specific ensemble', command: 'zk-local scale 3 --dir ./ensemble' },
+    ],
     run: changeSize,
   },
   ...Object.fromEntries(
     faults.map((fault): [string, LocalSubcommand] => [
       fault,
       {
-        usage: `${fault === 'stop' ? 'MEMBER|DIR' : 'MEMBER'} [flags]\n\n${sentences[fault]}\nMEMBER is a name, an id, leader, follower or observer.`,
+        usage: `${fault === 'stop' ? 'MEMBER|DIR' : 'MEMBER'} [flags]\n\n${sentences[fault]}\nMEMBER is a server name, an ID, or a role: leader, follower or observer.`,
         words: ['MEMBER'],
         completeWords: roles,
         options: {
@@ -80,13 +88,17 @@ const subcommands: Readonly<Record<string, LocalSubcommand>> = {
           json,
           ...(['start', 'restart', 'thaw'].includes(fault) ? { wait } : {}),
         },
+        examples: [
+          { about: 'Select the server by role', command: `zk-local ${fault} leader` },
+          { about: 'Select the server by name', command: `zk-local ${fault} zk-0 --dir ./ensemble` },
+        ],
         run: inflict,
       },
     ]),
   ),
   certificates: {
     usage:
-      '[DIR] [flags]\n\nMakes the certificates of an ensemble: for servers in DIR/server, between servers in DIR/quorum, for a client in DIR/client. What is there already is kept until it ends soon. Without DIR: those of the ensemble of --dir.',
+      '[DIR] [flags]\n\nGenerates test certificates in DIR/server, DIR/quorum and DIR/client. Existing certificates are kept unless they expire soon. DIR defaults to the TLS directory of the ensemble in --dir.',
     words: ['DIR'],
     options: {
       dir,
@@ -94,14 +106,28 @@ const subcommands: Readonly<Record<string, LocalSubcommand>> = {
         about: 'Names and addresses of the servers, separated by commas [default localhost, 127.0.0.1, ::1]',
         value: 'NAMES',
       },
-      renew: { about: 'Issue all of them anew' },
+      renew: { about: 'Reissue all certificates' },
     },
+    examples: [
+      {
+        about: 'Generate certificates for three hosts',
+        command: 'zk-local certificates ./tls --names zk-0,zk-1,zk-2',
+      },
+      {
+        about: 'Renew the certificates of a running ensemble',
+        command: 'zk-local certificates --renew --dir ./ensemble',
+      },
+    ],
     run: certify,
   },
   clean: {
-    usage: '[flags]\n\nRemoves the temporary folders of ensembles whose zk-local was killed.',
+    usage: '[flags]\n\nRemoves the temporary directories and servers left by a killed zk-local process.',
     words: [],
-    options: { kept: { about: 'Also those that were kept: after a failure, or by --keep' } },
+    options: { kept: { about: 'Also remove directories kept after a failure or by --keep' } },
+    examples: [
+      { about: 'Clean up after a killed test run', command: 'zk-local clean' },
+      { about: 'Also remove the logs of failed runs', command: 'zk-local clean --kept' },
+    ],
     run: clean,
   },
 };
@@ -121,19 +147,20 @@ export async function runSubcommand(
         'zk-local',
         name,
         subcommandNames,
-        `to run ${name} beside an ensemble: zk-local -- ${name}`,
+        `to run ${name} against an ensemble: zk-local -- ${name}`,
       ),
     );
-  const { words, completeWords = [], options, usage } = subcommand;
+  const { words, completeWords = [], options, usage, examples } = subcommand;
   const program: Program = {
     name: `zk-local ${name}`,
     usage: `zk-local ${name} ${usage}`,
     options,
     words,
     completeWords,
+    examples,
     takesSettings: false,
     epilogue:
-      'Status: 0 done, 64 wrong command line or no such server, 69 no such ensemble runs, or the state of the server does not allow it.',
+      'Exit codes: 0 success, 64 usage error or unknown server, 69 the ensemble is not running or the server is in the wrong state.',
   };
   const line = await readCommandLine(argv, program, process.stdout.columns);
   if ('answer' in line) return line.answer;
@@ -236,6 +263,6 @@ function missing(name: string, word: string): OperationalError {
     severity: 'error',
     subject: `zk-local ${name}`,
     message: `zk-local ${name} needs ${word}`,
-    fix: `zk-local ${name} --help shows how; zk-local --detach and --json print the folder`,
+    fix: `see zk-local ${name} --help; zk-local --detach and --json print the ensemble directory`,
   });
 }

@@ -10,7 +10,7 @@ export function printHowToConnect(
   { print }: Output,
 ): void {
   print(`connect string: ${connect}`);
-  if (tls) print(`certificates of a client: ${tls.ca} ${tls.certificate} ${tls.key}`);
+  if (tls) print(`client certificates: ${tls.ca} ${tls.certificate} ${tls.key}`);
   if (sasl) print(`login: user ${sasl.user}, password in ${sasl.passwordFile}`);
   const shell = join(home, 'bin', 'zkCli.sh');
   // Since ZooKeeper 3.9.4 a client in FIPS mode, the default, cannot log in with a password.

@@ -41,7 +41,7 @@ export async function bringRelease(
   try {
     mkdirSync(join(unfinished, 'bin'));
     mkdirSync(join(unfinished, 'lib'));
-    print(`bringing ZooKeeper ${version}, ${Object.keys(jars).length} jars, into ${home}`);
+    print(`downloading ZooKeeper ${version}, ${Object.keys(jars).length} jars, into ${home}`);
     await bringJars(jars, join(unfinished, 'lib'), version, environment);
     writeFileSync(join(unfinished, 'bin', 'zkServer.sh'), zkServer, { mode: 0o755 });
     // Another zk-local may have been faster.
@@ -109,7 +109,7 @@ function verify(source: string, bytes: Buffer, checksum: string, isListed = true
     severity: 'error',
     subject: source,
     message: `${source} is not the jar that ${isListed ? 'zk-local lists' : 'was published'}: its ${whose}; nothing was kept`,
-    fix: `set ${mirrorVariable} to another Maven repository, or unpack a release and give its folder to --zookeeper`,
+    fix: `set ${mirrorVariable} to another Maven repository, or unpack a release and pass its directory to --zookeeper`,
   });
 }
 
@@ -132,8 +132,8 @@ function noRepository(version: string, { PATH }: NodeJS.ProcessEnv): Operational
     id: 'no-maven-repository',
     severity: 'error',
     subject: mirrorVariable,
-    message: `ZooKeeper ${version} is not on this machine, and there is neither Maven to bring it nor a repository in ${mirrorVariable}`,
-    fix: `${install ?? 'install Maven'}; or set ${mirrorVariable} to the URL of Maven Central or of a mirror of it, or ZK_HOME to the folder of an unpacked release`,
+    message: `ZooKeeper ${version} is not installed, and downloading it requires Maven or a repository URL in ${mirrorVariable}`,
+    fix: `${install ?? 'install Maven'}; or set ${mirrorVariable} to the URL of Maven Central or a mirror, or ZK_HOME to the directory of an unpacked release`,
   });
 }
 

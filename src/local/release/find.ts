@@ -67,8 +67,8 @@ function notInHome(name: string, home: string): Problem {
     subject: name,
     message: `${name}${isFlag ? ' ' : '='}${home} has no executable file bin/zkServer.sh`,
     fix: isFlag
-      ? 'give the folder of an unpacked release, or a version such as 3.9'
-      : `set ${name} to the folder of an unpacked release, or unset it for --zookeeper VERSION`,
+      ? 'pass the directory of an unpacked release, or a version such as 3.9'
+      : `set ${name} to the directory of an unpacked release, or unset it for --zookeeper VERSION`,
   };
 }
 

@@ -34,7 +34,7 @@ export async function download(url: string, agents: Agents): Promise<Buffer> {
         severity: 'error',
         subject: url,
         message: `${url} cannot be downloaded: ${error instanceof HttpFailure ? error.message : errorCode(error)}`,
-        fix: `check the network and HTTPS_PROXY, or set ${mirrorVariable} to the URL of a Maven repository that can be reached`,
+        fix: `check the network and HTTPS_PROXY, or set ${mirrorVariable} to the URL of a reachable Maven repository`,
       },
       { cause: error },
     );

@@ -40,8 +40,8 @@ export async function runMaven(
         id: 'download-failed',
         severity: 'error',
         subject: 'mvn',
-        message: `mvn cannot bring the jars of ZooKeeper: ${reason}`,
-        fix: `correct what it reports, or set ${mirrorVariable} to the URL of a Maven repository that can be reached`,
+        message: `mvn could not download ZooKeeper: ${reason}`,
+        fix: `correct what it reports, or set ${mirrorVariable} to the URL of a reachable Maven repository`,
       },
       { cause: error },
     );

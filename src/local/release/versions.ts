@@ -18,8 +18,8 @@ export function chooseVersion(wanted: string): string {
     id: 'version-not-listed',
     severity: 'error',
     subject: `--zookeeper ${wanted}`,
-    message: `--zookeeper ${wanted} is of no release line that zk-local knows, which are ${Object.keys(releases).map(lineOf).join(', ')}`,
-    fix: 'give one of these lines or a release of it, or unpack a release and give its folder',
+    message: `--zookeeper ${wanted} is not in a supported release line: ${Object.keys(releases).map(lineOf).join(', ')}`,
+    fix: 'specify a supported line or one of its releases, or the directory of an unpacked release',
   });
 }
 
@@ -51,8 +51,8 @@ export function notesOn(version: string): readonly Problem[] {
       id: 'checksums-of-repository',
       severity: 'note',
       subject: `--zookeeper ${version}`,
-      message: `--zookeeper ${version} is not in the list of zk-local: its jars are compared with the checksums of the repository they come from, and its libraries are those of ${listed}`,
-      fix: `--zookeeper ${lineOf(version)} takes ${listed}, whose checksums zk-local has`,
+      message: `--zookeeper ${version} has no pinned checksums: it is verified against the repository's checksums and uses the libraries from ${listed}`,
+      fix: `--zookeeper ${lineOf(version)} selects ${listed}, which has pinned checksums`,
     },
   ];
 }

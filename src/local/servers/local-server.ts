@@ -76,7 +76,7 @@ export function createServer(
       severity: 'error',
       subject: name,
       message: `${name} ${how}; ${lastLines(logFile)}`,
-      fix: `look for the cause in its whole log, ${logFile}`,
+      fix: `check the full log: ${logFile}`,
     };
   }
 
@@ -150,7 +150,7 @@ export function createServer(
         severity: 'error',
         subject: name,
         message: `${name} is not ready after ${timeoutMs / 1000} s; ${lastLines(logFile)}`,
-        fix: `look for the cause in its whole log, ${logFile}`,
+        fix: `check the full log: ${logFile}`,
       });
     },
     async describe() {

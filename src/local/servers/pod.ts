@@ -57,8 +57,8 @@ export function launch(index: number, ensemble: LocalEnsemble, logFile: string):
       detached: true,
     });
     const ended = child.then(({ exitCode, signal, code }) => {
-      if (signal !== undefined) return `was ended by ${signal}`;
-      return exitCode === undefined ? `was not started: ${code}` : `ended with status ${exitCode}`;
+      if (signal !== undefined) return `was terminated by ${signal}`;
+      return exitCode === undefined ? `was not started: ${code}` : `exited with code ${exitCode}`;
     });
     return { pid: child.pid, ended, kill: (signal) => void child.kill(signal) };
   } finally {

@@ -18,7 +18,7 @@ export function checkKeptPorts(
     severity: 'error',
     subject,
     message: `${message} ${members}`,
-    fix: `${fix}, or use a new folder`,
+    fix: `${fix}, or use a new directory`,
   });
   const flags = [...portFlags, ...(hadTls ? [] : ['tls'])].filter((flag) => texts.has(flag));
   return [

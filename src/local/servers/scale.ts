@@ -104,7 +104,7 @@ function notScaled({ name, logFile }: LocalServer, why: string): OperationalErro
     severity: 'error',
     subject: name,
     message: `${name} did not join or leave the ensemble: ${why}`,
-    fix: `wait until a majority of the servers serves, and scale again; the log of the server is ${logFile}`,
+    fix: `wait for a quorum and scale again; the server log is ${logFile}`,
   };
   return new OperationalError(status.unavailable, problem);
 }
@@ -114,7 +114,7 @@ export function sizeIsFixed(folder: string): OperationalError {
     id: 'size-is-fixed',
     severity: 'error',
     subject: folder,
-    message: `the ensemble in ${folder} has static members, or observers: the number of its servers cannot be changed while it runs`,
+    message: `the ensemble in ${folder} cannot be scaled because it has static membership or observers`,
     fix: 'start it with --membership dynamic, and without --observers',
   });
 }

@@ -65,7 +65,7 @@ async function runCheck(
         severity: 'error',
         subject: server.name,
         message: `${operation} failed on ${server.name}: ${error instanceof Error ? error.message : String(error)}`,
-        fix: `look for the cause in the log of the server, ${server.logFile}`,
+        fix: `check the server log: ${server.logFile}`,
       },
       { cause: error },
     );

@@ -162,7 +162,7 @@ describe('nothing is kept', () => {
     expect(await problemOf(bring(home.path, undefined, { PATH: `${home.path}:/bin` }))).toMatchObject({
       status: 69,
       id: 'download-failed',
-      message: 'mvn cannot bring the jars of ZooKeeper: no such host',
+      message: 'mvn could not download ZooKeeper: no such host',
     });
     expect(cacheOf(home.path)).toEqual([]);
   });
