@@ -4,7 +4,8 @@ import { versionOf } from '../config/situation.ts';
 import type { Ensemble } from '../ensemble/ensemble.ts';
 import { type Line, memberTexts } from '../ensemble/server-lines.ts';
 import type { StartOutcome } from '../ensemble/start-outcome.ts';
-import { lineOf, type Servers } from '../membership/configuration.ts';
+import { clientHints, zooCfgLinesFor } from '../membership/client-addresses.ts';
+import { lineOf, type Servers, withoutClientAddress } from '../membership/configuration.ts';
 import {
   noConfFolder,
   proposalCopyPath,
@@ -52,11 +53,14 @@ export function renderMembers(
   const start = chooseStart({
     myId: ensemble.myId,
     myLine: ownLine(ensemble, settings),
-    committed: confFolder.committed,
+    committed: (outcome.kind === 'recovered' ? facts.confFolder : confFolder).committed,
     bootstrap: bootstrapServers(ensemble, settings),
     outcome,
   });
-  const { written, removed } = startFiles(start, confFolder, dataDir, lines);
+  const { written, removed } = startFiles(start, confFolder, dataDir, [
+    ...zooCfgLinesFor(start.configuration.servers.get(ensemble.myId) ?? '', lines),
+    ...clientHints(ensemble.members, settings.values),
+  ]);
   const history = filesOnVolume('ask', outcome, volume, ensemble, settings, {
     zookeeper: versionOf(facts) ?? null,
     toolkit,
@@ -79,7 +83,8 @@ export function renderMembers(
 /** The members of the settings, with which an ensemble is bootstrapped. */
 function bootstrapServers({ members, myId, isJoining }: Ensemble, { values }: Settings): Servers {
   const all = isJoining ? members.filter(({ id }) => id !== myId) : members;
-  return new Map(all.map((member) => [member.id, lineOf(member, values)]));
+  const format = (line: string) => (values.publishClientAddresses ? line : withoutClientAddress(line));
+  return new Map(all.map((member) => [member.id, format(lineOf(member, values))]));
 }
 
 /** In the role that this server is to have in the end. */

@@ -12,7 +12,7 @@ import type { Ensemble } from '../ensemble/ensemble.ts';
 import { rolesOf } from '../ensemble/roles.ts';
 import type { StartOutcome } from '../ensemble/start-outcome.ts';
 import { confFolder } from '../membership/stored/conf-folder.ts';
-import { membershipLines, withoutClientPort } from '../membership/stored/static-lines.ts';
+import { membershipLines } from '../membership/stored/static-lines.ts';
 import type { Settings } from '../settings/resolve.ts';
 import { storePaths } from '../tls/paths.ts';
 import type { Volume } from '../volume/contents.ts';
@@ -95,7 +95,7 @@ export function renderPlan(
   const lines = isStatic
     ? zooCfgLines(written, ensemble, version, [...security, ...extra.lines], allJvmFlags)
     : zooCfgLines(
-        withoutClientPort(written),
+        written,
         { ...ensemble, members: [] },
         version,
         [...security, ...extra.lines, ...membershipLines(facts.mode, facts.superUser.digest)],

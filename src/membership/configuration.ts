@@ -59,17 +59,18 @@ export function versionOfFile(name: string): bigint | undefined {
   return hex === undefined ? undefined : BigInt(`0x${hex}`);
 }
 
-/**
- * The line of a member, without `server.N=`. The port for clients is part of it here; where they use TLS, it is for the
- * host of the server alone.
- */
-export function lineOf(
-  { host, serverPort, electionPort, role, clientPort }: Member,
-  values: Pick<Values, 'clientPort' | 'clientPortAddress' | 'tlsDir' | 'clientTls'>,
-): string {
+type ClientValues = Pick<Values, 'clientPort' | 'clientPortAddress' | 'tlsDir' | 'clientTls'>;
+
+/** A member's line with its client address, without `server.N=`. client-addresses.ts decides whether the address stays. */
+export function lineOf(member: Member, values: ClientValues): string {
+  const { host, serverPort, electionPort, role } = member;
+  return `${hostInAddress(host)}:${serverPort}:${electionPort}:${role};${clientAddressOf(member, values)}`;
+}
+
+/** `[ADDRESS:]PORT` of a member's plaintext port, which is bound to loopback if clients must use TLS. */
+export function clientAddressOf({ clientPort }: Pick<Member, 'clientPort'>, values: ClientValues): string {
   const address = keepsPlainPortToItself(values) ? '127.0.0.1' : values.clientPortAddress;
-  const client = address === undefined ? '' : `${hostInAddress(address)}:`;
-  return `${hostInAddress(host)}:${serverPort}:${electionPort}:${role};${client}${clientPort ?? values.clientPort}`;
+  return `${address === undefined ? '' : `${hostInAddress(address)}:`}${clientPort ?? values.clientPort}`;
 }
 
 /** A member that there is, or is to be. */

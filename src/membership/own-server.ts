@@ -6,7 +6,7 @@ import { readText } from '../system/files.ts';
 import type { Question } from '../zookeeper/four-letter.ts';
 import type { Reply } from '../zookeeper/server-reply.ts';
 import { openSession, type Session } from '../zookeeper/wire/client.ts';
-import { lineOf, type WantedMember } from './configuration.ts';
+import type { WantedMember } from './configuration.ts';
 import { membersNotChangeable } from './problems.ts';
 import { passwordPath } from './reconfig/secrets.ts';
 import type { Pod } from './wanted.ts';
@@ -72,9 +72,4 @@ export function memberOf(
   const { members, idOffset } = settings.values;
   if (members === undefined) return memberOfOrdinal(names, id - idOffset, role, settings);
   return members.find((member) => member.id === id);
-}
-
-/** The line with which a member is added. */
-export function joiningLine(own: OwnServer, member: Member): string {
-  return `server.${member.id}=${lineOf(member, own.pod.settings.values)}`;
 }

@@ -1,4 +1,5 @@
 // The port for clients in the entries of a zoo.cfg. Pure.
+import { clientHintKey, serverIdOf } from '../settings/server-line.ts';
 
 interface ClientPort {
   readonly port: number;
@@ -31,4 +32,18 @@ function portOfLine(line = ''): ClientPort | undefined {
   const [, plain, secure = ''] = line.split(';');
   const port = /(?:^|:)(\d{1,5})\s*$/.exec(plain || secure)?.[1];
   return port === undefined ? undefined : { port: Number(port), isTls: !plain };
+}
+
+/** The entries of zoo.cfg and its dynamic configuration file, with unpublished client addresses filled in. */
+export function withDynamicEntries(
+  configuration: ReadonlyMap<string, string>,
+  dynamic: ReadonlyMap<string, string>,
+): ReadonlyMap<string, string> {
+  const merged = new Map(configuration);
+  for (const [key, value] of dynamic) {
+    const id = serverIdOf(key);
+    const hint = configuration.get(`${clientHintKey}.${id}`) ?? configuration.get(clientHintKey);
+    merged.set(key, id !== undefined && hint && !value.includes(';') ? `${value};${hint}` : value);
+  }
+  return merged;
 }

@@ -1,5 +1,6 @@
 // Asks the servers of an ensemble, once, until they serve, or again and again, and prints what they reply.
 // A bundle for itself, which a probe of one server does not load. What it needs of the program is passed in.
+
 import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { isatty } from 'node:tty';
@@ -13,6 +14,7 @@ import { writeStdout } from '../system/streams.ts';
 import { readProperties } from '../zookeeper/properties.ts';
 import { readMonitor, readServerCounters } from '../zookeeper/server-reply.ts';
 import type { Answered } from './ask.ts';
+import { withDynamicEntries } from './client-port.ts';
 import {
   type Conclusion,
   compareWithWanted,
@@ -60,7 +62,7 @@ export function readEnsemble(
     const ownId = readOwnId(configuration.get('dataDir'));
     // With dynamic membership the server lines are in a separate file.
     file = configuration.get('dynamicConfigFile') ?? file;
-    return membersFromConfiguration(new Map([...configuration, ...readEntries(file)]), isTls, ownId);
+    return membersFromConfiguration(withDynamicEntries(configuration, readEntries(file)), isTls, ownId);
   } catch (error) {
     return [
       {

@@ -8,7 +8,7 @@ import type { Environment } from '../settings/given.ts';
 import { isServiceLink } from '../settings/service-link.ts';
 import { readBytes, readText } from '../system/files.ts';
 import { readProperties } from '../zookeeper/properties.ts';
-import { portOf } from './client-port.ts';
+import { portOf, withDynamicEntries } from './client-port.ts';
 import { readWholeNumber, wrongValue } from './numbers.ts';
 
 export interface Target {
@@ -124,7 +124,7 @@ function isWrittenHere(file: string): boolean {
 export function readServerConfiguration(environment: Environment): ReadonlyMap<string, string> {
   const configuration = readEntries(configurationFile(environment));
   const dynamic = configuration.get('dynamicConfigFile')?.trim();
-  return dynamic ? new Map([...configuration, ...readEntries(dynamic)]) : configuration;
+  return dynamic ? withDynamicEntries(configuration, readEntries(dynamic)) : configuration;
 }
 
 function readEntries(path: string): ReadonlyMap<string, string> {

@@ -57,6 +57,27 @@ export const membership = {
       'With dynamic membership host and ports were fixed when the member was added, and count. A setting such as ZK_SERVER_PORT, ZK_CLIENT_PORT or the domain of the pods gives others now.',
     fix: 'Change the setting back. To change the address, let one server after the other leave and start again: zk-member leave, then restart it. Where the names of all servers have changed, none finds another: restore the old names, or continue from one volume (docs/operations.md).',
   },
+  'client-address-not-publishable': {
+    severity: 'error',
+    title: 'The client address to publish is a loopback address',
+    meaning:
+      'Server lines publish the plaintext client port, which listens on loopback only when client TLS is required.',
+    fix: 'Unset ZK_PUBLISH_CLIENT_ADDRESSES.',
+  },
+  'loopback-address-published': {
+    severity: 'warning',
+    title: 'The ensemble publishes loopback client addresses',
+    meaning:
+      'Curator replaces its connect string with the addresses in /zookeeper/config, and then fails with ConnectionLoss after a server restarts.',
+    fix: 'Upgrade every member, run zk-member convert --client-addresses=remove on one of them, and restart the Curator clients.',
+  },
+  'members-not-convertible': {
+    severity: 'error',
+    title: 'A member is not ready for zk-member convert',
+    meaning:
+      'Every member is queried first, because an earlier toolkit release opens no client port if its server line has no client address.',
+    fix: 'Start or upgrade the member, then run the command again.',
+  },
   'dynamic-needs-entrypoint': {
     severity: 'error',
     title: 'Dynamic membership needs zk-entrypoint',

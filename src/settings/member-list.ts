@@ -64,6 +64,10 @@ export function isWildcard(host: string): boolean {
   return host === '0.0.0.0' || host === '::';
 }
 
+export function isLoopback(host = ''): boolean {
+  return /^(?:127\.|::1$|localhost$)/.test(host);
+}
+
 export const memberList: Kind<readonly Member[]> = { expected, parse: parseMemberList };
 
 /** Server IDs separated by commas; undefined for any other text. */

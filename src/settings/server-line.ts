@@ -20,6 +20,12 @@ export interface ServerLine {
   readonly secureClient: ClientEndpoint | undefined;
 }
 
+/**
+ * The zoo.cfg key with the client address of members whose lines omit it; `KEY.N` overrides it for server N. ZooKeeper
+ * ignores it, and keeps it when it rewrites the file.
+ */
+export const clientHintKey = 'zkBootstrap.client';
+
 const hostPart = String.raw`\[[0-9a-f:.]+\]|[\w.-]{1,253}`;
 const quorumPattern = new RegExp(
   String.raw`^(${hostPart}):(\d{1,5}):(\d{1,5})(?::(participant|observer))?$`,

@@ -118,6 +118,14 @@ export const table = {
     about:
       'If the volume is refused, keep the container running and not ready instead of exiting, so that the fix can be run in it',
   },
+  publishClientAddresses: {
+    env: 'ZK_PUBLISH_CLIENT_ADDRESSES',
+    kind: boolean,
+    group: 'Ensemble',
+    example: 'true',
+    about:
+      'Publish client addresses in /zookeeper/config when a dynamic ensemble is created, so that Curator tracks its members; zk-member convert changes an existing ensemble',
+  },
   dialect: {
     env: 'ZK_DIALECT',
     kind: oneOf('official', 'bitnami', 'confluent', 'none'),

@@ -328,6 +328,7 @@ const samples: Readonly<Record<SettingName, fc.Arbitrary<Sample>>> = {
   ),
   home: pathValue,
   autoResync: fc.constant({ text: 'true', value: true }),
+  publishClientAddresses: fc.constant({ text: 'true', value: true }),
   holdOnVolumeError: fc.constant({ text: 'true', value: true }),
   strict: fc.constantFrom('true', 'YES', '1').map((text) => ({ text, value: true })),
   version: fc

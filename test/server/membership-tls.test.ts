@@ -1,4 +1,4 @@
-// Dynamic membership with TLS for clients and between servers: the port in the server lines is for the own host alone.
+// Dynamic membership with TLS for clients and between servers: the server lines publish no client address.
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { createAuthority } from '../../src/local/credentials/authority.ts';
@@ -33,7 +33,7 @@ describe.skipIf(!isRoot)('pods with dynamic membership, which need root for thei
           () => `${replicas} members that serve; the output of the first:\n${first.output.slice(-6000)}`,
           async () => {
             const { exitCode, stdout } = await set.member(first, ['status']);
-            const serving = stdout.match(/ (?:leader|follower) .*;127\.0\.0\.1:2181$/gm) ?? [];
+            const serving = stdout.match(/ (?:leader|follower) .*:participant$/gm) ?? [];
             return exitCode === 0 && serving.length === replicas;
           },
           200_000,

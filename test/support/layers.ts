@@ -15,7 +15,7 @@ probe       client-port ensemble-health ensemble-members ensemble-view member-st
 local
 backup
 
-membership  configuration problems kubernetes/stateful-set-size reconfig/failures reconfig/plan stored/check stored/conf-folder stored/lines stored/mode stored/start stored/static-lines
+membership  client-addresses configuration problems kubernetes/stateful-set-size reconfig/failures reconfig/plan stored/check stored/conf-folder stored/lines stored/mode stored/start stored/static-lines
 
 config      *
 volume      contents evidence history marker other-folders rules start state

@@ -1,5 +1,5 @@
 // What does not go together with dynamic membership, in which ZooKeeper changes the members and writes zoo.cfg itself.
-import { isWildcard } from '../../settings/member-list.ts';
+import { isLoopback, isWildcard } from '../../settings/member-list.ts';
 import { type Settings, spelling } from '../../settings/resolve.ts';
 import { table } from '../../settings/table.ts';
 import { propertyLine } from '../../zookeeper/properties.ts';
@@ -127,8 +127,7 @@ export const dynamicRules = {
     about: ['membership', 'clientPortAddress'],
     find({ settings }) {
       const { clientPortAddress: address } = settings.values;
-      const isOfAll =
-        address === undefined || isWildcard(address) || /^(?:127\.|::1$|localhost$)/.test(address);
+      const isOfAll = address === undefined || isWildcard(address) || isLoopback(address);
       const subject = spelling(settings, 'clientPortAddress');
       return isDynamic(settings) && !isOfAll && !keepsPlainPortToItself(settings.values)
         ? [
@@ -136,6 +135,26 @@ export const dynamicRules = {
               subject,
               message: `${assignment(settings, 'clientPortAddress')} would apply to every member, because dynamic membership stores it in the shared server lines`,
               fix: `unset ${subject}, or set ${membership}=static`,
+            },
+          ]
+        : [];
+    },
+  },
+  'client-address-not-publishable': {
+    severity: 'error',
+    about: ['membership', 'publishClientAddresses'],
+    find({ settings }) {
+      const { publishClientAddresses, clientPortAddress, members } = settings.values;
+      const isUnreachable =
+        keepsPlainPortToItself(settings.values) ||
+        (isLoopback(clientPortAddress) && !members?.every(({ host }) => isLoopback(host)));
+      const subject = spelling(settings, 'publishClientAddresses');
+      return isDynamic(settings) && publishClientAddresses && isUnreachable
+        ? [
+            {
+              subject,
+              message: `${assignment(settings, 'publishClientAddresses')} would publish the plaintext port, which listens on loopback only; Curator clients could not reconnect`,
+              fix: `unset ${subject}`,
             },
           ]
         : [];

@@ -2,10 +2,12 @@
 // others that were started by the same scaling, removes members that are not wanted any more, and ends.
 import { fstatSync } from 'node:fs';
 import { status } from '../../problem.ts';
-import { logInfo } from '../../system/log.ts';
+import { logInfo, logProblems } from '../../system/log.ts';
+import { loopbackWarnings } from '../client-addresses.ts';
 import { changeMembers } from '../reconfig/change.ts';
 import type { Adds } from '../reconfig/plan.ts';
 import { isLeaving, waitForTurn } from '../reconfig/secrets.ts';
+import { readConfFolder } from '../stored/read.ts';
 import type { Pod } from '../wanted.ts';
 import type { Subcommand } from './subcommand.ts';
 
@@ -28,6 +30,10 @@ export const join: Subcommand = {
       isOver: () => isEnded() || isLeaving(own.pod.settings),
       say: (text) => logInfo(own.program, text),
     });
+    // Not a startup check: with ZK_STRICT, it would block the upgrade that the fix requires.
+    const { values } = own.pod.settings;
+    const { committed } = readConfFolder(values.dataDir);
+    if (committed) logProblems(own.program, loopbackWarnings(committed.servers, values));
     return isDone ? status.done : status.unhealthy;
   },
 };

@@ -1,4 +1,5 @@
 // The subcommands of zk-member by name, one file each.
+import { convert } from './convert.ts';
 import { forget } from './forget.ts';
 import { join } from './join.ts';
 import { leave } from './leave.ts';
@@ -11,5 +12,6 @@ export const subcommands: Readonly<Record<string, Subcommand>> = {
   join,
   leave,
   settle,
+  convert,
   forget,
 };

@@ -29,7 +29,6 @@ export async function ownServing(own: OwnServer): Promise<Serving | undefined> {
 
 /** Undefined when the member does not serve, or its address is not known. */
 export async function servingOf(own: OwnServer, wanted: WantedMember): Promise<Serving | undefined> {
-  if (wanted.id === own.myId) return ownServing(own);
   const reply = await askMember(own, wanted, 'srvr');
   return reply && servingIn(reply);
 }
@@ -71,7 +70,13 @@ function askOwn({ host, port, ask }: OwnServer, word: string): Promise<Reply> {
   return ask({ host, port, word, timeoutMs: questionMs });
 }
 
-async function askMember(own: OwnServer, wanted: WantedMember, word: string): Promise<Reply | undefined> {
+/** Undefined if the settings have no address for the member. */
+export async function askMember(
+  own: OwnServer,
+  wanted: WantedMember,
+  word: string,
+): Promise<Reply | undefined> {
+  if (wanted.id === own.myId) return askOwn(own, word);
   const member = memberOf(own, wanted);
   if (member === undefined) return undefined;
   const { host, clientPort: port = own.port } = member;

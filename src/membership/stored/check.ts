@@ -4,6 +4,7 @@ import type { MembershipMode } from '../../ensemble/started-as.ts';
 import type { Problem } from '../../problem.ts';
 import { type Settings, spelling } from '../../settings/resolve.ts';
 import { table } from '../../settings/table.ts';
+import { inFormatOf } from '../client-addresses.ts';
 import { lineOf, membersIn, normalLine, type Servers } from '../configuration.ts';
 
 /** @param committed undefined where the volume has no members, or they do not count */
@@ -49,7 +50,7 @@ function checkAddress(
   const own = members.find(({ id }) => id === myId);
   if (line === undefined || own === undefined) return undefined;
   const addressOf = (text: string) => normalLine(text).replace(':observer', '');
-  const [now, before] = [addressOf(lineOf(own, settings.values)), addressOf(line)];
+  const [now, before] = [addressOf(inFormatOf(committed, lineOf(own, settings.values))), addressOf(line)];
   if (now === before) return undefined;
   const subject = `server.${myId}`;
   return {

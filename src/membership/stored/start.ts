@@ -4,12 +4,13 @@
 // committed list from the first server that it follows, but never an older one.
 import type { StartOutcome } from '../../ensemble/start-outcome.ts';
 import { serverValues } from '../../settings/server-line.ts';
+import { inFormatOf } from '../client-addresses.ts';
 import { asObserver, type Configuration, type Servers } from '../configuration.ts';
 
 export interface StartFacts {
   readonly myId: number;
   readonly myLine: string;
-  /** The list on the volume; undefined if there is none, or it is outdated. */
+  /** The list on the volume; undefined if there is none, or it is outdated. A recovery keeps only its line format. */
   readonly committed: Configuration | undefined;
   /** The configured list, for a bootstrap or the first dynamic startup of a static member. */
   readonly bootstrap: Servers;
@@ -29,7 +30,9 @@ export function chooseStart({ myId, myLine, committed, bootstrap, outcome }: Sta
   // The version exceeds every logged reconfiguration, so that none brings the old members or addresses back.
   if (outcome.kind === 'recovered')
     return write(
-      new Map([[myId, myLine.replace(':observer', ':participant')]]),
+      new Map([
+        [myId, inFormatOf(committed?.servers ?? bootstrap, myLine.replace(':observer', ':participant'))],
+      ]),
       BigInt(outcome.identity?.epoch ?? 0) << 32n,
     );
   const reported = outcome.configuration;
@@ -40,7 +43,10 @@ export function chooseStart({ myId, myLine, committed, bootstrap, outcome }: Sta
   if (newest === undefined) return write(bootstrap, 0n);
   const { servers, version } = newest;
   if (servers.has(myId)) return { kind: newest === committed ? 'keep' : 'write', configuration: newest };
-  return write(new Map([...servers, [myId, asObserver(myLine)]]), version === 0n ? version : version - 1n);
+  return write(
+    new Map([...servers, [myId, asObserver(inFormatOf(servers, myLine))]]),
+    version === 0n ? version : version - 1n,
+  );
 }
 
 /** What a start does with the proposal of a configuration that is not settled. */

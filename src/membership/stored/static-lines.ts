@@ -1,13 +1,6 @@
 // The keys of zoo.cfg that differ when ZooKeeper keeps the members. Pure.
 import type { Line } from '../../ensemble/server-lines.ts';
 import type { MembershipMode } from '../../ensemble/started-as.ts';
-import type { Values } from '../../settings/table.ts';
-
-/** Without the client port, which stands in the members' lines. */
-export function withoutClientPort(values: Values): Partial<Values> {
-  const { clientPort: _port, clientPortAddress: _address, ...rest } = values;
-  return rest;
-}
 
 /** @param superDigest of the password that this start has made */
 export function membershipLines(

@@ -4,6 +4,7 @@ import { checkRules } from '../../../src/config/rules/index.ts';
 import { situationOf } from '../../../src/config/situation.ts';
 import { findEnsemble } from '../../../src/ensemble/ensemble.ts';
 import { chooseMode } from '../../../src/generate/mode.ts';
+import { loopbackWarnings, notConvertible } from '../../../src/membership/client-addresses.ts';
 import {
   bootstrapSizeTooLarge,
   changeNotForgotten,
@@ -48,6 +49,11 @@ export const membershipProblems: readonly ProblemCase[] = [
         undefined,
       ),
   },
+  {
+    id: 'loopback-address-published',
+    problems: () => loopbackWarnings(new Map([[1, 'zk-0.zk:2888:3888;127.0.0.1:2181']]), { tlsDir: '/tls' }),
+  },
+  { id: 'members-not-convertible', problems: () => [notConvertible(2, 'zk-1.zk:2888:3888', 'outdated')] },
   { id: 'dynamic-needs-entrypoint', problems: () => [needsEntrypoint('ZK_MEMBERSHIP=dynamic')] },
   {
     id: 'waiting-for-members',

@@ -49,6 +49,7 @@ export const typedBy: Readonly<Record<string, Readonly<Record<string, readonly s
     'An ensemble': [clientSide, plain],
     'The drill': [backup, compose],
   },
+  'docs/clients.md': { 'Convert an existing ensemble': [clientSide] },
   'docs/images.md': {
     Building: [containers, containers, 'takes a registry, and a builder for two architectures'],
     Running: [containers],

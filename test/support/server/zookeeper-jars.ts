@@ -1,7 +1,7 @@
 // The jars of one release of every ZooKeeper line, from Maven Central, kept in .cache; and the Maven and the
 // Java compiler that this needs.
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { releases as listed } from '../../../src/local/release/jars.ts';
@@ -32,15 +32,23 @@ const nettyForTls = ['netty-handler', 'netty-transport-classes-epoll'].map(
 /** Where everything that is brought or made for the tests stays. */
 const cache = fileURLToPath(new URL('../../../.cache', import.meta.url));
 
-/** The folder of a release's jars; brought there first, whole or not at all, when it is missing. */
-export async function zookeeperJars(release: string): Promise<string> {
-  const folder = join(cache, 'zookeeper', release);
+export function zookeeperJars(release: string): Promise<string> {
+  const wanted = [`zookeeper:${release}`];
+  if (isAtLeast(release, '3.6.0')) wanted.push(`zookeeper-prometheus-metrics:${metricsProvider}`);
+  // For TLS; optional from 3.10 on.
+  if (isAtLeast(release, '3.10.0')) wanted.push(...nettyForTls);
+  return mavenJars(`zookeeper/${release}`, wanted);
+}
+
+/** The cache directory with these artifacts and their dependencies, downloaded atomically if it is missing. */
+export async function mavenJars(name: string, artifacts: readonly string[]): Promise<string> {
+  const folder = join(cache, name);
   if (existsSync(folder)) return folder;
   await installJavaTools();
-  mkdirSync(join(cache, 'zookeeper'), { recursive: true });
+  mkdirSync(dirname(folder), { recursive: true });
   const unfinished = mkdtempSync(`${folder}-`);
   try {
-    writeFileSync(join(unfinished, 'pom.xml'), pom(release));
+    writeFileSync(join(unfinished, 'pom.xml'), pom(artifacts));
     const options = ['-q', '-B', 'dependency:copy-dependencies', '-DincludeScope=runtime'];
     await execa('mvn', [...options, `-DoutputDirectory=${unfinished}/jars`], { cwd: unfinished, all: true });
     if (!existsSync(folder)) renameSync(join(unfinished, 'jars'), folder);
@@ -50,11 +58,7 @@ export async function zookeeperJars(release: string): Promise<string> {
   return folder;
 }
 
-function pom(release: string): string {
-  const wanted = [`zookeeper:${release}`];
-  if (isAtLeast(release, '3.6.0')) wanted.push(`zookeeper-prometheus-metrics:${metricsProvider}`);
-  // For TLS; optional from 3.10 on.
-  if (isAtLeast(release, '3.10.0')) wanted.push(...nettyForTls);
+function pom(wanted: readonly string[]): string {
   const dependencies = wanted
     .map((artifact) => `<dependency>${coordinates(artifact)}</dependency>`)
     .join('\n');

@@ -4,14 +4,17 @@ import type { Facts } from '../../../src/generate/facts.ts';
 import { makePlan } from '../../../src/generate/plan.ts';
 import { parseConfiguration } from '../../../src/membership/configuration.ts';
 import { noConfFolder } from '../../../src/membership/stored/conf-folder.ts';
+import { withDynamicEntries } from '../../../src/probe/client-port.ts';
 import { emptyVolume } from '../../../src/volume/contents.ts';
 import { bareEvidence } from '../../../src/volume/evidence.ts';
 import { type History, renderHistory } from '../../../src/volume/history.ts';
+import { readProperties } from '../../../src/zookeeper/properties.ts';
 import { factsOf, hostOf } from '../../support/process/settings.ts';
 
 const data = '/var/lib/zookeeper/data';
 const folder = `${data}/membership`;
 const lines = [1, 2, 3].map((id) => `server.${id}=zk-${id - 1}.zk:2888:3888:participant;2181`);
+const newList = `${lines.join('\n')}\n`.replaceAll(';2181', '');
 const start = {
   members: lines.map((line) => line.replace(':participant;2181', '')),
   id: 1,
@@ -73,11 +76,11 @@ describe('a start with members that ZooKeeper keeps', () => {
     expect([...written]).toEqual([]);
   });
 
-  it('bootstraps with the list of the settings, whose lines have the client port', () => {
+  it('bootstraps with the list of the settings', () => {
     const { written, named } = startOf({ outcome: { kind: 'bootstrapped' } });
     expect(named).toBe('zoo.cfg.dynamic');
-    expect(written.get('membership/zoo.cfg.dynamic')).toBe(`${lines.join('\n')}\n`);
-    expect(written.get('membership/zoo.cfg')).not.toMatch(/^(?:clientPort|server\.)/m);
+    expect(written.get('membership/zoo.cfg.dynamic')).toBe(newList);
+    expect(written.get('membership/zoo.cfg')).not.toMatch(/^server\./m);
     expect(written.get('initialize')).toMatch(/^bootstrap/);
     expect(JSON.parse(written.get('zk-bootstrap.json') ?? '').membership).toBe('dynamic');
   });
@@ -106,7 +109,7 @@ describe('a start with members that ZooKeeper keeps', () => {
     const confFolder = { ...noConfFolder, committed, files, copy: `${lines[0]}\nversion=a\n` };
     const { written, removed, named } = startOf({ volume: volumeWith({}), confFolder });
     expect(named).toBe('zoo.cfg.dynamic');
-    expect(written.get('membership/zoo.cfg.dynamic')).toBe(`${lines.join('\n')}\n`);
+    expect(written.get('membership/zoo.cfg.dynamic')).toBe(newList);
     expect(removed).toEqual([
       'membership/zoo.cfg.dynamic.9',
       'membership/zoo.cfg.dynamic.a',
@@ -159,5 +162,36 @@ it('another address than among the members is reported, unless those are of an e
 it('a static volume that is now beyond the replicas is not made a member', () => {
   const volume = { ...volumeWith({}), myId: '4\n' };
   const { written } = startOf({ volume }, { ZK_HOST_NAME: 'zk-3.zk' });
-  expect(written.get('membership/zoo.cfg.dynamic')).toBe(`${lines.join('\n')}\n`);
+  expect(written.get('membership/zoo.cfg.dynamic')).toBe(newList);
+});
+
+describe('client addresses on the server lines', () => {
+  const publish = { ZK_PUBLISH_CLIENT_ADDRESSES: 'true' };
+  const joining = (peers: readonly string[]) =>
+    ({ outcome: { kind: 'joined', configuration: { lines: peers.slice(1), version: 9n } } }) as const;
+  const existing = {
+    volume: volumeWith({ membership: 'dynamic' }),
+    confFolder: { ...noConfFolder, committed },
+  };
+
+  it.each<[string, Parameters<typeof startOf>[0], Record<string, string>, boolean]>([
+    ['a new ensemble', { outcome: { kind: 'bootstrapped' } }, {}, false],
+    ['a new ensemble with the setting', { outcome: { kind: 'bootstrapped' } }, publish, true],
+    ['a static ensemble that becomes dynamic', { volume: volumeWith({}) }, {}, false],
+    ['joining peers that publish them', joining(lines), {}, true],
+    ['joining peers that do not, despite the setting', joining(start.members), publish, false],
+    ['recovering an ensemble that published them', { ...existing, outcome: { kind: 'recovered' } }, {}, true],
+  ])('%s', (_, facts, settings, isPublished) => {
+    const { written, named } = startOf(facts, settings);
+    expect(/^server\.1=.*;2181$/m.test(written.get(`membership/${named}`) ?? '')).toBe(isPublished);
+    expect(written.get('membership/zoo.cfg')?.includes('\nclientPort=2181\n')).toBe(!isPublished);
+  });
+
+  it('are available to the probes when members have different ports', () => {
+    const settings = { ZK_REPLICAS: '', ZK_SERVERS: 'zk-0.zk:2888:3888;2181 zk-1.zk:2888:3888;2182' };
+    const { written, named } = startOf({ outcome: { kind: 'bootstrapped' } }, settings);
+    const entries = (name = '') => new Map(readProperties(written.get(`membership/${name}`) ?? ''));
+    const configuration = withDynamicEntries(entries('zoo.cfg'), entries(named));
+    expect([1, 2].map((id) => configuration.get(`server.${id}`)?.split(';')[1])).toEqual(['2181', '2182']);
+  });
 });

@@ -1,7 +1,8 @@
 import { describe, expect, it } from 'vitest';
 import { findEnsemble } from '../../../src/ensemble/ensemble.ts';
 import { readNames } from '../../../src/ensemble/identity.ts';
-import { joiningLine, memberOf, ownServer } from '../../../src/membership/own-server.ts';
+import { lineOf } from '../../../src/membership/configuration.ts';
+import { memberOf, ownServer } from '../../../src/membership/own-server.ts';
 import { hostOf, settingsOf } from '../../support/process/settings.ts';
 
 /** The server of a pod, with what it knows of server 5. */
@@ -14,7 +15,7 @@ function serverOf(name: string, given: Readonly<Record<string, string>> = {}) {
   const own = ownServer('zk-member', pod, ensemble, async () => ({ kind: 'refused' }));
   const five = memberOf(own, { id: 5, role: 'participant' });
   const { myId, role, host: address, port } = own;
-  return { myId, role, address, port, line: five && joiningLine(own, five) };
+  return { myId, role, address, port, line: five && `server.5=${lineOf(five, settings.values)}` };
 }
 
 describe('the own server', () => {

@@ -56,6 +56,15 @@ export const ruleCases: Readonly<Record<keyof typeof rules, RuleCase>> = {
     ZK_EXTRA_CONFIG: 'DigestAuthenticationProvider.superDigest=super:x',
   }),
   'dynamic-client-address': dynamicWith({ ZK_CLIENT_PORT_ADDRESS: '192.0.2.1' }),
+  'client-address-not-publishable': {
+    given: {
+      ZK_MEMBERSHIP: 'dynamic',
+      ZK_CLIENT_PORT_ADDRESS: '127.0.0.1',
+      ZK_PUBLISH_CLIENT_ADDRESSES: 'true',
+    },
+    subject: 'ZK_PUBLISH_CLIENT_ADDRESSES',
+    instead: { ZK_MEMBERSHIP: 'dynamic', ZK_PUBLISH_CLIENT_ADDRESSES: 'true' },
+  },
   'dynamic-managed-key': dynamicWith({ ZK_EXTRA_CONFIG: 'reconfigEnabled=true' }),
   'dynamic-with-escapes': dynamicWith({ ZK_EXTRA_CONFIG: 'metricsProvider.note=a\\\\b' }),
   'ports-collide': {

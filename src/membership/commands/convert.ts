@@ -1,0 +1,84 @@
+// zk-member convert: removes the client addresses from the server lines, or publishes them, in one reconfiguration.
+import { startedInEnvironment } from '../../ensemble/started-as.ts';
+import { OperationalError, status } from '../../problem.ts';
+import { invalidValue } from '../../settings/kind.ts';
+import { logInfo, logProblems } from '../../system/log.ts';
+import { deadlineAfter, poll } from '../../system/poll.ts';
+import { hasClientAddress, loopbackWarnings, notConvertible } from '../client-addresses.ts';
+import { clientAddressOf, roleOf, type Servers, withoutClientAddress } from '../configuration.ts';
+import { memberOf, type OwnServer, openOwnSession } from '../own-server.ts';
+import { passingCode } from '../reconfig/failures.ts';
+import { askMember, newestConfiguration } from '../reconfig/serving.ts';
+import type { Subcommand } from './subcommand.ts';
+import { readTimeout, timeoutOption } from './timeout.ts';
+
+export const convert: Subcommand = {
+  about: 'Remove the client addresses from /zookeeper/config, or publish them',
+  details:
+    'Curator replaces its connect string with published client addresses, which breaks clients that use TLS, a load balancer or a forwarded port. Earlier toolkit releases need the addresses, so publish them again before a downgrade. Run this once, on any member, while all members are running. No server restarts.',
+  options: {
+    'client-addresses': { about: 'What to do with the client addresses (required)', value: 'remove|publish' },
+    timeout: timeoutOption('60'),
+  },
+  async run(own, options) {
+    const action = options.get('client-addresses') ?? '';
+    if (action !== 'remove' && action !== 'publish')
+      throw new OperationalError(
+        status.usage,
+        invalidValue('--client-addresses', 'remove or publish', action, '--client-addresses=remove'),
+      );
+    const publishes = action === 'publish';
+    let failure = 'this server is not serving';
+    const attempt = () =>
+      convertOnce(own, publishes).catch((error: unknown) => {
+        failure = passingCode(error, `${own.host}:${own.port}`);
+        return undefined;
+      });
+    const servers = await poll(attempt, {
+      deadlineMs: deadlineAfter(readTimeout(options, 60)),
+      intervalMs: 250,
+    });
+    if (servers === undefined) {
+      logInfo(own.program, `timed out (${failure}); run the command again when the ensemble has a quorum`);
+      return status.unhealthy;
+    }
+    logProblems(own.program, loopbackWarnings(servers, own.pod.settings.values));
+    logInfo(
+      own.program,
+      publishes
+        ? 'the client addresses are published'
+        : 'no client address is published; restart Curator clients that already replaced their connect string',
+    );
+    return status.done;
+  },
+};
+
+/** Returns the committed lines if they have the requested format. Otherwise requests the change, for the next call to confirm. */
+async function convertOnce(own: OwnServer, publishes: boolean): Promise<Servers | undefined> {
+  const session = await openOwnSession(own);
+  try {
+    await session.sync();
+    const configuration = await newestConfiguration(own);
+    if (configuration === undefined) return undefined;
+    const { servers, version } = configuration;
+    if ([...servers.values()].every((line) => hasClientAddress(line) === publishes)) return servers;
+    const converted = new Map<number, string>();
+    for (const [id, line] of servers) converted.set(id, await convertLine(own, id, line, publishes));
+    await session.reconfigure({ servers: converted, from: version });
+    return undefined;
+  } finally {
+    await session.close();
+  }
+}
+
+/** Queries the member first: an earlier release would restart without a client port, and a wrong port would be bound. */
+async function convertLine(own: OwnServer, id: number, line: string, publishes: boolean): Promise<string> {
+  const member = memberOf(own, { id, role: roleOf(line) });
+  const reply = member && (await askMember(own, member, 'envi'));
+  if (member === undefined || reply?.kind !== 'answer')
+    throw new OperationalError(status.configuration, notConvertible(id, line, member ? 'down' : 'unlisted'));
+  if (publishes) return `${withoutClientAddress(line)};${clientAddressOf(member, own.pod.settings.values)}`;
+  if (startedInEnvironment(reply.text)?.membershipMode !== 'dynamic')
+    throw new OperationalError(status.configuration, notConvertible(id, line, 'outdated'));
+  return withoutClientAddress(line);
+}

@@ -1,0 +1,44 @@
+// Curator with default settings keeps its connect string and its session. The members have different client ports.
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { expect, it, onTestFinished } from 'vitest';
+import { openEnsemble } from '../../src/local/api.ts';
+import type { EnsembleDocument } from '../../src/local/document.ts';
+import { localPlace } from '../support/server/local.ts';
+import { mavenJars } from '../support/server/zookeeper-jars.ts';
+
+const source = join(import.meta.dirname, 'java/CuratorWriter.java');
+
+it('survives three leader restarts and scaling 3, 5, 3 over TLS', { timeout: 400_000 }, async () => {
+  const jars = await mavenJars('curator/5.9.0', ['org.apache.curator:curator-framework:5.9.0']);
+  await using place = localPlace();
+  const started = await place.run(['--detach', '--json', '--membership=dynamic', '--tls']);
+  expect(started.status, started.stderr).toBe(0);
+  const { folder, connect, tls } = JSON.parse(started.stdout) as EnsembleDocument;
+  const ensemble = openEnsemble(folder);
+
+  const args = ['-XX:TieredStopAtLevel=1', '-cp', `${jars}/*`, source, connect, tls?.properties ?? ''];
+  const curator = execa('java', args, { reject: false });
+  onTestFinished(() => void curator.kill('SIGKILL'));
+  const lines = curator.iterable();
+  const nextResult = async (): Promise<string> => {
+    const { value, done } = await lines.next();
+    if (done) return (await curator).stderr;
+    return value.startsWith('result ') ? value : nextResult();
+  };
+
+  const restartLeader = () => ensemble.restart('leader');
+  const steps = [
+    () => {},
+    restartLeader,
+    () => ensemble.scale(5),
+    restartLeader,
+    () => ensemble.scale(3),
+    restartLeader,
+  ];
+  for (const [index, step] of steps.entries()) {
+    await step();
+    curator.stdin.write(`${index}\n`);
+    expect(await nextResult()).toBe(`result ${index + 1} ${connect}`);
+  }
+});
