@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect } from 'vitest';
 import { blocksOf, linesOf } from '../support/documents/blocks.ts';
 import { chart } from '../support/kubernetes/kubernetes.ts';
+import { until } from '../support/process/poll.ts';
 import { checkout } from './kubectl.ts';
 import { Release } from './release.ts';
 import { scenario, secondsSince } from './scenario.ts';
@@ -58,6 +59,27 @@ describe('a Helm release', () => {
       await namespace.kubectl('wait', '--for=condition=Complete', 'job/backup-now', '--timeout=2m');
       await namespace.kubectl('delete', 'pvc/data-zk-0', 'pod/zk-0', '--timeout=3m');
       await release.run('helm rollback zk', 3);
+    }),
+  );
+
+  const corrupt = `kubectl exec zk-1 -- truncate -s 0 /var/lib/zookeeper/data/version-2/currentEpoch
+    kubectl delete pod zk-1`;
+
+  scenario('corrupt-pvc', () =>
+    release.underWriter(3, async () => {
+      await release.run(corrupt, 3);
+      expect(await release.type('kubectl exec zk-1 -- ls /var/lib/zookeeper/data')).toContain('.aside-');
+    }),
+  );
+
+  scenario('held-volume', () =>
+    release.underWriter(3, async () => {
+      await release.type(corrupt);
+      const printedFix = async () => {
+        const { text } = await release.namespace.tryType('kubectl describe pod zk-1');
+        return /fix: .*?(zk-member resync(?: --[\w=-]+)*)/.exec(text)?.[1];
+      };
+      await release.run(`kubectl exec zk-1 -- ${await until('the fix', printedFix, 120_000)}`, 3);
     }),
   );
 

@@ -39,6 +39,8 @@ export const scenarios = {
   'backup-pvc': 'Replacing the PVC of a server right after its backup job',
   'rollback-template-and-size': 'Three servers to one with a pod template change, then rollback',
   storage: 'helm upgrade --set storage=20Gi is rejected; the StatefulSet is recreated',
+  'corrupt-pvc': 'A corrupt volume resyncs automatically',
+  'held-volume': 'A second corruption is held, and fixed with the command from kubectl describe',
   reinstall: 'helm uninstall and reinstall',
   'rollback-rejected': 'helm rollback from three static servers to one is rejected',
   'kustomize-static': 'Dynamic to static with kustomize, deleting the ServiceAccount',

@@ -155,3 +155,12 @@ it('the disk alerts cover both volumes, whatever their names', async () => {
   });
   expect(JSON.stringify(find(all, 'PrometheusRule'))).toContain('(data|wal)-myzk-zookeeper-[0-9]+');
 });
+
+it.each([
+  [{}, 'true'],
+  [{ settings: { ZK_AUTO_RESYNC: false } }, 'false'],
+  [{ extraEnv: [{ name: 'ZK_AUTO_RESYNC', value: 'false' }] }, 'false'],
+])('%j sets ZK_AUTO_RESYNC once, to %s', async (values, value) => {
+  const { env } = (await statefulSetWith(values)).spec.template.spec.containers[0];
+  expect(env.filter(({ name }: Manifest) => name === 'ZK_AUTO_RESYNC')).toMatchObject([{ value }]);
+});

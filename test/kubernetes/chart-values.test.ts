@@ -530,6 +530,8 @@ describe('values of the incubator chart', () => {
     expect(environmentOf(statefulSet)).toEqual({
       ZK_REPLICAS: '3',
       ZK_MEMBERSHIP: 'auto',
+      ZK_AUTO_RESYNC: 'true',
+      ZK_HOLD_ON_VOLUME_ERROR: 'true',
       ZK_CLIENT_PORT: '12181',
       ZK_SERVER_PORT: '12888',
       ZK_ELECTION_PORT: '13888',
@@ -626,6 +628,9 @@ describe('the schema', () => {
         "ZK_GROUPS",
         "ZK_WEIGHTS",
         "ZK_ENSEMBLE_STATE",
+        "ZK_AUTO_RESYNC",
+        "ZK_HOLD_ON_VOLUME_ERROR",
+        "ZK_PUBLISH_CLIENT_ADDRESSES",
         "ZK_DIALECT",
         "ZK_SNAPSHOT_TRUST_EMPTY",
         "ZK_ID_OFFSET",

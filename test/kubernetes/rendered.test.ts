@@ -83,6 +83,8 @@ it('the overlay that docs/kubernetes.md shows can be rendered, with everything i
   expect(environmentOf(statefulSet)).toEqual({
     ZK_REPLICAS: '3',
     ZK_MEMBERSHIP: 'auto',
+    ZK_AUTO_RESYNC: 'true',
+    ZK_HOLD_ON_VOLUME_ERROR: 'true',
     ZK_METRICS_PORT: '7000',
   });
   expect(statefulSet.spec.template.spec.topologySpreadConstraints[0].minDomains).toBe(3);

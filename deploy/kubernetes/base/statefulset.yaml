@@ -61,6 +61,10 @@ spec:
               value: ""
             - name: ZK_MEMBERSHIP
               value: auto # as the volumes have it, and dynamic for new ones: kubectl scale is all it takes
+            - name: ZK_AUTO_RESYNC # set corrupt data aside and copy it from a serving quorum
+              value: "true"
+            - name: ZK_HOLD_ON_VOLUME_ERROR # stay up when the volume is rejected, so that the fix can run in the pod
+              value: "true"
           lifecycle:
             preStop: # a pod beyond spec.replicas leaves the ensemble before it ends; any other one only restarts
               exec: { command: [zk-member, leave] }

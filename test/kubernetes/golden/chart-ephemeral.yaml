@@ -253,6 +253,10 @@ spec:
             - { name: ZK_SNAP_RETAIN_COUNT, value: "3" }
             - { name: ZK_PURGE_INTERVAL, value: "1" }
             - { name: ZK_LOG_LEVEL, value: "INFO" }
+            - name: ZK_AUTO_RESYNC
+              value: "true"
+            - name: ZK_HOLD_ON_VOLUME_ERROR
+              value: "true"
           resources:
             limits:
               memory: 2Gi

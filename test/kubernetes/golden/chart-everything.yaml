@@ -285,8 +285,12 @@ spec:
             - { name: ZK_PURGE_INTERVAL, value: "1" }
             - { name: ZK_LOG_LEVEL, value: "INFO" }
             - { name: ZK_HEAP_SIZE, value: "1G" }
+            - name: ZK_AUTO_RESYNC
+              value: "true"
             - name: ZK_ENSEMBLE_STATE
               value: "existing"
+            - name: ZK_HOLD_ON_VOLUME_ERROR
+              value: "true"
             - name: ZK_JVM_FLAGS
               value: "-XX:+UseZGC"
             - name: ZK_MAX_CNXNS

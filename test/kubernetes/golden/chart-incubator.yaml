@@ -251,6 +251,10 @@ spec:
             - { name: ZK_PURGE_INTERVAL, value: "1" }
             - { name: ZK_LOG_LEVEL, value: "INFO" }
             - { name: ZK_HEAP_SIZE, value: "2G" }
+            - name: ZK_AUTO_RESYNC
+              value: "true"
+            - name: ZK_HOLD_ON_VOLUME_ERROR
+              value: "true"
           resources:
             limits:
               cpu: 1

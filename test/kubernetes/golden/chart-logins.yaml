@@ -211,6 +211,10 @@ spec:
             - { name: ZK_LOG_LEVEL, value: "INFO" }
             - { name: ZK_SASL_USERS_FILE, value: /etc/zookeeper/client-users/users.txt }
             - { name: ZK_REQUIRE_AUTH, value: "sasl" }
+            - name: ZK_AUTO_RESYNC
+              value: "true"
+            - name: ZK_HOLD_ON_VOLUME_ERROR
+              value: "true"
           resources:
             limits:
               memory: 2Gi

@@ -276,6 +276,10 @@ spec:
             - { name: ZK_CLIENT_TLS, value: allow }
             - { name: ZK_TLS_CLIENT_AUTH, value: want }
             - { name: ZK_QUORUM_TLS, value: accept }
+            - name: ZK_AUTO_RESYNC
+              value: "true"
+            - name: ZK_HOLD_ON_VOLUME_ERROR
+              value: "true"
           resources:
             limits:
               memory: 2Gi

@@ -264,6 +264,10 @@ spec:
             - { name: ZK_CLIENT_TLS, value: require }
             - { name: ZK_TLS_CLIENT_AUTH, value: none }
             - { name: ZK_QUORUM_TLS, value: require }
+            - name: ZK_AUTO_RESYNC
+              value: "true"
+            - name: ZK_HOLD_ON_VOLUME_ERROR
+              value: "true"
           resources:
             limits:
               memory: 2Gi

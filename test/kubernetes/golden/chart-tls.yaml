@@ -227,6 +227,10 @@ spec:
             - { name: ZK_QUORUM_SASL, value: require }
             - { name: ZK_REQUIRE_AUTH, value: "sasl,x509" }
             - { name: ZK_SUPER_USER, value: "x509:CN=admin,O=Example" }
+            - name: ZK_AUTO_RESYNC
+              value: "true"
+            - name: ZK_HOLD_ON_VOLUME_ERROR
+              value: "true"
           resources:
             limits:
               memory: 2Gi

@@ -78,6 +78,10 @@ spec:
           value: static
         - name: ZK_REPLICAS
           value: "3"
+        - name: ZK_AUTO_RESYNC
+          value: "true"
+        - name: ZK_HOLD_ON_VOLUME_ERROR
+          value: "true"
         image: zk-bootstrap:0.1.0
         imagePullPolicy: IfNotPresent
         livenessProbe:

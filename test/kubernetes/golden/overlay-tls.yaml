@@ -126,6 +126,10 @@ spec:
           value: "3"
         - name: ZK_MEMBERSHIP
           value: auto
+        - name: ZK_AUTO_RESYNC
+          value: "true"
+        - name: ZK_HOLD_ON_VOLUME_ERROR
+          value: "true"
         image: zk-bootstrap:0.1.0
         imagePullPolicy: IfNotPresent
         lifecycle:

@@ -119,7 +119,9 @@ spec:
             {{- with include "zk.secretEnv" . | trim }}
             {{- . | nindent 12 }}
             {{- end }}
-            {{- range $name, $value := .Values.settings }}
+            {{- $defaults := dict "ZK_AUTO_RESYNC" true "ZK_HOLD_ON_VOLUME_ERROR" true }}
+            {{- range .Values.extraEnv }}{{ $defaults = omit $defaults (get . "name") }}{{ end }}
+            {{- range $name, $value := mergeOverwrite $defaults .Values.settings }}
             - name: {{ $name }}
               value: {{ kindIs "float64" $value | ternary (printf "%.0f" (float64 $value)) (toString $value) | quote }}
             {{- end }}
