@@ -32,17 +32,21 @@ const overview = Object.entries(subcommands)
 
 const program = {
   name,
-  usage: `${name} SUBCOMMAND [flags]\n\nShows and changes the members of an ensemble whose ZK_MEMBERSHIP is dynamic, from one of its servers. recover is for every ensemble.\n\n${overview}`,
+  usage: `${name} SUBCOMMAND [flags]\n\nManages the members of an ensemble from one of its servers. status, recover and resync work in every membership mode; the other subcommands need ZK_MEMBERSHIP=dynamic.\n\n${overview}`,
   options: {},
+  examples: [
+    { about: 'Show the members', command: 'zk-member status' },
+    { about: 'Copy the data from the other members', command: 'zk-member resync' },
+  ],
   completeWords: subcommandNames,
   takesSettings: false,
-  epilogue: `${name} SUBCOMMAND --help says more. The settings are those of the server: its ZK_* variables, and the flags of zk-gen-config.`,
+  epilogue: `Run ${name} SUBCOMMAND --help for details.`,
 };
 
 const forEveryEnsemble = ['status', 'recover', 'resync'];
 
 const statuses =
-  'Status: 0 done, 1 not done in time, or the members are not the wanted ones, 64 wrong command line, 70 a bug, 74 a file cannot be read, 78 refused.';
+  'Exit codes: 0 success, 1 timeout or unexpected members, 64 usage error, 70 internal error, 74 I/O error, 78 refused.';
 
 async function main(argv: readonly string[]): Promise<number> {
   const [word = '', ...rest] = subcommandLine(argv, subcommandNames) ?? [];
@@ -53,19 +57,18 @@ async function main(argv: readonly string[]): Promise<number> {
     if (line && 'answer' in line) return print(line.answer);
     throw new OperationalError(
       status.usage,
-      unknownSubcommand(name, word, subcommandNames, `${name} --help says what each does`),
+      unknownSubcommand(name, word, subcommandNames, `${name} --help lists the subcommands`),
     );
   }
-  const isHelp = rest.includes('--help') || rest.includes('-h');
   const line = await readCommandLine(
     rest,
     {
       name: `${name} ${word}`,
       usage: `${name} ${word} [flags]\n\n${subcommand.details}`,
       options: subcommand.options,
-      // Its help has its own flags; zk-gen-config --help has the settings.
-      takesSettings: !isHelp,
-      epilogue: `The settings are those of the server: its ZK_* variables, and the flags of zk-gen-config.\n${statuses}`,
+      examples: subcommand.examples ?? [],
+      takesSettings: true,
+      epilogue: `The command uses the server's settings.\n${statuses}`,
     },
     process.stdout.columns,
   );

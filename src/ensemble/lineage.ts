@@ -72,6 +72,20 @@ export function belongsTo(data: Lineage, ensemble: EnsembleIdentity): boolean {
   return ensemble.epoch > 0 ? epoch >= ensemble.epoch : startedMs >= ensemble.createdMs;
 }
 
+/**
+ * The IDs of the distinct ensembles among some servers; more than one is a mismatch. A server that followed a recovery
+ * while running counts for the new ensemble.
+ */
+export function distinctEnsembles(servers: readonly Lineage[]): readonly string[] {
+  const identities = servers
+    .flatMap(({ identity }) => identity ?? [])
+    .sort((one, other) => other.epoch - one.epoch);
+  const ids = servers.flatMap(
+    (server) => (server.identity && identities.find((one) => belongsTo(server, one))?.id) ?? [],
+  );
+  return [...new Set(ids)];
+}
+
 /** The form used in the volume history, the marker, the hello and `envi`: one word that is safe in a class path. */
 export function renderIdentity({ id, createdMs, epoch, ancestors, forkZxid }: EnsembleIdentity): string {
   const after = ancestors.length > 0 ? `,after=${ancestors.join('+')}` : '';

@@ -1,5 +1,6 @@
 // The health of an ensemble from the states of its servers: whether it serves, and how many more failures stop it. Pure.
 
+import { distinctEnsembles } from '../ensemble/lineage.ts';
 import { failuresUntilStop, groupsOf, majorityOf } from '../ensemble/quorum.ts';
 import { isVoter, type MemberState, modeOf, nameOf, transactionOf } from './member-state.ts';
 
@@ -47,6 +48,15 @@ export function judgeEnsemble(states: readonly MemberState[], hasGroups: boolean
     const what = standalone.length === 1 ? 'is standalone and shares' : 'are standalone and share';
     return conclude('down', `${namesOf(standalone)} ${what} no data with the other servers`);
   }
+  // A follower reports the previous epoch until the first write.
+  const ensembles = distinctEnsembles(
+    states.map((state) => ({
+      identity: state.identity,
+      epoch: epochOf(modeOf(state) === 'leader' ? state : (leader ?? state)),
+    })),
+  );
+  if (ensembles.length > 1)
+    return conclude('down', `ensemble ID mismatch: these servers belong to ${ensembles.join(' and ')}`);
   const rivals = voters.filter((state) => modeOf(state) === 'leader' && epochOf(state) === epochOf(leader));
   if (rivals.length > 1)
     return conclude('down', `${namesOf(rivals)} lead at once: these servers are not one ensemble`);

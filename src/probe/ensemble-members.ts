@@ -1,6 +1,8 @@
 // The members of an ensemble: from the entries of its zoo.cfg, or the hosts of the command line. Pure.
+
 import { addressText } from '../ensemble/server-lines.ts';
 import { type Problem, quote } from '../problem.ts';
+import { serverIdOf } from '../settings/server-line.ts';
 import { portOf } from './client-port.ts';
 import type { Target } from './targets.ts';
 
@@ -51,7 +53,7 @@ export function membersFromConfiguration(
   const members: EnsembleMember[] = [];
   const keys = new Map<string, string>();
   for (const [key, value] of configuration) {
-    const id = Number(/^server\.(\d+)$/.exec(key)?.[1]);
+    const id = Number(serverIdOf(key));
     if (Number.isNaN(id)) continue;
     const line = readServerLine(value);
     if (!line) {

@@ -33,7 +33,7 @@ export interface ReportedPoll {
 
 interface Column {
   readonly head: string;
-  readonly shown: 'always' | 'watching' | 'wide';
+  readonly shown: 'always' | 'watching' | 'wide' | 'if-known';
   readonly cell: (state: MemberState, poll: Poll) => string | number | undefined;
 }
 
@@ -60,6 +60,7 @@ const columns: readonly Column[] = [
   },
   { head: 'synced followers', shown: 'wide', cell: (state) => monitored(state, 'zk_synced_followers') },
   { head: 'lag', shown: 'wide', cell: (state, { leader }) => lagBehind(leader, state) },
+  { head: 'ensemble', shown: 'if-known', cell: ({ identity }) => identity?.id },
 ];
 
 /** A line of heads and a line for each server: its cells, or why there are none. */
@@ -67,6 +68,7 @@ export function ensembleTable(poll: Poll, isWide: boolean, isWatching: boolean):
   const shown = columns.filter(
     (column) =>
       column.shown === 'always' ||
+      (column.shown === 'if-known' && poll.states.some((state) => column.cell(state, poll) !== undefined)) ||
       (column.shown === 'wide' && isWide) ||
       (column.shown === 'watching' && isWatching),
   );
@@ -128,6 +130,7 @@ function serverReport(state: MemberState, poll: Poll, attempts: number) {
     id: member.id ?? null,
     address,
     voter: isVoter(state),
+    ensemble: state.identity?.id ?? null,
     ...reportVerdict('ready', ready, attempts),
     synced: synced.reason === 'ok',
     peerState: monitor?.get('zk_peer_state') ?? null,

@@ -5,6 +5,7 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import { isatty } from 'node:tty';
 import { addressText } from '../ensemble/server-lines.ts';
+import { startedInEnvironment } from '../ensemble/started-as.ts';
 import { askStatefulSet } from '../membership/kubernetes/stateful-set.ts';
 import { errorCode, type Problem, status } from '../problem.ts';
 import { endProcess } from '../system/end.ts';
@@ -154,8 +155,10 @@ async function askMember(
   if (!ready.facts || reply.kind !== 'answer')
     return { ...state, synced: ready, counters: undefined, monitor: undefined };
   const second = await ask({ ...member.target, host, port }, wordFor.synced, deadline);
+  const { reply: environment } = await ask({ ...member.target, host, port }, 'envi', deadline);
   return {
     ...state,
+    identity: environment.kind === 'answer' ? startedInEnvironment(environment.text)?.identity : undefined,
     synced: judge({ host, port, level: 'synced' }, second.reply),
     counters: readServerCounters(reply.text),
     monitor: second.reply.kind === 'answer' ? readMonitor(second.reply.text) : undefined,

@@ -1,4 +1,5 @@
 // What one server of an ensemble replied to srvr and mntr, and what follows from it. Pure.
+import type { EnsembleIdentity } from '../ensemble/lineage.ts';
 import type { Problem } from '../problem.ts';
 import { readTransactionId, type ServerCounters, type TransactionId } from '../zookeeper/server-reply.ts';
 import type { EnsembleMember } from './ensemble-members.ts';
@@ -17,6 +18,8 @@ export interface MemberState {
   readonly counters: ServerCounters | undefined;
   /** The values of mntr; undefined where it replied with none. */
   readonly monitor: ReadonlyMap<string, string> | undefined;
+  /** From envi; undefined where the server publishes none. */
+  readonly identity?: EnsembleIdentity | undefined;
 }
 
 export function nameOf({ member, address }: MemberState): string {
@@ -58,8 +61,8 @@ export interface Rates {
   readonly writes: number | undefined;
 }
 
-/** srvr and mntr, which the server counts as packets. */
-const ownQuestions = 2;
+/** srvr, mntr and envi, which the server counts as packets. */
+const ownQuestions = 3;
 
 export function ratesBetween(before: MemberState | undefined, after: MemberState): Rates {
   const seconds = before ? (after.askedAt - before.askedAt) / 1000 : 0;

@@ -2,7 +2,13 @@
 import { addressText } from '../ensemble/server-lines.ts';
 import { quote } from '../problem.ts';
 import type { Reason } from '../problems/probe.ts';
-import { type Reply, readMonitor, readServerFacts, type ServerFacts } from '../zookeeper/server-reply.ts';
+import {
+  type Reply,
+  readHoldReason,
+  readMonitor,
+  readServerFacts,
+  type ServerFacts,
+} from '../zookeeper/server-reply.ts';
 
 export type Level = 'alive' | 'ready' | 'synced';
 
@@ -74,7 +80,17 @@ function judgeAnswer(asked: Asked, word: string, text: string): Verdict {
       ? yes('is alive, not serving')
       : no('not-serving', 'does not serve clients: it has no quorum yet, or lost it');
   }
+  const holdReason = readHoldReason(text)
+    ?.replace(/\n */g, '; ')
+    .replace(/[^\x20-\x7e]/g, '?');
+  if (holdReason && !isAlive) return no('not-serving', `is on hold: ${holdReason}`);
   const facts = readServerFacts(text);
+  // Every client has seen a higher zxid than -1, so the server closes its connection.
+  if (level === 'ready' && facts?.mode === 'standalone' && facts.zxid === '0xffffffffffffffff')
+    return no(
+      'not-serving',
+      'rejects every session because its empty volume was not initialized: run zk-gen-config and restart the server',
+    );
   if (facts && level !== 'synced') {
     if (isAlive) return yes(`is alive, ${facts.mode}`, facts);
     if (facts.mode !== 'read-only' || asked.allowReadOnly) return yes(`is ready, ${facts.mode}`, facts);

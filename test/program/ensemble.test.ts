@@ -64,7 +64,7 @@ describe.concurrent('three members of zoo.cfg', () => {
       const quiet = await run('zk-ok', [...args, ...flags, '--quiet'], environment);
       expect(quiet).toEqual({ status, signal: undefined, stdout: '', stderr: '' });
     }
-    expect(one.received()).toMatch(/^(?:srvrmntr)+$/);
+    expect(one.received()).toMatch(/^(?:srvrmntrenvi)+$/);
   });
 
   it('--wide has more columns, --json everything', async () => {

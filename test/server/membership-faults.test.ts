@@ -168,7 +168,7 @@ describe.skipIf(!isRoot)('pods with dynamic membership, which need root for thei
       set.start(only);
       await only.untilPrinted(/Notification time out/);
     }
-    expect((await set.member(only, ['status'])).stdout).toContain('this server does not serve');
+    expect((await set.member(only, ['status'])).stdout).toContain('this server is not serving');
     expect(await set.member(only, ['forget'])).toMatchObject({ exitCode: 0 });
     await only.end('SIGKILL');
     set.start(only);

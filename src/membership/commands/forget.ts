@@ -11,9 +11,16 @@ import { writeMembers } from '../stored/write-members.ts';
 import type { Subcommand } from './subcommand.ts';
 
 export const forget: Subcommand = {
-  about: 'Give up a change from one member to more, when the new servers are lost',
+  about: 'Abandon a scale-up from one member whose new servers are lost',
   details:
-    'Only for a server that was the one member, does not serve, and waits for servers whose volumes are lost. Such a server alone can have committed the change, and has not. It serves after its next start. With more members, start one of them again instead.',
+    'Use it on a server that was the only member and now waits for new servers whose volumes are lost. The server resumes serving after its next restart. In a larger ensemble, start the other members instead.',
+  examples: [
+    { about: 'Abandon the change', command: 'zk-member forget' },
+    {
+      about: 'Do so in a pod, and restart it',
+      command: 'kubectl exec zk-0 -- zk-member forget && kubectl delete pod zk-0',
+    },
+  ],
   options: {},
   async run(own) {
     const { dataDir, dataLogDir } = own.pod.settings.values;
@@ -23,21 +30,21 @@ export const forget: Subcommand = {
     const voters = membersIn(servers).filter(({ role }) => role === 'participant');
     const [only, other] = voters;
     if (pending.servers.size === 0 || (committed && pending.version <= committed.version))
-      throw refusal(dataDir, 'has no change that is not settled', 'none needed');
+      throw refusal(dataDir, 'has no pending membership change', 'none needed');
     if (other !== undefined || only?.id !== own.myId)
       throw refusal(
         dataDir,
-        `is of one of the members ${voters.map(({ id }) => id).join(', ')}, and another one may have committed the change`,
-        'start the other members again; they settle it',
+        `belongs to one of the members ${voters.map(({ id }) => id).join(', ')}, and another one may have committed the change`,
+        'start the other members; they complete or discard the change',
       );
     if (await ownServing(own))
-      throw refusal(dataDir, 'is of a server that serves, which settles it', 'none needed');
+      throw refusal(dataDir, 'belongs to a serving server, which completes the change', 'none needed');
     // The transaction log still has the change. With the same version, the members before it are not older.
     writeMembers(pending.version, servers, dataDir);
     const joining = [...pending.servers.keys()].filter((id) => id !== own.myId).join(', ');
     logInfo(
       own.program,
-      `the change that was to add ${joining} is given up; start this server again, and it serves alone`,
+      `abandoned the change that adds ${joining}; restart this server to serve as the only member`,
     );
     return status.done;
   },

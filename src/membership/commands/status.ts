@@ -1,16 +1,19 @@
 // zk-member status: the members, the wanted ones, who serves, and what the next change would do.
+
 import { formatColumns } from '../../columns.ts';
+import { findEnsemble } from '../../ensemble/ensemble.ts';
 import { status as statuses } from '../../problem.ts';
 import { writeStdout } from '../../system/streams.ts';
-import { type Configuration, membersIn, type WantedMember } from '../configuration.ts';
+import { type Configuration, lineOf, membersIn, type WantedMember } from '../configuration.ts';
 import type { OwnServer } from '../own-server.ts';
 import { membersToBe, readyAmong } from '../reconfig/change.ts';
 import { missingIn, plan, type Step, whyStranded } from '../reconfig/plan.ts';
 import { newestConfiguration, ownServing, servingOf } from '../reconfig/serving.ts';
 import { readConfFolder } from '../stored/read.ts';
 import type { Subcommand } from './subcommand.ts';
+import { reportVolume, type VolumeReport, volumeText } from './volume-report.ts';
 
-interface MembersReport {
+interface MembersReport extends VolumeReport {
   readonly id: number;
   /** Of the committed configuration, in hexadecimal as ZooKeeper has it. */
   readonly version: string | null;
@@ -34,14 +37,22 @@ interface MembersReport {
 }
 
 export const status: Subcommand = {
-  about: 'Show the members, the wanted ones, and what the next change would do',
+  about: 'Show the ensemble ID, the current and desired members, and the next change',
   details:
-    'Asks this server for its members; where it does not serve, they are those on its volume. Status 1 when the members are not the wanted ones.',
+    'Queries this server for its members, or reads them from its volume if it is not serving. Exits with code 1 if they differ from the desired members or belong to different ensembles.',
+  examples: [
+    { about: 'Show the members', command: 'zk-member status' },
+    { about: 'Print the ensemble ID', command: 'zk-member status --json | jq -r .ensemble' },
+  ],
   options: { json: { about: 'Print JSON' } },
   async run(own, options) {
     const report = await makeReport(own);
-    writeStdout(options.has('json') ? `${JSON.stringify(report, null, 2)}\n` : reportText(report));
-    return report.isSettled === false ? statuses.unhealthy : statuses.done;
+    writeStdout(
+      options.has('json') ? `${JSON.stringify(report, null, 2)}\n` : volumeText(report) + reportText(report),
+    );
+    return report.isSettled === false || report.otherEnsembles.length > 0
+      ? statuses.unhealthy
+      : statuses.done;
   },
 };
 
@@ -49,7 +60,7 @@ async function makeReport(own: OwnServer): Promise<MembersReport> {
   const serving = await ownServing(own);
   const told = serving && (await newestConfiguration(own));
   const configuration = told ?? readConfFolder(own.pod.settings.values.dataDir).committed;
-  const committed = configuration?.servers ?? new Map<number, string>();
+  const committed = configuration?.servers ?? staticServers(own);
   const wanted = await membersToBe(own, committed);
   const known = 'why' in wanted ? undefined : wanted;
   const all = new Map([...(known ?? []), ...membersIn(committed)].map((member) => [member.id, member]));
@@ -59,7 +70,7 @@ async function makeReport(own: OwnServer): Promise<MembersReport> {
   return {
     id: own.myId,
     version: configuration ? configuration.version.toString(16) : null,
-    from: told ? 'server' : 'volume',
+    from: told || serving?.mode === 'standalone' ? 'server' : 'volume',
     members: members.map(({ id, role }, index) => ({
       id,
       role,
@@ -71,7 +82,15 @@ async function makeReport(own: OwnServer): Promise<MembersReport> {
     unknown: 'why' in wanted ? wanted.why : null,
     next: step?.kind === 'change' ? { join: step.join.map(({ id }) => id), leave: step.leave } : null,
     isSettled: known === undefined ? null : isSettled(committed, known),
+    ...(await reportVolume(own, members, modes)),
   };
+}
+
+/** A static server reports no members while it is standalone or has no quorum. */
+function staticServers({ pod: { host, settings } }: OwnServer): Configuration['servers'] {
+  const ensemble = findEnsemble(host, settings);
+  const members = settings.values.membership === 'static' && 'members' in ensemble ? ensemble.members : [];
+  return new Map(members.map((member) => [member.id, lineOf(member, settings.values)]));
 }
 
 async function nextStep(
@@ -93,9 +112,9 @@ function isSettled(committed: ReadonlyMap<number, string>, wanted: readonly Want
 function reportText({ members, next, unknown, isSettled, from }: MembersReport): string {
   const rows = members.map(({ id, role, mode, isMember, isWanted, line }) => [
     String(id),
-    isMember ? (isWanted ? 'member' : 'member, not wanted') : 'wanted, no member',
+    isMember ? (isWanted ? 'member' : 'member, to be removed') : 'to be added',
     role,
-    mode ?? 'does not serve',
+    mode ?? 'not serving',
     line ?? '-',
   ]);
   const parts = [
@@ -111,12 +130,12 @@ function reportText({ members, next, unknown, isSettled, from }: MembersReport):
       : undefined;
   const conclusion =
     unknown !== null
-      ? `the wanted members are not known: ${unknown}`
+      ? `the desired members are unknown: ${unknown}`
       : isSettled
-        ? 'the members are the wanted ones'
+        ? 'the members match the desired members'
         : parts.length > 0
           ? `the next change is to ${parts.join(' and ')}: zk-member settle`
-          : `the members are not the wanted ones, and nothing can change now${stranded === undefined ? '' : `: ${stranded}`}`;
-  const source = from === 'volume' ? 'this server does not serve; these are the members on its volume\n' : '';
+          : `the members differ from the desired members, and no change is possible now${stranded === undefined ? '' : `: ${stranded}`}`;
+  const source = from === 'volume' ? 'this server is not serving; these are its last known members\n' : '';
   return `${source}${formatColumns([['id', 'state', 'role', 'mode', 'line'], ...rows])}${conclusion}\n`;
 }

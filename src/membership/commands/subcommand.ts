@@ -1,8 +1,8 @@
 // What a subcommand of zk-member consists of.
-import type { ProgramOption } from '../../settings/program.ts';
+import type { Program, ProgramOption } from '../../settings/program.ts';
 import type { OwnServer } from '../own-server.ts';
 
-export interface Subcommand {
+export interface Subcommand extends Pick<Program, 'examples'> {
   /** A sentence for the overview. */
   readonly about: string;
   /** More for its own help. */

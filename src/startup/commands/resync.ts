@@ -12,6 +12,13 @@ export const resync: RequestCommand = {
   about: "Set this volume's data aside and copy it from the other members",
   details:
     'Records a request for the next startup, which renames the version-2 directories to version-2.aside-TIME and rejoins with an empty volume. Nothing is deleted. A quorum of the same ensemble must be serving without this server, both now and at startup.',
+  examples: [
+    { about: 'Copy the data from the other members', command: 'zk-member resync' },
+    {
+      about: 'Reuse a volume of an earlier ensemble',
+      command: 'zk-member resync --ensemble=8d41b7e06a2f4e95',
+    },
+  ],
   options: {
     ensemble: { about: 'Join this ensemble even though the volume belongs to another one', value: 'ID' },
     force: {

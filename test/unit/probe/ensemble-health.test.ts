@@ -1,3 +1,4 @@
+import { original, recovered } from '../../support/process/candidates.ts';
 import { describe, expect, it } from 'vitest';
 import { compareWithWanted, judgeEnsemble, judgeSynced } from '../../../src/probe/ensemble-health.ts';
 import { nameOf } from '../../../src/probe/member-state.ts';
@@ -241,4 +242,13 @@ it('an ensemble that is down stays so, whatever number of members is wanted', ()
 it('a leader that outweighs the others needs no simple majority of followers', () => {
   const leader = 'leader!zk_server_state=leader,zk_quorum_size=3,zk_synced_followers=0';
   expect(textOf(`${leader} - -`, [{ weight: 3 }], true)).toMatch(/^degraded/);
+});
+
+it.each([
+  ['one ensemble', [recovered, recovered, undefined], 'ok'],
+  ['a follower that ran through the recovery', [recovered, recovered, original], 'ok'],
+  ['an unrelated ensemble', [recovered, recovered, { ...original, id: 'ffff' }], 'down'],
+])('ensemble IDs: %s', (_what, identities, condition) => {
+  const states = memberStates('leader@0x1000300000000 follower follower').map((state, index) => ({ ...state, identity: identities[index] }));
+  expect(judgeEnsemble(states, false).condition).toBe(condition);
 });

@@ -79,7 +79,7 @@ it.each([
   expect(report.servers.map(({ lag }) => lag)).toEqual(lags);
 });
 
-it('rates are those between two polls, without the two questions of the probe', () => {
+it('rates are those between two polls, without the three questions of the probe', () => {
   const before = memberStates('leader@0x100000007 follower -');
   const states = later(memberStates('leader@0x100000011 follower -'), 2, 22);
   const poll: Poll = { states, before, leader: states[0] };
@@ -150,7 +150,7 @@ it('the JSON has everything of the wide table', () => {
         server: 'zk-0',
         id: 1,
         address: 'zk-0:2181',
-        voter: true,
+        voter: true, ensemble: null,
         level: 'ready',
         healthy: true,
         reason: 'ok',
