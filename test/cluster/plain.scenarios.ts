@@ -126,7 +126,7 @@ describe('under a writer and a reader', () => {
   scenario('lost-claim', () => under(() => untilReplaced(['zk-2'], () => namespace.type(lostClaim()))));
 });
 
-const lostClaim = () => blocksOf('docs/operations.md', 'Replacing a server')[0] ?? '';
+const lostClaim = () => blocksOf('docs/operations.md', 'Replace a volume')[0] ?? '';
 
 describe('without volumes', () => {
   scenario('lost-majority', async () => {

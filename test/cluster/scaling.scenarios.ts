@@ -76,7 +76,7 @@ describe('kubectl scale', () => {
     ['scale-3-1', 3, 1],
     ['scale-1-3', 1, 3],
   ];
-  const [scale = ''] = linesOf('docs/scaling.md', 'Dynamic', 'kubectl scale');
+  const [scale = ''] = linesOf('docs/scaling.md', 'Scale a dynamic ensemble', 'kubectl scale');
   for (const [id, from, to] of steps)
     scenario(id, () => resize(ensemble, from, to, scale.replace(/\d+$/, String(to))));
 });
@@ -112,7 +112,7 @@ describe('a static list', () => {
 
   scenario('grow', () =>
     under(async () => {
-      const [grow = '', overlay = ''] = blocksOf('docs/scaling.md', 'Static: more servers');
+      const [grow = '', overlay = ''] = blocksOf('docs/scaling.md', 'Scale a static ensemble up');
       await namespace.type(grow);
       await namespace.untilReady([...three, 'zk-3', 'zk-4']);
       await namespace.type(overlay);
@@ -122,7 +122,7 @@ describe('a static list', () => {
 
   scenario('shrink', () =>
     under(async () => {
-      await namespace.type(blocksOf('docs/scaling.md', 'Static: fewer servers').join('\n'));
+      await namespace.type(blocksOf('docs/scaling.md', 'Scale a static ensemble down').join('\n'));
       await namespace.type("sed -i '/five-servers/d' kustomization.yaml && kubectl apply -k .");
       await until('zk-3 to be gone', async () => !(await namespace.pod('zk-3').catch(() => undefined)));
     }),
@@ -132,7 +132,7 @@ describe('a static list', () => {
     const measured = await under(async () => {
       // With the Role of the base, in which auto keeps the static list.
       await namespace.type("sed -i '/static-membership/d' kustomization.yaml && kubectl apply -k .");
-      await namespace.type(blocksOf('docs/scaling.md', 'From static to dynamic')[0] ?? '');
+      await namespace.type(blocksOf('docs/scaling.md', 'Change the membership mode')[0] ?? '');
     });
     await resize({ namespace, traffic, name: 'zk' }, 3, 5, 'kubectl scale statefulset zk --replicas=5');
     return measured;

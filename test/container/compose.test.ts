@@ -159,7 +159,7 @@ describe('three servers', () => {
 
 it('three servers become five and three again, by the commands of docs/scaling.md', async () => {
   await using project = await openProject({ files: ['compose.yaml'], servers: 5 });
-  await project.type(blocksOf('docs/scaling.md', 'Dynamic').at(-1) ?? '');
+  await project.type(blocksOf('docs/scaling.md', 'Scale a dynamic ensemble').at(-1) ?? '');
   const left = [0, 1, 2].map((ordinal) => project.address(ordinal));
   expect((await askAll(left)).stdout).toContain('ok: 3 of 3 serve');
 });

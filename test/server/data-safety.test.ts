@@ -1,9 +1,11 @@
 // Data on real ensembles: the ways to lose it without an error, and that the toolkit prevents them.
+
 import { mkdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { create, read, untilRead } from '../support/client/clients.ts';
 import { holds } from '../support/process/poll.ts';
+import { run } from '../support/process/run.ts';
 import { type Environment, type Pod, Pods } from '../support/server/pods.ts';
 
 /** LONG=1 runs every case, the normal run one of each kind. */
@@ -256,6 +258,20 @@ describe('a separate volume for the transaction logs', () => {
     await pod.untilServing();
     await expectFoo([pod]);
   });
+});
+
+it('zk-gen-config followed by zkServer.sh gives a single server that accepts sessions', async () => {
+  await using pods = await Pods.make(1);
+  const pod = pods.pod(1);
+  expect(await run('zk-gen-config', [], pod.environment())).toMatchObject({ status: 0 });
+  pod.startGenerated();
+  await pod.untilServing();
+  await create(pod.address, '/foo', 'bar');
+  const { status, stdout } = await run('zk-member', ['status', '--json'], pod.environment());
+  expect([status, JSON.parse(stdout)]).toMatchObject([
+    0,
+    { from: 'server', members: [{ isMember: true, mode: 'standalone' }] },
+  ]);
 });
 
 describe('ZK_ENSEMBLE_STATE', () => {

@@ -1,9 +1,10 @@
-// The procedures of docs/operations.md and docs/scaling.md, with the commands as they stand there.
-import { execFileSync } from 'node:child_process';
+// The procedures of docs/operations.md, docs/recovery.md and docs/scaling.md, with the commands as they stand there.
+import { cpSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { create, untilRead, Writer } from '../support/client/clients.ts';
+import { create, read, untilRead, Writer } from '../support/client/clients.ts';
 import { blocksOf } from '../support/documents/blocks.ts';
 import { until } from '../support/process/poll.ts';
+import { run } from '../support/process/run.ts';
 import { StatefulSet } from '../support/server/kubectl.ts';
 import { type Pod, Pods } from '../support/server/pods.ts';
 
@@ -25,63 +26,126 @@ async function expectFoo(pods: readonly Pod[]): Promise<void> {
   for (const pod of pods) await untilRead(pod.address, '/foo', 'bar');
 }
 
-describe('docs/operations.md', () => {
-  it('a majority of the volumes lost', async () => {
-    const [choose = ''] = blocks('A majority of the volumes lost', 1);
-    await using pods = await Pods.make(3);
+/** The ensemble ID that every member publishes, once all of them vote. */
+async function ensembleId(pods: Pods): Promise<string> {
+  const voters = async (pod: Pod) => (await pod.ask('conf'))?.match(/:participant/g)?.length;
+  await until('all members to vote', async () =>
+    (await Promise.all(pods.all.map(voters))).every((count) => count === 3),
+  );
+  const hosts = pods.all.map(({ address }) => address).join();
+  const { stdout } = await run('zk-ok', ['--host', hosts, '--json', '--wait', '60', '--strict']);
+  const ids = new Set<string>(
+    JSON.parse(stdout).servers.map(({ ensemble }: { ensemble: string }) => ensemble),
+  );
+  expect([...ids]).toEqual([expect.stringMatching(/^[0-9a-f]{16}$/)]);
+  return [...ids].join();
+}
+
+describe.each(['static', 'dynamic'])('with %s membership', { timeout: 300_000 }, (membership) => {
+  const settings = { ZK_MEMBERSHIP: membership, ZK_HOLD_ON_VOLUME_ERROR: 'true' };
+
+  it('replace a volume, recover from a lost majority, reuse a volume from before the recovery', async () => {
+    await using pods = await Pods.make(3, settings);
     await using set = await started(pods, 3);
+    const [first, second, third] = pods.all as [Pod, Pod, Pod];
+    const original = await ensembleId(pods);
+    await set.run(blocks('Replace a volume', 1).join());
     await expectFoo(pods.all);
-    await Promise.all(pods.pods(2, 3).map((pod) => set.whileStopped(pod, () => pod.loseVolume())));
-    await until('zk-1 to wait', () => pods.pod(2).output.includes('may have data'));
-    await set.run(choose);
+    expect(await ensembleId(pods)).toBe(original);
+
+    const retained = `${pods.folder}/retained`;
+    await set.whileStopped(first, async () => {
+      await until('a write without zk-0', () =>
+        create(third.address, `/lost-${Date.now()}`).then(
+          () => true,
+          () => false,
+        ),
+      );
+      await create(third.address, '/lost', 'lost');
+      await set.whileStopped(third, () =>
+        set.whileStopped(second, () => {
+          // Without the file times, as cp -r does.
+          cpSync(third.folder, retained, { recursive: true, verbatimSymlinks: true });
+          for (const pod of [second, third]) pod.loseVolume();
+        }),
+      );
+    });
+    await until('zk-1 to wait', () => second.output.includes('may have data'));
+    await set.run(blocks('Recover from a lost majority', 1, 'recovery').join());
     await set.untilReady();
     await expectFoo(pods.all);
+    const recovered = await ensembleId(pods);
+    expect(recovered).not.toBe(original);
+
+    await set.whileStopped(third, () => {
+      third.loseVolume();
+      for (const name of ['data', 'log'])
+        cpSync(`${retained}/${name}`, `${third.folder}/${name}`, { recursive: true });
+    });
+    await until('zk-2 to be refused', () => third.output.includes('error[ensemble-identity-mismatch]'));
+    const status = await run('zk-member', ['status', '--json'], third.environment());
+    expect([status.status, JSON.parse(status.stdout)]).toMatchObject([
+      1,
+      { ensemble: original, otherEnsembles: [recovered] },
+    ]);
+    await set.run(`ENSEMBLE=${recovered}\n${blocks('Reuse a volume from another ensemble', 1, 'recovery')}`);
+    await set.untilReady();
+    await expectFoo(pods.all);
+    expect(await read(third.address, '/lost')).toBeUndefined();
+    expect(await ensembleId(pods)).toBe(recovered);
   });
 
-  it('servers that ran alone', async () => {
-    const [aside = ''] = blocks('Servers that ran alone', 1);
-    await using pods = await Pods.make(3);
+  it('combine standalone servers, then rename the ensemble', async () => {
+    await using pods = await Pods.make(3, settings);
     for (const pod of pods.all) {
-      pod.start({ ZK_SERVERS: pods.list(pod.id) });
+      pod.start({ ZK_SERVERS: pods.list(pod.id), ZK_MEMBERSHIP: 'static' });
       await pod.untilServing();
       await create(pod.address, '/foo', pod.id === 1 ? 'bar' : 'other');
       await pod.stop();
     }
-    for (const pod of pods.pods(2, 3))
-      execFileSync('bash', ['-euc', aside.replaceAll('/var/lib/zookeeper', pod.folder)]);
-    pods.pod(1).choose();
-    for (const pod of pods.all) pod.start();
-    await pods.untilAllServe();
-    await expectFoo(pods.all);
-  });
-
-  it('replacing a server', async () => {
-    const [replace = ''] = blocks('Replacing a server', 1);
-    await using pods = await Pods.make(3);
-    await using set = await started(pods, 3);
-    await set.run(replace);
-    await expectFoo(pods.all);
-  });
-
-  it('a renamed domain', async () => {
-    const [confirm = ''] = blocks('A renamed domain', 1);
-    await using pods = await Pods.make(3);
-    await using set = await started(pods, 3);
-    await expectFoo(pods.all);
-    await set.run(confirm);
-    await set.run('kubectl patch statefulset zk -p \'{"spec":{"updateStrategy":{"type":"OnDelete"}}}\'');
-    set.setEnvironment({ ZK_SERVERS: pods.list(1, 2, 3).replaceAll('127.0.0.1', 'localhost') });
-    await set.run('kubectl delete pod zk-0 zk-1 zk-2');
+    await using set = await StatefulSet.make(pods, 3);
+    await until('a refusal', () => pods.all.some(({ output }) => output.includes('error[peer-ran-alone]')));
+    await set.run(blocks('Combine standalone servers', 1, 'recovery').join());
     await set.untilReady();
     await expectFoo(pods.all);
+    const original = await ensembleId(pods);
+
+    await set.run('kubectl scale statefulset zk --replicas=0');
+    set.setEnvironment({ ZK_SERVERS: pods.list(1, 2, 3).replaceAll('127.0.0.1', 'localhost') });
+    await set.run('kubectl scale statefulset zk --replicas=3');
+    await until('all to be refused', () =>
+      pods.all.every(({ output }) => output.includes('error[volume-of-another-ensemble]')),
+    );
+    await set.run(blocks('Rename or copy an ensemble', 1).join());
+    await set.untilReady();
+    await expectFoo(pods.all);
+    expect(await ensembleId(pods)).not.toBe(original);
+    for (const pod of pods.all) expect(await pod.ask('conf')).not.toMatch(/^server\.\d=127/m);
   });
 });
 
 describe('docs/scaling.md', () => {
+  it('to dynamic membership and back, then a new volume, under a writer', { timeout: 300_000 }, async () => {
+    const [change = ''] = blocks('Change the membership mode', 1, 'scaling');
+    await using pods = await Pods.make(3);
+    await using set = await started(pods, 3);
+    const writer = new Writer(
+      pods.all.map(({ address }) => address),
+      '/written',
+    );
+    writer.start();
+    for (const block of [change, change.replace('dynamic', 'static'), ...blocks('Replace a volume', 1)]) {
+      await set.run(block);
+      await writer.untilWritten(20);
+    }
+    await writer.stop();
+    for (const pod of pods.all) expect(await writer.missingOn(pod.address)).toEqual([]);
+  });
+
   it('three to five, five to three, under a writer', async () => {
     // The second block changes the files of an overlay.
-    const [grow = ''] = blocks('Static: more servers', 2, 'scaling');
-    const [shrink = ''] = blocks('Static: fewer servers', 1, 'scaling');
+    const [grow = ''] = blocks('Scale a static ensemble up', 2, 'scaling');
+    const [shrink = ''] = blocks('Scale a static ensemble down', 1, 'scaling');
     await using pods = await Pods.make(5);
     await using set = await started(pods, 3);
     const writer = new Writer(
@@ -100,7 +164,7 @@ describe('docs/scaling.md', () => {
   });
 
   it('one to three', async () => {
-    const [grow = ''] = blocks('Static: more servers', 2, 'scaling');
+    const [grow = ''] = blocks('Scale a static ensemble up', 2, 'scaling');
     await using pods = await Pods.make(3);
     await using set = await started(pods, 1);
     await set.run(grow.replaceAll('=5', '=3').replace('zk-0 zk-1 zk-2', 'zk-0'));

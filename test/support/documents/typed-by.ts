@@ -81,11 +81,14 @@ export const typedBy: Readonly<Record<string, Readonly<Record<string, readonly s
   },
   'docs/operations.md': {
     '': [containers, containers],
-    'First start': [clientSide],
-    'A majority of the volumes lost': [procedures],
-    'Servers that ran alone': [procedures],
-    'A renamed domain': [procedures],
-    'Replacing a server': [procedures],
+    'Bootstrap an ensemble': [clientSide],
+    'Replace a volume': [procedures],
+    'Rename or copy an ensemble': [procedures],
+  },
+  'docs/recovery.md': {
+    'Recover from a lost majority': [procedures],
+    'Reuse a volume from another ensemble': [procedures],
+    'Combine standalone servers': [procedures],
   },
   'docs/probes.md': { 'The whole ensemble': [containers] },
   'docs/quickstart.md': {
@@ -95,10 +98,10 @@ export const typedBy: Readonly<Record<string, Readonly<Record<string, readonly s
   },
   'docs/repair.md': { Resync: [clientSide] },
   'docs/scaling.md': {
-    Dynamic: [scaling, pods, scale, compose],
-    'From static to dynamic': [scaling],
-    'Static: more servers': [procedures, scaling],
-    'Static: fewer servers': [procedures],
+    'Scale a dynamic ensemble': [scaling, pods, scale, compose],
+    'Change the membership mode': [scaling],
+    'Scale a static ensemble up': [procedures, scaling],
+    'Scale a static ensemble down': [procedures],
   },
   'docs/tls.md': {
     Clients: [

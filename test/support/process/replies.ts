@@ -52,7 +52,12 @@ export const replies: readonly KnownReply[] = [
     alive: 'ok',
     ready: 'unexpected',
   },
-  { name: 'an uninitialized standalone server', bytes: stats('standalone').replace('0x100000007', '0xffffffffffffffff'), alive: 'ok', ready: 'not-serving' },
+  {
+    name: 'an uninitialized standalone server',
+    bytes: stats('standalone').replace('0x100000007', '0xffffffffffffffff'),
+    alive: 'ok',
+    ready: 'not-serving',
+  },
   { name: 'nothing', bytes: '', alive: 'silent', ready: 'silent' },
   stranger('imok with a newline', 'imok\n'),
   stranger('imok with blanks', ' imok '),

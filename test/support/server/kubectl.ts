@@ -1,6 +1,5 @@
 // Runs the commands of a document with real shells: `kubectl` is a program of ours that hands its words to a StatefulSet
 // acted out on the pods of a test, one update after the other, each when the pod before is ready.
-import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';
 import { rmSync, writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:net';
@@ -102,10 +101,10 @@ socket.on('end', () => { console.error(reply.slice(1)); process.exitCode = Numbe
   }
 
   /** Ends a pod for what is done to its volume meanwhile. */
-  async whileStopped(pod: Pod, work: () => void): Promise<void> {
+  async whileStopped(pod: Pod, work: () => unknown): Promise<void> {
     this.#busy.add(pod);
     if (pod.isRunning) await pod.stop();
-    work();
+    await work();
     this.#busy.delete(pod);
   }
 
@@ -180,11 +179,12 @@ socket.on('end', () => { console.error(reply.slice(1)); process.exitCode = Numbe
         else await Promise.all(rest.slice(1).map((name) => this.#delete(this.#podOf(name))));
         return;
       case 'exec': {
-        const [name = '', , ...command] = rest;
+        const [, name = '', , ...command] = words;
         const pod = this.#podOf(name);
         const [file = '', ...args] = command.map((word) => word.replace(mountPoint, pod.folder));
         const isOurs = file.startsWith('zk-');
-        execFileSync(isOurs ? program(file) : file, args, {
+        await execa(isOurs ? program(file) : file, args, {
+          extendEnv: false,
           env: pod.environment(this.#settingsOf(this.#templates.get(pod) ?? this.#template)),
         });
         return;

@@ -116,6 +116,15 @@ export class Pod {
     this.#run(entrypoint, [], this.environment(given));
   }
 
+  /** Starts zkServer.sh on the files that zk-gen-config has written. */
+  startGenerated(): void {
+    this.#run(
+      join(this.#home, 'bin', 'zkServer.sh'),
+      ['start-foreground'],
+      this.environment({ ZOOCFGDIR: join(this.folder, 'conf') }),
+    );
+  }
+
   /** Starts the server with zoo.cfg and myid written by hand, without any protection. */
   startWithoutToolkit(members: readonly Pod[]): void {
     const confDir = join(this.folder, 'old-conf');

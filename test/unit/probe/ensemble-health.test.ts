@@ -1,7 +1,7 @@
-import { original, recovered } from '../../support/process/candidates.ts';
 import { describe, expect, it } from 'vitest';
 import { compareWithWanted, judgeEnsemble, judgeSynced } from '../../../src/probe/ensemble-health.ts';
 import { nameOf } from '../../../src/probe/member-state.ts';
+import { original, recovered } from '../../support/process/candidates.ts';
 import { type GivenMember, memberStates } from '../../support/process/member-states.ts';
 
 const textOf = (words: string, members: readonly GivenMember[] = [], hasGroups = false) =>
@@ -249,6 +249,9 @@ it.each([
   ['a follower that ran through the recovery', [recovered, recovered, original], 'ok'],
   ['an unrelated ensemble', [recovered, recovered, { ...original, id: 'ffff' }], 'down'],
 ])('ensemble IDs: %s', (_what, identities, condition) => {
-  const states = memberStates('leader@0x1000300000000 follower follower').map((state, index) => ({ ...state, identity: identities[index] }));
+  const states = memberStates('leader@0x1000300000000 follower follower').map((state, index) => ({
+    ...state,
+    identity: identities[index],
+  }));
   expect(judgeEnsemble(states, false).condition).toBe(condition);
 });

@@ -81,7 +81,7 @@ it.each([
 
 it('rates are those between two polls, without the three questions of the probe', () => {
   const before = memberStates('leader@0x100000007 follower -');
-  const states = later(memberStates('leader@0x100000011 follower -'), 2, 22);
+  const states = later(memberStates('leader@0x100000011 follower -'), 2, 23);
   const poll: Poll = { states, before, leader: states[0] };
   const [heads = '', ...rows] = ensembleTable(poll, false, true).split('\n');
   const rates = rows
@@ -150,7 +150,8 @@ it('the JSON has everything of the wide table', () => {
         server: 'zk-0',
         id: 1,
         address: 'zk-0:2181',
-        voter: true, ensemble: null,
+        voter: true,
+        ensemble: null,
         level: 'ready',
         healthy: true,
         reason: 'ok',

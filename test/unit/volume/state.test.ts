@@ -271,3 +271,32 @@ it('logs have everything only without a snapshot, and from the first transaction
 it('a volume is not left behind any more when its data is moved aside', () => {
   expect(stateOf({ ...emptyVolume, history: historyWith({ leftBy: 2 }) }).leftBy).toBeUndefined();
 });
+
+it.each([
+  ['2@1', true],
+  ['2@0', false],
+  ['1@1', false],
+])('a recovery request made at the sync %s applies: %s', (lastSync, isChosen) => {
+  const volume = {
+    ...emptyVolume,
+    ...data,
+    evidence: ran,
+    marker: `chosen of 1 2 3\nlost 2 3\nsynced ${lastSync}\n`,
+  };
+  expect(stateOf(volume, ensembleOf(3)).isChosen).toBe(isChosen);
+});
+
+it.each([
+  ['is compared on the original volume', 0, 9_000, 5_500],
+  ['is ignored after cp -r', Date.parse('2030-01-01'), 9_000, 9_000],
+  ['is ignored after tar rounded it', 0, 5_000, 5_000],
+])("the log directory's recorded time %s", (_what, myIdMs, logFolderMs, expected) => {
+  const volume = {
+    ...emptyVolume,
+    ...data,
+    myIdMs,
+    history: historyBefore({ logFolderMs: 5_500 }),
+    evidence: { ...ran, logFolderMs },
+  };
+  expect(stateOf(volume).history?.started.before.logFolderMs).toBe(expected);
+});
