@@ -99,7 +99,7 @@ function missingFacts(names: Names, isPod: boolean, settings: Settings): readonl
       severity: 'error',
       subject,
       message: `${subject} is not set; the number of servers is unknown`,
-      fix: `set ${subject} to the replicas of the StatefulSet (${subject}=1 for a single server), or list the members in ${table.members.env}; after another image, ${table.dialect.env}=official, bitnami or confluent has its variables read`,
+      fix: `set ${subject} to the StatefulSet's replica count (${subject}=1 for a standalone server), or list the members in ${table.members.env}; to use another image's variables, set ${table.dialect.env}=official, bitnami or confluent`,
     });
   }
   if (names.ordinal === undefined && replicas !== 1 && !refused.has('hostName')) {
@@ -108,8 +108,8 @@ function missingFacts(names: Names, isPod: boolean, settings: Settings): readonl
       id: 'ordinal-missing',
       severity: 'error',
       subject,
-      message: `${subject} ${quote(names.short)} does not end in an ordinal, such as the 0 of zk-0`,
-      fix: `run it in a pod of a StatefulSet, set ${table.hostName.env}, or list the members in ${table.members.env}`,
+      message: `${subject} ${quote(names.short)} does not end in an ordinal, such as the 0 in zk-0`,
+      fix: `run the server in a StatefulSet, set ${table.hostName.env}, or list the members in ${table.members.env}`,
     });
   }
   if (names.ordinal !== undefined && names.nameOrdinal === undefined && hostName === undefined) {
@@ -118,8 +118,8 @@ function missingFacts(names: Names, isPod: boolean, settings: Settings): readonl
       id: 'pod-index-without-name',
       severity: 'error',
       subject,
-      message: `${subject} needs the name of the StatefulSet in ${table.hostName.env}; the host name ${quote(names.short)} has no ordinal`,
-      fix: `set ${table.hostName.env} to the name of the StatefulSet, or to metadata.name of the pod`,
+      message: `${subject} needs the StatefulSet name in ${table.hostName.env}; the hostname ${quote(names.short)} has no ordinal`,
+      fix: `set ${table.hostName.env} to the StatefulSet name or the pod's metadata.name`,
     });
   }
   if (isPod && names.domain === undefined && replicas !== 1 && !refused.has('domain')) {
@@ -127,8 +127,8 @@ function missingFacts(names: Names, isPod: boolean, settings: Settings): readonl
       id: 'domain-missing',
       severity: 'error',
       subject: 'domain',
-      message: `the domain of ${quote(names.short)} is unknown, because the hosts file has no full name; its peers could not be resolved`,
-      fix: `set serviceName of the StatefulSet to its headless Service, or ${table.domain.env} to SERVICE.NAMESPACE.svc.cluster.local`,
+      message: `the domain of ${quote(names.short)} is unknown because /etc/hosts has no fully qualified name for it; peer hostnames cannot be derived`,
+      fix: `set the StatefulSet's serviceName to its headless Service, or ${table.domain.env} to SERVICE.NAMESPACE.svc.cluster.local`,
     });
   }
   return problems;
@@ -156,7 +156,7 @@ function contradictions(names: Names, isPod: boolean, settings: Settings): reado
       severity: 'error',
       subject,
       message: `${subject}=${ordinalStart}, but the ordinal of ${server} is ${ordinal}`,
-      fix: `set ${subject} to spec.ordinals.start of the StatefulSet, or to 0 when it has none`,
+      fix: `set ${subject} to the StatefulSet's spec.ordinals.start (0 by default)`,
     });
   } else if (
     ordinal !== undefined &&
@@ -173,7 +173,7 @@ function contradictions(names: Names, isPod: boolean, settings: Settings): reado
       fix:
         settings.origins.membership?.text === 'auto'
           ? `the ensemble has static membership: scale back to ${replicas}, roll out ${table.membership.env}=dynamic, then scale up; or raise ${subject} on every server`
-          : `set ${subject} to the replicas of the StatefulSet, and ${table.ordinalStart.env} to its spec.ordinals.start when it has one`,
+          : `set ${subject} to the StatefulSet's spec.replicas, and ${table.ordinalStart.env} to its spec.ordinals.start, if any`,
     });
   }
   const derived = ordinal === undefined ? undefined : ordinal + idOffset;

@@ -74,8 +74,8 @@ export function findOwnId(names: Names, members: readonly Member[], settings: Se
         id: 'own-member-ambiguous',
         severity: 'error',
         subject: list,
-        message: `${list} has ${wildcards.length + namesakes.length} members that are this host, ${hosts.join(' and ')}`,
-        fix: `set ${variableFor(settings, 'myId')} to the id of this server`,
+        message: `${list} has ${wildcards.length + namesakes.length} entries that match this host: ${hosts.join(' and ')}`,
+        fix: `set ${variableFor(settings, 'myId')} to this server's ID`,
       };
     }
     const indexed = podIndex === undefined ? undefined : members[podIndex - ordinalStart];
@@ -84,8 +84,8 @@ export function findOwnId(names: Names, members: readonly Member[], settings: Se
       id: 'own-member-missing',
       severity: 'error',
       subject: list,
-      message: `${list} has no member with the name of this host, ${quote(fullName)}`,
-      fix: `set ${variableFor(settings, 'myId')} to the id of this server, or ${table.hostName.env} to its name in the list, one of ${members.map((member) => member.host).join(', ')}`,
+      message: `${list} does not list this host, ${quote(fullName)}`,
+      fix: `set ${variableFor(settings, 'myId')} to this server's ID, or ${table.hostName.env} to its name in the list, one of ${members.map((member) => member.host).join(', ')}`,
     };
   }
   const subject = spelling(settings, 'myId');
@@ -103,7 +103,7 @@ export function findOwnId(names: Names, members: readonly Member[], settings: Se
       id: 'id-differs-from-list',
       severity: 'error',
       subject,
-      message: `${subject}=${myId}, but ${list} gives ${namesake.host} the id ${namesake.id}`,
+      message: `${subject}=${myId}, but ${list} assigns ${namesake.host} the ID ${namesake.id}`,
       fix: `unset ${subject}, or correct ${list}`,
     };
   }

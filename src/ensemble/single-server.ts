@@ -27,7 +27,7 @@ export function withSingleServer(settings: Settings, host: Host): Settings {
         severity: 'note',
         subject,
         message: `${subject} is not set, so this is a single server`,
-        fix: `${subject}=1 ends this note; for an ensemble list its members in ${table.members.env}`,
+        fix: `set ${subject}=1 to suppress this note; for an ensemble, list its members in ${table.members.env}`,
       },
     ],
   };

@@ -11,8 +11,8 @@ export function removedMemberWanted(removed: readonly number[], still: readonly 
     id: 'removed-member-wanted',
     severity: 'error',
     subject,
-    message: `${subject}: the replicas of the StatefulSet include ${still.join(', ')}, which would be added again`,
-    fix: 'lower the replicas of the StatefulSet instead; a server whose volume is lost needs no removal, it copies the data',
+    message: `${subject}: the StatefulSet still includes ${still.join(', ')}, which would rejoin`,
+    fix: 'scale the StatefulSet down instead; a server that lost its volume resyncs automatically and does not need to be removed',
   };
 }
 
@@ -28,7 +28,7 @@ export function membersNotChangeable(server: string, why: string): Problem {
     severity: 'error',
     subject,
     message: `${subject} ${why}; its members cannot be changed from here`,
-    fix: `start the server with zk-entrypoint and ${table.membership.env}=dynamic, and run zk-member beside it with the same ${table.confDir.env}`,
+    fix: `start the server with zk-entrypoint and ${table.membership.env}=dynamic, and run zk-member in its container with the same ${table.confDir.env}`,
   };
 }
 
@@ -38,8 +38,8 @@ export function membersAreStatic(spelled: string): Problem {
     id: 'members-are-static',
     severity: 'error',
     subject: spelled,
-    message: `${spelled}: the members of this ensemble are the list in the environment of its servers, which zk-member does not change`,
-    fix: 'change the list of every server, as docs/scaling.md has it, or the ensemble to dynamic membership first',
+    message: `${spelled}: this ensemble uses static membership, which zk-member cannot change`,
+    fix: 'switch to ${table.membership.env}=dynamic first; or change ${table.replicas.env} or ${table.members.env} by one voter per rolling restart (docs/scaling.md)',
   };
 }
 
@@ -76,7 +76,7 @@ export function needsEntrypoint(assignment: string): Problem {
     id: 'dynamic-needs-entrypoint',
     severity: 'error',
     subject: table.membership.env,
-    message: `${assignment} needs zk-entrypoint: zk-gen-config writes no zoo.cfg that ZooKeeper could change`,
+    message: `${assignment} needs zk-entrypoint: zk-gen-config generates only static configurations`,
     fix: `start the server with zk-entrypoint, or set ${table.membership.env}=static`,
   };
 }

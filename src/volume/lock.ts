@@ -22,8 +22,8 @@ export function lockVolume(dataDir: string): { readonly path: string } | { reado
         id: 'volume-in-use',
         severity: 'error',
         subject: path,
-        message: `${path} is locked by ${lock.holder}: another server runs on this volume`,
-        fix: 'end the other server first; when its pod was deleted by force, wait until its container has ended',
+        message: `${path} is locked by ${lock.holder}: another server is using this volume`,
+        fix: 'stop the other server first; if its pod was force-deleted, wait for the container to exit',
       });
     case 'impossible':
       return {
@@ -31,7 +31,7 @@ export function lockVolume(dataDir: string): { readonly path: string } | { reado
           id: 'volume-not-locked',
           severity: 'warning',
           subject: path,
-          message: `${path} cannot be locked (${lock.why}); a second server on this volume would not be noticed`,
+          message: `${path} cannot be locked (${lock.why}); a second server on this volume would not be detected`,
           fix: 'install flock (util-linux) in the image, or use a file system with locks; never run two pods on one volume',
         },
       };
@@ -44,7 +44,7 @@ export function lockNotKept(path: string): Problem {
     id: 'lock-not-kept',
     severity: 'note',
     subject: path,
-    message: `${path} is locked only until zk-gen-config ends; a second server on this volume would not be noticed`,
+    message: `${path} is locked only until zk-gen-config exits; a second server on this volume would not be detected`,
     fix: 'start the server with zk-entrypoint instead of zk-gen-config and zkServer.sh',
   };
 }

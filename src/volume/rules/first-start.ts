@@ -16,7 +16,7 @@ export function checkStandalone({ volume, ensemble, settings }: VolumeFacts): Pr
     severity: 'error',
     subject,
     message: `${subject} is existing, but ${dataDir}/version-2 has no data, and a standalone server has no leader to copy it from`,
-    fix: `attach or restore the volume; only if there never was data, set ${table.ensembleState.env}=new to start with none`,
+    fix: `attach or restore the volume; for a new server that never had data, set ${table.ensembleState.env}=new`,
   };
 }
 
@@ -28,7 +28,7 @@ export function checkState({ ensemble, settings }: VolumeFacts): Problem | undef
     id: 'new-counts-as-auto',
     severity: 'warning',
     subject,
-    message: `${subject} is new, which counts as auto in an ensemble: if it stays set, a server whose volume is lost later would vote with an empty one`,
+    message: `${subject}=new is treated as auto in an ensemble, so that a server cannot vote after losing its volume`,
     fix: `unset ${subject}`,
   };
 }

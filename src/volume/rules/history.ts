@@ -14,8 +14,8 @@ export function checkHistory({ volume, state, settings }: VolumeFacts): Problem 
     id: 'history-invalid',
     severity: 'error',
     subject,
-    message: `${subject} is not a volume history; with which members this volume last served cannot be compared`,
-    fix: `restore the file; or, when the member list has not changed since the last start, move it aside: mv ${subject} ${subject}.damaged`,
+    message: `${subject} is not a valid volume history; changes to the member list cannot be checked`,
+    fix: `restore the file; or, if the member list has not changed since the last startup, move it aside: mv ${subject} ${subject}.damaged`,
   };
 }
 
@@ -30,7 +30,7 @@ export function checkFolders({ volume, state, settings }: VolumeFacts): Problem 
     id: 'folders-of-two-volumes',
     severity: 'error',
     subject,
-    message: `${subject} belongs to another volume than ${dataDir}: ${logVolumeIdPath(dataLogDir)} has the volume id ${quote(volume.logVolumeId)}, the history ${quote(volumeId)}`,
+    message: `${subject} and ${dataDir} belong to different volumes: ${logVolumeIdPath(dataLogDir)} has the volume ID ${quote(volume.logVolumeId)}, but the volume history has ${quote(volumeId)}`,
     fix: 'mount the data and log volumes of the same server; if its transaction logs are lost, copy the data from the other members: zk-member resync',
   };
 }
@@ -53,7 +53,7 @@ export function checkOlderLogs({ volume, state, settings }: VolumeFacts): Proble
     id: 'transaction-logs-older',
     severity: 'error',
     subject,
-    message: `${subject} lacks transaction logs that were there: the newest is ${evidence.newestLog === null ? 'none' : `log.${evidence.newestLog}`}${before.newestLog === null ? '' : `, and log.${before.newestLog} was there at the last start`}; the server would silently lose the writes in them`,
+    message: `${subject} is missing transaction logs: the newest is ${evidence.newestLog === null ? 'none' : `log.${evidence.newestLog}`}${before.newestLog === null ? '' : `, but log.${before.newestLog} existed at the last startup`}; starting would cause silent data loss`,
     fix: 'restore the logs; if they are lost, copy the data from the other members: zk-member resync',
   };
 }
@@ -76,8 +76,8 @@ export function checkLoss({ state, ensemble, settings }: VolumeFacts): Problem |
     id: 'data-missing',
     severity: 'error',
     subject: dataDir,
-    message: `${dataDir} has no data, but by its history or its epoch the server has run on it; it would start with an empty tree`,
-    fix: `attach or restore the volume with the data; only if the data may be given up, set ${table.ensembleState.env}=new`,
+    message: `${dataDir} has no data, but its history or epoch file shows that it was in use; the server would start with an empty tree`,
+    fix: `attach or restore the volume with the data; to accept the data loss and start empty, set ${table.ensembleState.env}=new`,
   };
 }
 
@@ -89,7 +89,7 @@ export function checkDowngrade({ state, settings, version }: VolumeFacts): Probl
     id: 'zookeeper-downgrade',
     severity: 'warning',
     subject,
-    message: `${subject} was last run by ZooKeeper ${last}, and this is ${version}, which may not read its data`,
+    message: `${subject} was last used by ZooKeeper ${last}; version ${version} may not be able to read its data`,
     fix: `use ZooKeeper ${last} or newer, unless its release notes allow the downgrade`,
   };
 }

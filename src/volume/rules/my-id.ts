@@ -21,7 +21,7 @@ export function checkId({ volume, ensemble, settings }: VolumeFacts): Problem | 
       id: 'myid-has-blanks',
       severity: 'warning',
       subject: path,
-      message: `${path} is ${quote(found)}, with blanks that ZooKeeper rejects; it is rewritten without them`,
+      message: `${path} is ${quote(found)}; removing the whitespace, which ZooKeeper rejects`,
       fix: 'none needed',
     };
   }
@@ -40,7 +40,7 @@ export function checkId({ volume, ensemble, settings }: VolumeFacts): Problem | 
     severity: 'error',
     subject: path,
     message: `${path} is ${shown} but this server is ${wanted}: the volume belongs to another pod, or ${table.idOffset.env} differs`,
-    fix: `attach the volume of server ${wanted}; if every pod reports this, set ${table.idOffset.env} to match the volumes (0 after an image that counts ids from 0), or list the members with the ids of their volumes in ${table.members.env}`,
+    fix: `attach the volume of server ${wanted}; if every pod reports this, set ${table.idOffset.env} to match the volumes (0 if their IDs start at 0), or list the members with their existing IDs in ${table.members.env}`,
   };
 }
 

@@ -108,7 +108,7 @@ describe('the own id in a member list', () => {
   it('is that of the member with a wildcard for a host, unless another has the name', () => {
     const wildcard = 'server.5=alpha:2888:3888 server.6=0.0.0.0:2888:3888';
     expect(own('elsewhere', {}, wildcard)).toBe(6);
-    const message = 'ZK_SERVERS has 2 members that are this host, "0.0.0.0" and "alpha"';
+    const message = 'ZK_SERVERS has 2 entries that match this host: "0.0.0.0" and "alpha"';
     expect(own('alpha', {}, wildcard)).toMatchObject({ id: 'own-member-ambiguous', message });
   });
 
