@@ -21,7 +21,7 @@ it.each(blocks)('$page, $heading', async (block) => {
     all: true,
   });
   if (block.language === 'console') {
-    expect(`${all}\n`).toBe(block.code.replace(/^\$ .*\n/, ''));
+    expect(`${all.replaceAll(volume.path, '/var/lib/zookeeper')}\n`).toBe(block.code.replace(/^\$ .*\n/, ''));
     expect(exitCode).toBe(block.code.includes('error[') ? 78 : 0);
   } else expect(exitCode, all).toBe(0);
 });

@@ -73,7 +73,7 @@ export const localProblems: readonly ProblemCase[] = [
     problems: () => startingWith('echo "JAVA_HOME is not set and java could not be found"; exit 1'),
   },
   { id: 'server-ended', problems: () => startingWith('kill -9 $$') },
-  { id: 'server-not-ready', problems: () => startingWith('echo "LOOKING"; exec sleep 60') },
+  { id: 'server-not-ready', problems: () => startingWith('echo "LOOKING"; exec sleep 60', 500) },
   { id: 'smoke-test-failed', problems: silentServer },
 ];
 
@@ -127,13 +127,13 @@ function ensembleIn(folder: string) {
   };
 }
 
-function startingWith(entrypoint: string): Promise<readonly Problem[]> {
+function startingWith(entrypoint: string, timeoutMs = 30_000): Promise<readonly Problem[]> {
   return problemsThrown(async () => {
     using folder = temporaryFolder();
     const member = memberIn(folder.path, entrypoint);
     member.start();
     try {
-      await member.untilReady(500);
+      await member.untilReady(timeoutMs);
     } finally {
       await member.kill();
     }

@@ -86,7 +86,9 @@ it('reads what there is to read', () => {
 
 function subcommandIn(program: string, words: string): readonly string[] {
   const [first = ''] = words.trim().split(/[^a-z]/);
-  const names = { 'zk-local': subcommandNames, 'zk-member': Object.keys(ofMember) }[program] ?? [];
+  const names =
+    { 'zk-local': subcommandNames, 'zk-member': [...Object.keys(ofMember), 'recover', 'resync'] }[program] ??
+    [];
   return names.includes(first) ? [first] : [];
 }
 
