@@ -116,7 +116,7 @@ export function volumeFiles(
     ];
   return [
     ...(isFirstStart
-      ? markFiles(progress, volume, voters, settings, state)
+      ? markFiles(step === 'mark' ? undefined : progress, volume, voters, settings, state)
       : state.content === 'data'
         ? epochJump(state, identity, volume, dataDir)
         : withoutMarker(volume, dataLogDir)),
