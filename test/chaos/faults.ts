@@ -74,7 +74,7 @@ export const faults = {
     ensemble.startAll();
     await ensemble.expectHeldBack(ensemble.members);
     await chosen.stop();
-    chosen.choose();
+    recoverFrom(chosen, ensemble);
     return `lost all volumes but that of ${chosen.name}, which was chosen`;
   },
 
@@ -238,7 +238,7 @@ export const faults = {
     const chosen = random.one(votersOf(ensemble));
     await ensemble.expectRefused(chosen, 'members-step-too-large', [chosen.id]);
     forgetWords(ensemble);
-    chosen.choose();
+    recoverFrom(chosen, ensemble);
     chosen.start({ ZK_SERVERS: ensemble.pods.list(chosen.id) });
     await chosen.untilServing();
     await ensemble.untilWritten(20);
@@ -250,6 +250,12 @@ export const faults = {
 } as const satisfies Record<string, Fault>;
 
 export type FaultName = keyof typeof faults;
+
+/** The volumes of removed members are deleted, because they belong to the previous ensemble. */
+function recoverFrom(chosen: Pod, { spare, voters }: Ensemble): void {
+  chosen.choose();
+  if (!voters.includes(spare.id)) spare.loseVolume();
+}
 
 function votersOf({ pods, voters }: Ensemble): readonly Pod[] {
   return pods.pods(...voters);

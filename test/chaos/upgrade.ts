@@ -1,6 +1,6 @@
-// node test/chaos/upgrade.ts [COMMIT]: three servers of the last release are replaced by those of this checkout in a
-// rolling restart, and back again, under a client that writes and one that reads. Prints what they saw, and ends with
-// status 1 when an acknowledged write is missing. Needs root, and the history of the repository.
+// node test/chaos/upgrade.ts [COMMIT]: rolling upgrades and rollbacks between the last release and this checkout, in both
+// membership modes, under a writer and a reader. Exits with code 1 if an acknowledged write is missing. Needs root and the
+// repository's history.
 import { join } from 'node:path';
 import { Reader, Writer } from '../support/client/clients.ts';
 import { buildRelease } from '../support/last-release/build.ts';
@@ -9,38 +9,45 @@ import { program } from '../support/process/run.ts';
 import { NamespacedServers } from '../support/server/namespaced-servers.ts';
 import { current } from '../support/server/zookeeper-jars.ts';
 
-const { commit } = readRecording();
-const before = join(await buildRelease(process.argv[2] ?? commit), 'bin/zk-entrypoint');
+const commit = process.argv[2] ?? readRecording().commit;
+const before = join(await buildRelease(commit), 'bin/zk-entrypoint');
 const now = program('zk-entrypoint');
 
-await using ensemble = await NamespacedServers.make(current);
-const { servers } = ensemble;
-for (const server of servers) server.start({}, before);
-await ensemble.untilAllReady();
-const addresses = servers.map(({ address }) => `${address}:2181`);
-const writer = new Writer(addresses, '/upgrade');
-const reader = new Reader(addresses, '/');
-writer.start();
-reader.start();
-await writer.untilWritten(20);
-for (const entrypoint of [now, before]) {
-  for (const server of servers.toReversed()) {
-    await server.end();
-    server.start({}, entrypoint);
-    await server.untilReady();
-  }
+async function roll(environment: Record<string, string>, [first, ...next]: readonly string[]) {
+  await using ensemble = await NamespacedServers.make(current);
+  const { servers } = ensemble;
+  for (const server of servers) server.start(environment, first);
+  await ensemble.untilAllReady();
+  const addresses = servers.map(({ address }) => `${address}:2181`);
+  const writer = new Writer(addresses, '/upgrade');
+  const reader = new Reader(addresses, '/');
+  writer.start();
+  reader.start();
   await writer.untilWritten(20);
-}
-await Promise.all([writer.stop(), reader.stop()]);
-const lost = (await writer.missingOn(addresses[0] ?? '')).length;
-const { acknowledged, gap } = writer;
-console.log(
-  JSON.stringify({
-    commit,
-    acknowledged: acknowledged.length,
-    lost,
-    writerPauseMs: gap.ms,
+  for (const entrypoint of next) {
+    for (const server of servers.toReversed()) {
+      await server.end();
+      server.start(environment, entrypoint);
+      await server.untilReady();
+    }
+    await writer.untilWritten(20);
+  }
+  await Promise.all([writer.stop(), reader.stop()]);
+  const missing = await Promise.all(addresses.map((address) => writer.missingOn(address)));
+  return {
+    acknowledged: writer.acknowledged.length,
+    lost: missing.flat().length,
+    writerPauseMs: writer.gap.ms,
     reads: reader.reads,
-  }),
-);
-if (lost > 0) process.exitCode = 1;
+  };
+}
+
+for (const membership of ['static', 'dynamic']) {
+  const environment = { ZK_MEMBERSHIP: membership };
+  const upgraded = await roll(environment, [before, now, before, now]);
+  // An ensemble with an identity. The last release opens its client port only if the server lines have one.
+  const publishing = membership === 'dynamic' ? { ZK_PUBLISH_CLIENT_ADDRESSES: 'true' } : {};
+  const rolledBack = await roll({ ...environment, ...publishing }, [now, before, now]);
+  console.log(JSON.stringify({ commit, membership, upgraded, rolledBack }));
+  if (upgraded.lost + rolledBack.lost > 0) process.exitCode = 1;
+}
