@@ -12,7 +12,18 @@ const recording = readRecording();
 const upgrading = readFileSync(`${root}/CHANGELOG.md`, 'utf8').replace(/\s+/g, ' ');
 
 /** What is different on purpose, by the use and the fact, with the words in CHANGELOG.md that say so. */
-const named: readonly { readonly use: RegExp; readonly fact: RegExp; readonly words: string }[] = [];
+const named: readonly { readonly use: RegExp; readonly fact: RegExp; readonly words: string }[] = [
+  {
+    use: /^dynamic membership$/,
+    fact: /CLASSPATH=/,
+    words: 'also has the membership mode and the ensemble ID',
+  },
+  {
+    use: /^dynamic membership$/,
+    fact: /:participant;2181$/,
+    words: 'New dynamic ensembles publish no client addresses',
+  },
+];
 
 const isNamed = (name: string, text: string) =>
   named.some(({ use, fact }) => use.test(name) && fact.test(text));
