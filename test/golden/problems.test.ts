@@ -64,7 +64,7 @@ it('every message is the one in problems.txt', async () => {
   await expect(text).toMatchFileSnapshot(file);
 });
 
-// Here a case runs inside a test, where scripts/mutation can repeat it with a mistake.
+// Here a case runs inside a test, so that mutation testing can attribute coverage to it.
 const immediate = found.filter(({ waits }) => !waits);
 it.each(immediate)('$id has the same messages each time', async ({ id, problems, all }) => {
   expect((await problems()).filter((problem) => problem.id === id).map(textOf)).toEqual(all.map(textOf));
