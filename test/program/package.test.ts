@@ -1,12 +1,31 @@
-// The built package: its entry points and its SBOM.
-import { globSync, readFileSync } from 'node:fs';
+// The built package: its entry points, its prepare script and its SBOM.
+import { cpSync, globSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, it } from 'vitest';
+import { temporaryFolder } from '../support/process/run.ts';
 
 it('can be required by a loader that has no ES module support, such as Jest', async () => {
   const script = "require('zk-bootstrap').startEnsemble({ servers: 0 }).catch((e) => console.log(e.message))";
   const { stdout } = await execa(process.execPath, ['--no-experimental-require-module', '--eval', script]);
   expect(stdout).toContain('zk-local: error[invalid-value]');
+});
+
+it('survives a global install from git', { timeout: 180_000 }, async () => {
+  // The real prepare script in a package that has no dependencies.
+  using scratch = temporaryFolder();
+  const cwd = join(scratch.path, 'repository');
+  mkdirSync(cwd);
+  cpSync('scripts/prepare.sh', join(cwd, 'prepare.sh'));
+  const scripts = { prepare: './prepare.sh', build: 'echo "echo built" >>tool' };
+  const manifest = { name: 'zk-bootstrap', version: '1.0.0', bin: { tool: 'tool' }, scripts };
+  writeFileSync(join(cwd, 'package.json'), JSON.stringify(manifest));
+  writeFileSync(join(cwd, 'package-lock.json'), '{"lockfileVersion":3,"packages":{"":{}}}');
+  writeFileSync(join(cwd, 'tool'), '#!/bin/sh\n');
+  const script = `git init -q && git add . && git -c user.name=test -c user.email=test@localhost commit -qm test
+    cd .. && npm install --offline --global --prefix "$PWD" "git+file://$PWD/repository" >&2 && bin/tool`;
+  const env = { PATH: process.env.PATH, HOME: scratch.path };
+  expect((await execa('sh', ['-c', script], { cwd, env, extendEnv: false })).stdout).toContain('built');
 });
 
 it('has an SBOM with the locked version of every bundled package', () => {
