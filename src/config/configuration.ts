@@ -3,12 +3,13 @@ import { checkOwnFiles, ownFileFlags } from '../dialects/own-files.ts';
 import type { Ensemble } from '../ensemble/ensemble.ts';
 import type { Problem } from '../problem.ts';
 import { type ArchiveChoice, chooseClassArchive } from './class-archive.ts';
-import { compileThresholds } from './compile-thresholds.ts';
 import { type ExtraKeys, sortExtraKeys } from './extra-keys.ts';
 import { checkImageHeap, findHeap, type ServerHeap } from './heap.ts';
+import { chooseInitLimit } from './init-limit.ts';
 import { javaChooser, jmxVariable } from './jvm-flags.ts';
 import { type NameCache, nameCache } from './name-cache.ts';
 import { checkRules } from './rules/index.ts';
+import { runtimeFlags } from './runtime-flags.ts';
 import type { Situation } from './situation.ts';
 
 export interface ServerConfiguration {
@@ -17,8 +18,8 @@ export interface ServerConfiguration {
   readonly extra: ExtraKeys;
   readonly names: NameCache;
   readonly archive: ArchiveChoice;
-  /** Flags for the compilers of the JVM. */
-  readonly compiling: readonly string[];
+  readonly initLimit: number;
+  readonly runtimeFlags: readonly string[];
   readonly problems: readonly Problem[];
 }
 
@@ -45,7 +46,8 @@ export function configure(situation: Situation, ensemble: Ensemble | undefined):
     extra,
     names,
     archive,
-    compiling: chooser === undefined ? compileThresholds(installation.java, allJvmFlags) : [],
+    initLimit: ownFiles ? settings.values.initLimit : chooseInitLimit(situation),
+    runtimeFlags: chooser === undefined ? runtimeFlags(installation.java, settings.values.logFormat) : [],
     problems: [
       ...extra.problems,
       ...('id' in found ? [found] : checkImageHeap(settings, found, memoryLimitBytes)),

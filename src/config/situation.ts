@@ -36,6 +36,8 @@ export interface MachineFacts {
   readonly memoryLimitBytes: number | undefined;
   /** Whether transaction logs and snapshots are on one device; undefined when it cannot be determined. */
   readonly sharesDevice: boolean | undefined;
+  /** The estimated uncompressed size of a snapshot on this volume. */
+  readonly snapshotBytes?: number;
   /** The SASL users in the access control lists of the data. */
   readonly saslUsers: readonly string[];
   /** A zoo.cfg in the conf folder that this toolkit has not written, from which the settings then are. */

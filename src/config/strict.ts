@@ -4,9 +4,11 @@ import { type Settings, spelling } from '../settings/resolve.ts';
 
 /** The error that stands for the warnings of a start; undefined when they refuse nothing. */
 export function refusedWarnings(settings: Settings, warnings: readonly Problem[]): Problem | undefined {
-  if (!settings.values.strict || warnings.length === 0) return undefined;
+  // Data growth must not stop a server whose configuration has not changed.
+  const refused = warnings.filter(({ id }) => id !== 'init-limit-too-short');
+  if (!settings.values.strict || refused.length === 0) return undefined;
   const subject = spelling(settings, 'strict');
-  const ids = [...new Set(warnings.map(({ id }) => id))].join(', ');
+  const ids = [...new Set(refused.map(({ id }) => id))].join(', ');
   return {
     id: 'warnings-refused',
     severity: 'error',

@@ -19,6 +19,7 @@ import { readMaterial } from '../tls/read.ts';
 import { hasData, type Unreadable } from '../volume/contents.ts';
 import { type OtherFolder, otherFolders } from '../volume/other-folders.ts';
 import { readSaslUsers, readVolume } from '../volume/read.ts';
+import { readSnapshotBytes } from '../volume/snapshot-size.ts';
 import { stateOf } from '../volume/state.ts';
 import { findInstallation, hasClass } from '../zookeeper/installation.ts';
 import { readClassArchive } from '../zookeeper/read-class-archive.ts';
@@ -103,6 +104,7 @@ function readStart(settings: Settings) {
   const found = attemptConfFolder(dataDir, logDir, Number(volume.myId));
   return {
     volume,
+    snapshotBytes: readSnapshotBytes(dataDir),
     confFolder: 'code' in found ? noConfFolder : found,
     unreadable: causesOf('code' in found ? [...unreadable, found] : unreadable),
   };

@@ -119,7 +119,7 @@ function originOfMembership({ volume, settings }: Facts): string {
 
 function derive(
   facts: Facts,
-  { archive, heap }: ServerConfiguration,
+  { archive, heap, initLimit }: ServerConfiguration,
   ensemble: Ensemble | undefined,
 ): PlanResult['derived'] {
   const { settings, host } = facts;
@@ -147,6 +147,9 @@ function derive(
           },
         }
       : {}),
+    ...(initLimit === values.initLimit
+      ? {}
+      : { initLimit: { value: String(initLimit), from: 'the snapshot size' } }),
     ...(domain && values.domain === undefined ? { domain: { value: domain, from: 'the host name' } } : {}),
     ...(version && values.version === undefined ? { version: { value: version, from: 'the jars' } } : {}),
     ...(values.classArchive === 'off'

@@ -58,7 +58,7 @@ export interface Parts extends Omit<ServerConfiguration, 'problems'> {
 /** @param outcome undefined before startup has decided */
 export function renderPlan(
   facts: Facts,
-  { ensemble, heap, extra, names, archive, compiling, situation, myId }: Parts,
+  { ensemble, heap, extra, names, archive, initLimit, runtimeFlags, situation, myId }: Parts,
   outcome: StartOutcome | undefined,
 ): Plan {
   const { settings, volume, ownFiles } = facts;
@@ -77,7 +77,7 @@ export function renderPlan(
   const jvmFlags = [
     ...names.flags,
     ...(archive.flag ? [archive.flag] : []),
-    ...compiling,
+    ...runtimeFlags,
     ...loginFlags(values),
     ...(values.jvmFlags ?? []),
     ...extra.jvmFlags,
@@ -90,7 +90,7 @@ export function renderPlan(
   const logins = loginFile(values);
   const isStatic = facts.mode === 'static';
   const hasPeers = !isStatic || ensemble.members.length > 1;
-  const own = withReplay(values, volume);
+  const own = withReplay({ ...values, initLimit }, volume);
   const written = withLoopback(hasPeers ? withPeerWords(own) : own);
   const lines = isStatic
     ? zooCfgLines(written, ensemble, version, [...security, ...extra.lines], allJvmFlags)

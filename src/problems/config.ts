@@ -38,6 +38,13 @@ export const config = {
     meaning: 'The two values may be swapped.',
     fix: 'Raise ZK_INIT_LIMIT, or unset both to use ZK_INIT_LIMIT=10 and ZK_SYNC_LIMIT=5.',
   },
+  'init-limit-too-short': {
+    severity: 'warning',
+    title: 'ZK_INIT_LIMIT may be too short for the size of the data',
+    meaning:
+      'A new leader writes a full snapshot before it accepts followers. If that takes longer than initLimit, the election repeats. The check allows one second for every 4 MiB of snapshot. ZK_STRICT does not turn this warning into an error.',
+    fix: 'Raise ZK_INIT_LIMIT (initTicks in the chart) on every server, or unset it so that it is derived from the snapshot size at startup.',
+  },
   'sync-limit-too-long': {
     severity: 'warning',
     title: 'An unresponsive follower would stay in the quorum for more than a minute',

@@ -289,7 +289,8 @@ export const table = {
     kind: wholeNumber(1, largestInt),
     default: '10',
     writtenTo: zooCfg('initLimit'),
-    about: 'Time allowed for a follower to connect to the leader and sync',
+    about:
+      'Time allowed for a follower to connect to the leader and sync; the default grows with the snapshot size',
   },
   syncLimit: {
     ...ticks,

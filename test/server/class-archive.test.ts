@@ -73,16 +73,13 @@ describe.each(runtimes)('with Java $release', ({ home: javaHome, release }) => {
     expect(notes(server)).toEqual([]);
   });
 
-  it('its JVM compiles later, unless a flag of the operator is about compiling', async () => {
-    const flag = '\0-XX:CompileThresholdScaling=4\0';
-    const flagsOf = ({ pid }: Server) => readFileSync(`/proc/${pid}/cmdline`, 'utf8');
-    await using server = await start({ ZK_JVM_FLAGS: '-XX:+UseSerialGC' });
+  it('its JVM accepts the fast exit flag where it gets one', async () => {
+    await using server = await start();
     await server.untilReady();
-    expect(flagsOf(server)).toContain(flag);
-    await using other = await start();
-    await other.untilReady();
-    expect(flagsOf(other)).toContain('\0-XX:TieredStopAtLevel=1\0');
-    expect(flagsOf(other)).not.toContain(flag);
+    const flags = readFileSync(`/proc/${server.pid}/cmdline`, 'utf8').split('\0');
+    expect(flags.includes('-XX:UserThreadWaitAttemptsAtExit=0')).toBe(release >= 25);
+    server.kill('SIGTERM');
+    expect(await server.ended).toMatchObject({ status: 143 });
   });
 
   it('so does a member, whose class path names the voters', async () => {

@@ -4,6 +4,7 @@ import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { expect, it } from 'vitest';
 import { holdLock } from '../support/process/lock.ts';
+import { until } from '../support/process/poll.ts';
 import { program, run, temporaryFolder } from '../support/process/run.ts';
 import { localPlace } from '../support/server/local.ts';
 import { environmentIn, makeHome, startServer } from '../support/server/zookeeper.ts';
@@ -34,6 +35,13 @@ it('a whole start, a request that fails, and the stop', async () => {
   expect(entries.map(({ msg }) => msg)).toEqual(
     expect.arrayContaining([expect.stringContaining('Picked up JAVA_TOOL_OPTIONS: -Dquoted="a\\b"')]),
   );
+});
+
+it('a JVM that cannot start', async () => {
+  await using server = await startServer({ ZK_LOG_FORMAT: 'json', ZK_JVM_FLAGS: '-Xss1k' });
+  await until('the last line of the JVM', () => server.log().includes('Program will exit'));
+  const errors = entriesOf(server.log()).filter(({ level }) => level === 'ERROR');
+  expect(errors.map(({ msg }) => msg).join()).toMatch(/stack size.*Could not create the Java/);
 });
 
 it('a refusal', async () => {

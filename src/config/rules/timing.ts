@@ -1,6 +1,7 @@
 // The rules of ticks, limits and session timeouts.
 import { spelling } from '../../settings/resolve.ts';
 import { table } from '../../settings/table.ts';
+import { chooseInitLimit, requiredInitLimit } from '../init-limit.ts';
 import { assignment, type Rules, removal } from './rule.ts';
 
 export const timingRules = {
@@ -49,6 +50,23 @@ export const timingRules = {
               subject: spelling(settings, 'syncLimit'),
               message: `${assignment(settings, 'syncLimit')} is more than ${assignment(settings, 'initLimit')}; the values may be swapped`,
               fix: `unset both for the defaults (${table.syncLimit.default} and ${table.initLimit.default} ticks)`,
+            },
+          ]
+        : [];
+    },
+  },
+  'init-limit-too-short': {
+    severity: 'warning',
+    about: ['initLimit', 'tickTime'],
+    find(situation) {
+      const { settings, snapshotBytes = 0 } = situation;
+      const required = requiredInitLimit(situation);
+      return chooseInitLimit(situation) < required
+        ? [
+            {
+              subject: spelling(settings, 'initLimit'),
+              message: `${assignment(settings, 'initLimit')} may be too short to write and transfer a snapshot of about ${Math.round(snapshotBytes / 1024 ** 2)} MiB; leader elections could repeat indefinitely`,
+              fix: `set it to at least ${required} on every server`,
             },
           ]
         : [];

@@ -64,11 +64,11 @@ describe('java.env has the class archive', () => {
     plannedFiles({ ...three, ...environment }, pod, { classArchive }).get('/opt/zookeeper/conf/java.env');
 
   it('when it fits, before the flags of the operator', () => {
-    expect(javaEnv({ ZK_JVM_FLAGS: '-Da=b' })).toContain(`${flag} -XX:CompileThresholdScaling=4 -Da=b`);
+    expect(javaEnv({ ZK_JVM_FLAGS: '-Da=b' })).toContain(`${flag} -Da=b`);
     expect(makePlan(factsOf(three, pod, { classArchive })).derived.classArchive?.value).toBe(flag);
   });
 
-  it('not when a script may choose another Java, which may not know its flag, nor that of the compilers', () => {
+  it('not when a script may choose another Java, which may not know its flag', () => {
     const text = 'export JAVA_HOME=/opt/jdk-8\n';
     const environmentScript = { path: '/opt/zookeeper/conf/zookeeper-env.sh', text };
     const files = plannedFiles(three, pod, { classArchive, environmentScript });

@@ -121,6 +121,12 @@ export const ruleCases: Readonly<Record<keyof typeof rules, RuleCase>> = {
     subject: 'ZK_SYNC_LIMIT',
     instead: { ZK_SYNC_LIMIT: '10' },
   },
+  'init-limit-too-short': {
+    given: { ZK_INIT_LIMIT: '10' },
+    machine: { snapshotBytes: gibibyte / 2 },
+    subject: 'ZK_INIT_LIMIT',
+    instead: { ZK_INIT_LIMIT: '64' },
+  },
   'sync-limit-too-long': {
     given: { ZK_SYNC_LIMIT: '2000', ZK_INIT_LIMIT: '2000' },
     subject: 'ZK_SYNC_LIMIT',
