@@ -28,7 +28,7 @@ export const typedBy: Readonly<Record<string, Readonly<Record<string, readonly s
     'Set up': [
       'a list of the scripts, which take minutes to hours; test/unit/scripts/documents.test.ts looks for each',
     ],
-    'Add a test': ['takes a cluster of kind'],
+    'Test on a cluster': ['takes a cluster of kind'],
   },
   'README.md': {
     '': ['starts an ensemble, runs the tests and builds the image', programs],
@@ -69,7 +69,7 @@ export const typedBy: Readonly<Record<string, Readonly<Record<string, readonly s
   },
   'docs/local.md': {
     '': [installed],
-    'Another number of servers': [scale],
+    'Scale the ensemble': [scale],
     'Without a command': ['a sample of output; test/server/zk-local-command.test.ts reads the same JSON'],
     'In a container': ['test/container/local.test.ts'],
   },
