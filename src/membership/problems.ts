@@ -39,7 +39,7 @@ export function membersAreStatic(spelled: string): Problem {
     severity: 'error',
     subject: spelled,
     message: `${spelled}: this ensemble uses static membership, which zk-member cannot change`,
-    fix: 'switch to ${table.membership.env}=dynamic first; or change ${table.replicas.env} or ${table.members.env} by one voter per rolling restart (docs/scaling.md)',
+    fix: `switch to ${table.membership.env}=dynamic first; or change ${table.replicas.env} or ${table.members.env} by one voter per rolling restart (docs/scaling.md)`,
   };
 }
 

@@ -84,7 +84,7 @@ function noZooKeeper(settings: Settings): Problem {
       home === undefined
         ? `no ZooKeeper found: ${subject} is not on PATH`
         : `no ZooKeeper found: ${subject}, from ${spelling(settings, 'home')}, is not an executable file`,
-    fix: `set ${table.home.env} to the folder of the ZooKeeper release, such as ${table.home.example}`,
+    fix: `set ${table.home.env} to the ZooKeeper installation directory, such as ${table.home.example}`,
   };
 }
 
@@ -98,7 +98,7 @@ function noJava(javaHome: string | undefined): Problem {
       javaHome === undefined
         ? `no Java runtime found: ${subject} is not on PATH`
         : `no Java runtime found: ${subject}, from JAVA_HOME, is not an executable file`,
-    fix: 'install a Java runtime of release 17 or 21, or set JAVA_HOME to the folder of one',
+    fix: 'install a Java runtime of release 17 or 21, or set JAVA_HOME to its installation directory',
   };
 }
 
@@ -110,7 +110,7 @@ function oldJava({ path, release }: Java, version: string | undefined): readonly
       severity: 'error',
       subject: path,
       message: `${path} is Java ${release}, but ZooKeeper ${version} needs Java ${oldestJava(version)} or newer; the JVM would fail with UnsupportedClassVersionError`,
-      fix: 'install a Java runtime of release 17 or 21, or set JAVA_HOME to the folder of one',
+      fix: 'install a Java runtime of release 17 or 21, or set JAVA_HOME to its installation directory',
     },
   ];
 }

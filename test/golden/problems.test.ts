@@ -83,6 +83,7 @@ describe.each(messages.map((problem) => [problem.id, problem] as const))('%s', (
     expect(problem.message).toContain(problem.subject);
     expect(problem.message).not.toMatch(/\.$/);
     expect(problem.fix).not.toBe('');
+    expect(textOf(problem)).not.toMatch(/\$\{\w+\./);
   });
 });
 
