@@ -1,18 +1,63 @@
-// The folders of the server that a backup is of, or goes to.
+// The directories of the server to back up or restore.
+import { isGenerated } from '../dialects/zoo-cfg-author.ts';
+import { zooCfgPath } from '../membership/stored/conf-folder.ts';
 import { OperationalError, status } from '../problem.ts';
 import type { Settings } from '../settings/resolve.ts';
+import { readText } from '../system/files.ts';
+import { listDataFiles } from '../zookeeper/data/files.ts';
+import { readProperties } from '../zookeeper/properties.ts';
+import { unreadable } from './problems.ts';
 
-/** They can be one. */
+/** Both can be the same directory. */
 export interface Folders {
   readonly dataDir: string;
   readonly dataLogDir: string;
 }
 
-/** @throws {OperationalError} 78 when the settings of the folders are refused; what else is wrong with the settings has no effect */
-export function foldersOf({ values, refused, problems }: Settings): Folders {
+/**
+ * `kubectl exec` passes on the server's environment but not its flags, so the server's zoo.cfg overrides the defaults.
+ * @throws {OperationalError} 78 if a directory setting is invalid; other invalid settings are ignored
+ */
+export function foldersOf({ values, origins, refused, problems }: Settings): Folders {
   if (refused.has('dataDir') || refused.has('dataLogDir'))
     throw new OperationalError(status.configuration, problems);
-  return { dataDir: values.dataDir, dataLogDir: values.dataLogDir };
+  const explicit = (name: keyof Folders): string | undefined =>
+    (origins[name]?.source ?? 'default') === 'default' ? undefined : values[name];
+  const configured = readZooCfg(`${values.confDir}/zoo.cfg`);
+  const dataDir = explicit('dataDir') ?? configured?.dataDir ?? values.dataDir;
+  // A backup job sees only the volume, which has the zoo.cfg of a dynamic member.
+  const server = [configured, readZooCfg(zooCfgPath(dataDir))].find((one) => one?.dataDir === dataDir);
+  return { dataDir, dataLogDir: explicit('dataLogDir') ?? server?.dataLogDir ?? values.dataLogDir };
+}
+
+/** For reading: also finds logs that the server keeps in its data directory. */
+export function sourceFoldersOf(settings: Settings): Folders {
+  const folders = foldersOf(settings);
+  const { dataDir, dataLogDir } = folders;
+  const hasLogs = (directory: string): boolean => listDataFiles(directory, 'log').length > 0;
+  try {
+    return !hasLogs(dataLogDir) && hasLogs(dataDir) ? { dataDir, dataLogDir: dataDir } : folders;
+  } catch (error) {
+    throw unreadable(describeFolders(folders), error);
+  }
+}
+
+/** Only a file that startup generated counts: a user-supplied one is already part of the settings. */
+function readZooCfg(path: string): Folders | undefined {
+  try {
+    const text = readText(path);
+    const entries = new Map(readProperties(text));
+    const dataDir = entries.get('dataDir');
+    // With dynamic membership, ZooKeeper rewrites the file without our header.
+    if (!dataDir || !(isGenerated(text) || entries.has('dynamicConfigFile'))) return undefined;
+    return { dataDir, dataLogDir: entries.get('dataLogDir') ?? dataDir };
+  } catch {
+    return undefined;
+  }
+}
+
+export function describeFolders(folders: Folders): string {
+  return eachOf(folders).toReversed().join(' and ');
 }
 
 export function eachOf({ dataDir, dataLogDir }: Folders): readonly string[] {

@@ -1,46 +1,87 @@
-// The problems of backups, of reading them and of restoring them.
-import { errorCode, OperationalError, type Problem, status } from '../problem.ts';
+// The problems of reading data files and archives, which zk-backup and zk-restore share.
+import { errorCode, OperationalError, type Problem, quote, status } from '../problem.ts';
+import type { DataFile } from '../zookeeper/data/data-set.ts';
+import type { Damage } from '../zookeeper/data/state.ts';
+import { zxidText } from '../zookeeper/data/zxid.ts';
 
-/** @param subject the folders that were looked into */
+type Finding = Pick<Damage, 'file' | 'description'>;
+
+export function snapshotAhead(file: DataFile, lastLogged: bigint): Finding {
+  return {
+    file,
+    description: `contains changes after the last logged transaction, zxid ${zxidText(lastLogged)}`,
+  };
+}
+
 export function nothingThere(subject: string): Problem {
   return {
     id: 'backup-without-data',
     severity: 'error',
     subject,
-    message: `no data of a server in ${subject}: there is nothing to back up`,
-    fix: 'name the folders of the server: --data-dir=DIR, and --data-log-dir=DIR where it has two',
+    message: `no snapshot or transaction log was found in ${subject}`,
+    fix: "check the path; for a volume, pass the server's directories with --data-dir and --data-log-dir",
   };
 }
 
-export function notWhole(subject: string, snapshot = 'the first transaction'): Problem {
+export function noLogs(subject: string): Problem {
+  return {
+    id: 'backup-without-data',
+    severity: 'error',
+    subject,
+    message: `no transaction log was found in ${subject}`,
+    fix: "pass a backup that contains logs, or the server's log directory with --data-log-dir",
+  };
+}
+
+export function incomplete(subject: string, findings: readonly Finding[]): Problem {
+  const causes = findings.map(({ file, description }) => `${file.name} ${description}`);
   return {
     id: 'backup-of-damaged-data',
     severity: 'error',
     subject,
-    message: `${subject} has transaction logs that do not lead on from ${snapshot}, because one is damaged or missing; a backup would lack acknowledged writes`,
-    fix: 'back up another server of the ensemble, and check the disk of this one',
+    message: `the data in ${subject} is incomplete: ${causes.join('; ')}`,
+    fix: 'use a backup of another server; to salvage the transactions before the damage, run zk-restore --to-zxid=ZXID on the archive or on a copy of the directories',
   };
 }
 
-/** A member cuts its log when a new leader does not have its last transactions. */
-export function changedMeanwhile(name: string): Problem {
+export function dataWarning(subject: string, { file, description }: Finding): Problem {
   return {
-    id: 'backup-changed-meanwhile',
-    severity: 'error',
-    subject: name,
-    message: `${name} became shorter while it was read, as after an election; the backup is not complete`,
-    fix: 'run it again',
+    id: 'backup-file-suspect',
+    severity: 'warning',
+    subject,
+    message: `in ${subject}, ${file.name} ${description}`,
+    fix: 'ignore this for a snapshot that the server was still writing; otherwise prefer a backup of another server',
   };
 }
 
-export function outputIsTerminal(): OperationalError {
-  return new OperationalError(status.usage, {
-    id: 'backup-to-terminal',
-    severity: 'error',
-    subject: 'standard output',
-    message: 'standard output is a terminal, and a backup is a tar archive',
-    fix: 'zk-backup > FILE, or --output=FILE',
-  });
+export function snapshotOnly(subject: string): Problem {
+  return {
+    id: 'backup-snapshot-only',
+    severity: 'warning',
+    subject,
+    message: `only a snapshot and no transaction log was found in ${subject}; writes made during or after the snapshot may be missing`,
+    fix: "unless there were no such writes, create a backup that includes the server's log directory: zk-backup --data-log-dir=DIR",
+  };
+}
+
+export function largeRecord(subject: string, bytes: number): Problem {
+  return {
+    id: 'backup-large-record',
+    severity: 'warning',
+    subject,
+    message: `a record in ${subject} has ${bytes} bytes, which exceeds the default jute.maxbuffer`,
+    fix: `set jute.maxbuffer to at least ${bytes} on every server that loads this data`,
+  };
+}
+
+export function listingIncomplete(subject: string, reason: string): Problem {
+  return {
+    id: 'backup-listing-incomplete',
+    severity: 'warning',
+    subject,
+    message: `transactions of ${subject} may be missing from the output: ${reason}`,
+    fix: 'run zk-backup log on another server',
+  };
 }
 
 export function fileMissing(program: string): Problem {
@@ -48,7 +89,7 @@ export function fileMissing(program: string): Problem {
     id: 'argument-missing',
     severity: 'error',
     subject: program,
-    message: `${program} needs the file of a backup`,
+    message: `${program} requires a backup file`,
     fix: `${program} FILE, or - for standard input`,
   };
 }
@@ -58,8 +99,18 @@ export function damaged(path: string, reason: string): Problem {
     id: 'backup-damaged',
     severity: 'error',
     subject: path,
-    message: `${path} is not a whole backup: ${reason}`,
-    fix: 'take another copy of the file, or another backup',
+    message: `${path} is corrupt: ${reason}`,
+    fix: 'copy the file again, or use another backup',
+  };
+}
+
+export function unsupportedFormat(path: string, format: string, command: string): Problem {
+  return {
+    id: 'backup-format-unsupported',
+    severity: 'error',
+    subject: path,
+    message: `${path} is ${format}, which is not supported`,
+    fix: `convert it and use the result: ${command}`,
   };
 }
 
@@ -68,8 +119,18 @@ export function withoutManifest(path: string): Problem {
     id: 'backup-without-manifest',
     severity: 'error',
     subject: path,
-    message: `${path} was not written by zk-backup: it has no manifest and no checksums`,
-    fix: `zk-restore --dry-run ${path} looks into the data itself`,
+    message: `${path} was not written by zk-backup, so it has no checksums to verify`,
+    fix: `validate its snapshots and logs with zk-restore --dry-run ${path}`,
+  };
+}
+
+export function severalFolders(path: string, directories: readonly string[]): Problem {
+  return {
+    id: 'backup-of-several-servers',
+    severity: 'error',
+    subject: path,
+    message: `${path} contains more than one set of data files, in ${directories.map(quote).join(' and ')}`,
+    fix: "extract the archive, then pass the directory that holds one server's snapshots and logs",
   };
 }
 
@@ -83,38 +144,7 @@ export function unreadable(path: string, error: unknown): OperationalError {
       code === 'ENOENT'
         ? `${path} does not exist`
         : `${path} cannot be read by user ${process.getuid?.()} (${code})`,
-    fix: 'check the path; the data of a server is read as its user, or as root',
+    fix: "check the path, and run the command as the file's owner or as root",
   };
   return new OperationalError(status.files, problem, { cause: error });
-}
-
-export function severalFolders(path: string, folders: readonly string[]): Problem {
-  return {
-    id: 'backup-of-several-servers',
-    severity: 'error',
-    subject: path,
-    message: `${path} has the data of more than one server, in ${folders.join(' and in ')}; together they would be a mixture`,
-    fix: `make an archive of one: tar -xf ${path} -C FOLDER, then tar -C FOLDER -cf ONE.tar ${folders[0]}`,
-  };
-}
-
-/** @param zxid the last one that the volume has */
-export function volumeHasData(folder: string, zxid: string): Problem {
-  return {
-    id: 'restore-over-data',
-    severity: 'error',
-    subject: folder,
-    message: `${folder} has data up to zxid ${zxid}; a backup in its place would end the service of what was written there`,
-    fix: `restore onto an empty volume; or, if that data is to be given up, --replace=${zxid} puts it aside, on the same volume`,
-  };
-}
-
-export function restoreInProgress(path: string, holder: string): Problem {
-  return {
-    id: 'restore-in-progress',
-    severity: 'error',
-    subject: path,
-    message: `${path} is locked by ${holder}: another zk-restore is at work on this volume`,
-    fix: 'wait until it has ended',
-  };
 }

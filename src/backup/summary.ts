@@ -1,5 +1,23 @@
 // The summary of a backup, for people and for programs. Pure.
-import type { Manifest } from './manifest.ts';
+import type { DataState } from '../zookeeper/data/state.ts';
+import { zxidText } from '../zookeeper/data/zxid.ts';
+import type { Manifest } from './archive/manifest.ts';
+
+export type Point = DataState['last'];
+
+export function pointJson({ zxid, timeMs }: Point): Manifest['last'] {
+  return { zxid: zxidText(zxid), time: timeMs === undefined ? null : new Date(timeMs).toISOString() };
+}
+
+export function pointText(point: Point): string {
+  const { zxid, time } = pointJson(point);
+  return time === null ? `zxid ${zxid}` : `zxid ${zxid} (${time})`;
+}
+
+export function stateText({ snapshot, last }: DataState): string {
+  const base = snapshot ? `${snapshot.name} (${snapshot.znodes} znodes) and ` : '';
+  return `${base}transactions up to ${pointText(last)}`;
+}
 
 /** Whose it is, and up to where it goes. */
 export function summaryText({ host, id, snapshot, last }: Manifest, bytes: number): string {

@@ -4,57 +4,120 @@ import type { ProblemPages } from './page.ts';
 export const backup = {
   'backup-without-data': {
     severity: 'error',
-    title: 'The folders of the server, or the archive, have no snapshots and no transaction logs',
-    fix: 'Name the folders of the server with --data-dir and --data-log-dir, or with the variables of the server. In an archive the files keep the names that ZooKeeper has given them, such as snapshot.100000001.',
+    title: 'The directories or the archive contain no ZooKeeper data',
+    fix: "Pass the server's directories with --data-dir and --data-log-dir. Files in an archive must keep their original names, such as snapshot.100000001.",
   },
   'backup-of-damaged-data': {
     severity: 'error',
-    title: 'A transaction log after the newest whole snapshot is damaged or missing',
-    meaning: 'A snapshot is consistent only together with the transactions after it.',
-    without: 'the copy looks complete, and a server that starts on it lacks writes, or does not start.',
-    fix: 'Back up another server of the ensemble. Then check the disk of this one; if the others serve, move version-2 of its folders aside, so that it copies the data from them.',
+    title: 'A snapshot or transaction log is corrupt or missing, and no other file has its transactions',
+    meaning: 'A snapshot is consistent only together with all transactions after it.',
+    without: 'the backup looks complete, but the restored server lacks writes or does not start.',
+    fix: "Back up another server, then check this server's disk. If no other copy exists, zk-restore --to-zxid restores the transactions before the damage.",
+  },
+  'backup-file-suspect': {
+    severity: 'warning',
+    title: 'The data restores, but one file is corrupt or does not match the others',
+    meaning:
+      'A corrupt file is harmless if other files cover its transactions. A digest mismatch, or a snapshot that is ahead of the logs, suggests that a log is missing.',
+    fix: 'A snapshot that the server was still writing needs no action. Otherwise, prefer a backup of another server.',
+  },
+  'backup-snapshot-only': {
+    severity: 'warning',
+    title: 'The backup has a snapshot but no transaction log',
+    meaning: 'Later writes are missing. Writes made during the snapshot may be partly included.',
+    fix: 'This is expected if there was no write since the snapshot started. Otherwise, run zk-backup with the log directory.',
+  },
+  'backup-large-record': {
+    severity: 'warning',
+    title: 'A znode or transaction exceeds the default jute.maxbuffer',
+    without: 'the restored server can fail with "Unreasonable length".',
+    fix: 'Set jute.maxbuffer on the restored servers to the value of the original servers, or at least to the size in the message.',
+  },
+  'backup-source-stale': {
+    severity: 'warning',
+    title: 'The server was removed from the ensemble, or has recorded nothing for 24 hours',
+    fix: 'Back up a member that is serving. An idle ensemble also causes this warning and needs no action.',
+  },
+  'backup-not-rotated': {
+    severity: 'warning',
+    title: '--keep preserved a backup that the new one does not supersede',
+    meaning: 'It comes from a different ensemble or volume, has a higher zxid, or cannot be read.',
+    without: 'backups of a server that restarted empty replace the only copies of the data.',
+    fix: 'This is expected after a restore or a volume replacement. Otherwise, check the server for data loss. Delete the file manually when you no longer need it.',
+  },
+  'backup-listing-incomplete': {
+    severity: 'warning',
+    title: 'zk-backup log found a gap or a corrupt log',
+    meaning: 'A gap is normal on a follower that received a snapshot from its leader.',
+    fix: 'Run zk-backup log on another server.',
   },
   'backup-changed-meanwhile': {
     severity: 'error',
-    title: 'A transaction log became shorter while it was copied',
-    meaning: 'After an election a server removes transactions that the new leader does not have.',
+    title: 'A file was truncated or rewritten while it was copied',
+    meaning:
+      'After an election, a server removes transactions that the new leader lacks, and may rewrite its snapshot.',
     fix: 'Run the backup again.',
   },
   'backup-to-terminal': {
     severity: 'error',
-    title: 'The backup, a tar archive on standard output, would be printed on the terminal',
-    fix: 'Redirect it to a file or into another program, or name a file with --output.',
+    title: 'The tar archive would be written to a terminal',
+    fix: 'Redirect standard output, or use --output. Run kubectl exec without -t.',
   },
   'backup-damaged': {
     severity: 'error',
-    title: 'The backup is cut off, or differs from what zk-backup has written',
-    meaning: 'The last file of a backup has the SHA-256 checksums of all others.',
-    fix: 'Take another copy of the file, or another backup. Nothing on the volume has changed.',
+    title: 'The archive is truncated or corrupt',
+    fix: 'Copy the file again, or use another backup. The volume is unchanged.',
+  },
+  'backup-format-unsupported': {
+    severity: 'error',
+    title: 'The backup has an unsupported format',
+    meaning:
+      'Supported inputs are directories, tar archives and bare snapshots. Files can be compressed with gzip or zstd.',
+    fix: 'Convert it with the command in the message.',
   },
   'backup-without-manifest': {
     severity: 'error',
-    title: 'The file is a tar archive of another tool, without checksums',
-    fix: 'zk-restore --dry-run unpacks it beside the data of a volume, judges the snapshots and the transaction logs themselves, and removes them again.',
+    title: 'Another tool created the archive, so it has no checksums',
+    fix: 'Run zk-restore --dry-run FILE, which validates the snapshots and transaction logs and changes nothing.',
   },
   'backup-unreadable': {
     severity: 'error',
-    title: 'A file or folder of the server, or the backup, cannot be read',
-    fix: 'ENOENT: check the path. EACCES: run zk-backup as the user of the server or as root; in Kubernetes with the securityContext of the server.',
+    title: 'A data file, directory or backup cannot be read',
+    fix: "ENOENT: check the path. EACCES: run the command as the server's user or as root. In Kubernetes, use the server's securityContext.",
   },
   'backup-of-several-servers': {
     severity: 'error',
-    title: 'The archive has snapshots, or transaction logs, in two folders',
-    without: 'the transactions of one server are replayed over the snapshot of another.',
-    fix: 'Make an archive of the folders of one server.',
+    title: 'The archive has snapshots, or transaction logs, in more than one directory',
+    without: "one server's transactions are replayed over another server's snapshot.",
+    fix: "Extract the archive and restore the directory that holds one server's data.",
   },
   'restore-over-data': {
     severity: 'error',
     title: 'The volume has data, which may be newer than the backup',
-    fix: 'Restore onto an empty volume. If what is on this one may go out of service, repeat the command with --replace and the zxid of the message: the data is put aside on the same volume, in folders that end in .before- and the time.',
+    fix: 'Restore onto an empty volume, or repeat the command with the flag from the message. The current data is kept on the volume in version-2.before-TIME.',
   },
   'restore-in-progress': {
     severity: 'error',
-    title: 'Another zk-restore is at work on the volume',
-    fix: 'Wait until it has ended. Its process and the time when it began are in the message.',
+    title: 'Another zk-restore is running on the volume',
+    fix: 'Wait for it to exit. The message shows its process ID and start time.',
+  },
+  'restore-pending': {
+    severity: 'error',
+    title: 'An earlier restore has not been applied yet',
+    fix: 'Discard it with zk-restore --cancel, or restart the server to apply it. A partly applied restore cannot be canceled.',
+  },
+  'restore-target-unreachable': {
+    severity: 'error',
+    title: 'The backup cannot be restored to the requested zxid or time',
+    meaning:
+      'A restore point needs a snapshot that contains no later change, and logs without a gap from that snapshot to the point.',
+    fix: "Choose a point in the range from the message, or use an older backup, another server's backup, or one created with zk-backup --all.",
+  },
+  'restore-epoch-exhausted': {
+    severity: 'error',
+    title: 'The epoch for the restored data would be too high',
+    meaning:
+      'The epoch must exceed all known epochs and the number of seconds since 2020, and must fit in 31 bits.',
+    fix: 'Correct the system clock, or the corrupt currentEpoch or acceptedEpoch file.',
   },
 } as const satisfies ProblemPages;

@@ -1,5 +1,6 @@
 // zk-backup and zk-restore on the files of a server, without one.
 import {
+  chmodSync,
   cpSync,
   existsSync,
   mkdirSync,
@@ -7,16 +8,21 @@ import {
   readFileSync,
   rmSync,
   truncateSync,
+  utimesSync,
   writeFileSync,
 } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
+import { historyOfRestored, renderHistory } from '../../src/volume/history.ts';
+import { lockPath } from '../../src/volume/lock.ts';
 import { blocksOf } from '../support/documents/blocks.ts';
 import { type DataFolders, settingsOf, writeData } from '../support/process/data-folders.ts';
 import type { Faults } from '../support/process/fault-injection.ts';
 import { printedIds, program, run, temporaryFolder, withNodeFlags } from '../support/process/run.ts';
+import { snapshotWith } from '../support/process/snapshot.ts';
+import { logOf, operations } from '../support/process/transaction-log.ts';
 
 const injection = fileURLToPath(new URL('../support/process/fault-injection.ts', import.meta.url));
 
@@ -42,6 +48,14 @@ function dataIn({ dataDir, dataLogDir }: DataFolders): Readonly<Record<string, s
     return names.map((name) => [name, readFileSync(join(data, name), 'latin1')] as const);
   });
   return files.length === 0 ? undefined : Object.fromEntries(files);
+}
+
+/** The exit code, followed by the problem IDs. */
+async function outcomeOf(
+  ...command: Parameters<typeof run>
+): Promise<readonly (number | string | undefined)[]> {
+  const { status, stderr } = await run(...command);
+  return [status, ...printedIds(stderr)];
 }
 
 const needed = ['acceptedEpoch', 'currentEpoch', 'log.200000005', 'snapshot.200000006'];
@@ -100,6 +114,133 @@ describe('zk-backup', () => {
     expect(names).toEqual(['a.tar', 'zookeeper-20250102T000000Z.tar', expect.stringMatching(/^zookeeper-/)]);
   });
 
+  it.each<[string, (folders: DataFolders) => void]>([
+    ['a higher zxid', ({ dataLogDir }) => truncateSync(join(dataLogDir, 'version-2/log.200000005'), 200)],
+    [
+      'another volume ID',
+      ({ dataDir }) => {
+        const history = historyOfRestored({ id: 1, zookeeper: null, toolkit: '0', time: '' });
+        writeFileSync(join(dataDir, 'zk-bootstrap.json'), renderHistory({ ...history, volumeId: 'new' }));
+      },
+    ],
+  ])('never rotates out a backup with %s', async (_, change) => {
+    using backup = await withBackup();
+    using target = temporaryFolder();
+    const old = 'zookeeper-20250101T000000Z.tar';
+    cpSync(backup.file, join(target.path, old));
+    change(backup.folders);
+    for (let night = 0; night < 2; night += 1)
+      expect(
+        await outcomeOf('zk-backup', [`--output=${target.path}`, '--keep=1'], settingsOf(backup.folders)),
+      ).toEqual([0, 'backup-not-rotated']);
+    expect(readdirSync(target.path).sort()).toEqual([old, expect.any(String)]);
+  });
+
+  it("requires the log directory, and finds it in the server's zoo.cfg", async () => {
+    using folder = temporaryFolder();
+    const folders = foldersIn(folder.path);
+    const { ZK_USER } = settingsOf(folders);
+    const common = {
+      ZK_USER,
+      ZK_CONF_DIR: join(folder.path, 'conf'),
+      ZK_LOG_DIR: join(folder.path, 'logs'),
+      ZK_REPLICAS: '1',
+    };
+    expect(await run('zk-gen-config', [], { ...settingsOf(folders), ...common })).toMatchObject({
+      status: 0,
+    });
+    writeData(folders);
+    const output = `--output=${folder.path}/backup.tar`;
+    expect(JSON.parse((await run('zk-backup', [output, '--json'], common)).stdout).last.zxid).toBe(
+      '0x200000009',
+    );
+    for (const wrong of [folder.path, folders.dataDir])
+      expect(await outcomeOf('zk-backup', [output, `--data-log-dir=${wrong}`], common)).toEqual([
+        78,
+        'transaction-logs-missing',
+      ]);
+  });
+
+  it('warns about a server that has not served recently, or was removed', async () => {
+    using backup = await withBackup();
+    const { dataDir } = backup.folders;
+    const warnings = async (): Promise<string> =>
+      (await run('zk-backup', [`--output=${backup.file}`], settingsOf(backup.folders))).stderr;
+    utimesSync(join(dataDir, 'version-2/currentEpoch'), 1, 1);
+    expect(await warnings()).toMatch(/backup-source-stale.*1970/);
+    const history = historyOfRestored({ id: 1, zookeeper: null, toolkit: '0', time: '' });
+    writeFileSync(join(dataDir, 'zk-bootstrap.json'), renderHistory({ ...history, membership: 'dynamic' }));
+    mkdirSync(join(dataDir, 'membership'));
+    writeFileSync(join(dataDir, 'membership/zoo.cfg'), 'dynamicConfigFile=zoo.cfg.dynamic.200000003');
+    writeFileSync(
+      join(dataDir, 'membership/zoo.cfg.dynamic.200000003'),
+      'server.2=zk-1:2888:3888:participant',
+    );
+    expect(await warnings()).toMatch(/backup-source-stale.*not a member/);
+  });
+
+  it('--all extends the range that verify prints and zk-restore accepts', async () => {
+    using backup = await withBackup();
+    writeFileSync(
+      join(backup.folders.dataDir, 'version-2/snapshot.200000001'),
+      snapshotWith({ digestZxid: 0x2_0000_0002n }),
+    );
+    const folders = foldersIn(join(backup.path, 'new'));
+    const restore = ['--to-time=1970-01-01T01:00:01.003+01:00', backup.file];
+    expect(await outcomeOf('zk-restore', restore, settingsOf(folders))).toEqual([
+      78,
+      'restore-target-unreachable',
+    ]);
+    await run('zk-backup', ['--all', `--output=${backup.file}`], settingsOf(backup.folders));
+    expect(JSON.parse((await run('zk-backup', ['verify', '--json', backup.file])).stdout)).toMatchObject({
+      znodes: 2,
+      restorable: {
+        from: { zxid: '0x200000003', time: '1970-01-01T00:00:01.003Z' },
+        to: { zxid: '0x200000009' },
+      },
+    });
+    expect(await outcomeOf('zk-restore', restore, settingsOf(folders))).toEqual([0]);
+    const { acceptedEpoch, currentEpoch, ...data } = dataIn(folders) ?? {};
+    expect(data).toEqual({
+      'snapshot.200000001': expect.any(String),
+      'log.200000002': logOf(0x2_0000_0002n, 0x2_0000_0003n).toString('latin1'),
+    });
+  });
+
+  it('log expands a multi, escapes paths and omits data, from a volume or a backup', async () => {
+    using backup = await withBackup();
+    const settings = settingsOf(backup.folders);
+    const path = '/app/\x1b[2J\n\x9b';
+    const multi = operations.multi(operations.create('/other', 'secret'), operations.delete(path));
+    writeFileSync(
+      join(backup.folders.dataLogDir, 'version-2/log.20000000a'),
+      logOf({ zxid: 0x2_0000_000an, ...multi }),
+    );
+    const { stdout } = await run('zk-backup', ['log', '--since=1970-01-01T00:00:01.010Z'], settings);
+    expect(stdout.replace(/ +/g, ' ').split('\n')).toEqual([
+      'TIME ZXID SESSION OPERATION PATH',
+      '1970-01-01T00:00:01.010Z 0x20000000a 0xabc multi:create /other',
+      '1970-01-01T00:00:01.010Z 0x20000000a 0xabc multi:delete /app/\\u001b[2J\\u000a\\u009b',
+    ]);
+    await run('zk-backup', [`--output=${backup.file}`], settings);
+    const json = await run('zk-backup', ['log', '--json', '--path=/app', backup.file], settings);
+    expect(JSON.parse(json.stdout)).toMatchObject({
+      zxid: '0x20000000a',
+      operation: 'delete',
+      path,
+      multi: true,
+    });
+  });
+
+  it('verify rejects incomplete data whose checksums are right', async () => {
+    using backup = await withBackup();
+    using target = temporaryFolder();
+    const script =
+      'tar -xf "$0"; truncate -s 50 version-2/snap*; sha256sum version-2/* m* > SHA256SUMS; tar -cf "$0" *';
+    await execa('sh', ['-ec', script, backup.file], { cwd: target.path });
+    expect(await outcomeOf('zk-backup', ['verify', backup.file])).toEqual([78, 'backup-of-damaged-data']);
+  });
+
   it('verify tells whole from damaged, from standard input too', async () => {
     using backup = await withBackup();
     expect(await run('zk-backup', ['verify', backup.file])).toMatchObject({
@@ -116,7 +257,76 @@ describe('zk-backup', () => {
   });
 });
 
+it.each([
+  ['zk-backup', '--output=/nonexistent/backup.tar', '--keep=2'],
+  ['zk-backup', 'log', '--path=app'],
+  ['zk-restore', '--to-time=2026-03-01T14:30:00', 'FILE'],
+  ['zk-restore', '--to-time=2026-02-30T14:30:00Z', 'FILE'],
+  ['zk-restore', '--to-zxid=200000009', 'FILE'],
+])('%s %s %s is a usage error', async (name, ...args) => {
+  using folder = temporaryFolder();
+  expect(await outcomeOf(name, args, settingsOf(foldersIn(folder.path)))).toEqual([64, 'invalid-value']);
+});
+
 describe('zk-restore', () => {
+  it('keeps a pending restore until it is canceled', async () => {
+    using backup = await withBackup();
+    const settings = settingsOf(backup.folders);
+    const before = dataIn(backup.folders);
+    const replace = ['--replace=0x2ffffffff', backup.file];
+    const whileLocked = ['flock', lockPath(backup.folders.dataDir), program('zk-restore')] as const;
+    expect(await outcomeOf('zk-restore', replace, settings, whileLocked)).toEqual([0]);
+    for (const flags of [[], ['--dry-run']])
+      expect(await outcomeOf('zk-restore', [...flags, ...replace], settings)).toEqual([
+        78,
+        'restore-pending',
+      ]);
+    expect(await outcomeOf('zk-restore', ['--dry-run'], settings)).toEqual([64, 'argument-missing']);
+    expect(await outcomeOf('zk-restore', ['--cancel'], settings)).toEqual([0]);
+    expect(dataIn(backup.folders)).toEqual(before);
+    for (const folder of Object.values(backup.folders))
+      expect(readdirSync(folder)).not.toContain('zk-restore');
+  });
+
+  it('leaves no staged files of a truncated archive', async () => {
+    using backup = await withBackup();
+    truncateSync(backup.file, 3000);
+    const folders = foldersIn(join(backup.path, 'new'));
+    expect(await outcomeOf('zk-restore', [backup.file], settingsOf(folders))).toEqual([74, 'backup-damaged']);
+    expect(Object.values(folders).flatMap((folder) => readdirSync(folder))).toEqual(['zk-restore.lock']);
+  });
+
+  it.each([
+    ['the volume', '', '0 78'],
+    ['the archive', '--replace=0x2ffffffff', '0 74'],
+  ])('drains standard input when it refuses %s', async (_, flag, statuses) => {
+    using backup = await withBackup();
+    const script = `seq 1000000 | "$0" ${flag} -; echo "\${PIPESTATUS[@]}"`;
+    const { stdout } = await run('zk-restore', [], settingsOf(backup.folders), [
+      'bash',
+      '-c',
+      script,
+      program('zk-restore'),
+    ]);
+    expect(stdout).toBe(statuses);
+  });
+
+  it("chooses an epoch above the volume's", async () => {
+    using backup = await withBackup();
+    writeFileSync(join(backup.folders.dataDir, 'version-2/acceptedEpoch'), '2000000000');
+    await run('zk-restore', ['--replace=0x2ffffffff', backup.file], settingsOf(backup.folders));
+    expect(Number(dataIn(backup.folders)?.currentEpoch)).toBeGreaterThan(2e9);
+  });
+
+  it("opens root's backup before it drops privileges", async ({ skip }) => {
+    skip(process.getuid?.() !== 0, 'needs root');
+    using backup = await withBackup();
+    using folder = temporaryFolder();
+    chmodSync(folder.path, 0o755);
+    const settings = { ...settingsOf(foldersIn(folder.path)), ZK_USER: '1000:1000' };
+    expect(await outcomeOf('zk-restore', [backup.file], settings)).toEqual([0]);
+  });
+
   it('brings a backup onto an empty volume, in one folder or two, with the marker of a chosen one', async () => {
     using backup = await withBackup();
     const original = dataIn(backup.folders);
@@ -151,12 +361,12 @@ describe('zk-restore', () => {
     expect(readdirSync(join(backup.folders.dataDir, kept ?? ''))).toContain('snapshot.200000001');
   });
 
-  it('writes nothing that stays with --dry-run', async () => {
+  it('writes nothing with --dry-run', async () => {
     using backup = await withBackup();
     const folders = foldersIn(join(backup.path, 'new'));
     const { status, stderr } = await run('zk-restore', ['--dry-run', backup.file], settingsOf(folders));
     expect([status, stderr]).toEqual([0, expect.stringContaining('0x200000009')]);
-    expect(readdirSync(folders.dataDir)).toEqual(['zk-restore.lock']);
+    expect(existsSync(folders.dataDir)).toBe(false);
   });
 
   it.each([
@@ -210,9 +420,13 @@ describe('a restore', { timeout: 300_000 }, () => {
       else finished += 1;
       const next = await run('zk-restore', ['--if-empty', backup.file], settingsOf(folders));
       expect(next, `after the kill at call ${killAt}`).toMatchObject({ status: 0 });
-      wanted ??= dataIn(folders);
+      // The epoch depends on the clock.
+      const { acceptedEpoch, currentEpoch, ...data } = dataIn(folders) ?? {};
+      expect(Number(currentEpoch)).toBeGreaterThan(2);
+      expect(acceptedEpoch).toBe(currentEpoch);
+      wanted ??= data;
       expect(Object.keys(dataIn(folders) ?? {}).sort()).toEqual(needed);
-      expect(dataIn(folders), `after the kill at call ${killAt}`).toEqual(wanted);
+      expect(data, `after the kill at call ${killAt}`).toEqual(wanted);
       expect(readFileSync(join(folders.dataLogDir, 'initialize'), 'utf8')).toBe('restored\n');
     }
     expect(finished).toBeGreaterThan(5);

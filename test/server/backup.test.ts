@@ -42,7 +42,7 @@ describe('an ensemble that has lost every volume', () => {
       await first.untilPrinted('note[waiting-for-peers]');
       expect(await run(first, 'zk-restore', backup)).toMatchObject({
         exitCode: 0,
-        stderr: expect.stringContaining('goes into service when this server starts again'),
+        stderr: expect.stringContaining('pending until this server restarts'),
       });
       expect(await first.untilEnded()).toBe(78);
       expect(first.output).toContain('error[restore-not-finished]');

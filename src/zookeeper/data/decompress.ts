@@ -32,7 +32,7 @@ export function* gunzip(input: Input, write: Write): Parser<void> {
   if (failure) throw new FormatError('its gzip stream is corrupt or truncated', { cause: failure });
 }
 
-const snappyMagic = Buffer.from('\x82SNAPPY\0', 'latin1');
+export const snappyMagic = Buffer.from('\x82SNAPPY\0', 'latin1');
 const snappyHeaderBytes = 16;
 /** The server writes blocks of 32 KiB. */
 const maxBlockBytes = 16 * 1024 ** 2;

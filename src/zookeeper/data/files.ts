@@ -53,7 +53,7 @@ const firstReadBytes = 16 * 1024;
 const chunk = Buffer.allocUnsafeSlow(256 * 1024);
 
 /** @param caches the first one is consulted; all of them receive the result */
-function scanFile<Result>(
+export function scanFile<Result>(
   path: string,
   scanner: Scanner<Result>,
   caches: readonly Cache<Result>[] = [],

@@ -58,6 +58,18 @@ export function logScanner(depth: Depth, visit?: VisitTransaction): Scanner<LogS
   return scannerOf((input) => new LogParser(input, depth, visit).parse());
 }
 
+/** A log whose only transaction closes session 0, which never exists. Replaying it only advances the zxid. */
+export function renderNoOpLog(zxid: bigint, timeMs: number): Buffer {
+  const transaction = Buffer.alloc(header.bytes);
+  transaction.writeBigInt64BE(zxid, header.zxid);
+  transaction.writeBigInt64BE(BigInt(timeMs), header.time);
+  transaction.writeInt32BE(opCodes.closeSession, header.type);
+  const prefix = Buffer.alloc(prefixBytes);
+  prefix.writeUInt32BE(adler32(transaction), 4);
+  prefix.writeInt32BE(transaction.length, 8);
+  return Buffer.concat([fileHeader, prefix, transaction, Buffer.of(endOfRecord)]);
+}
+
 class LogParser {
   readonly #input: Input;
   readonly #depth: Depth;

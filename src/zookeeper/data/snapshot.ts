@@ -22,7 +22,7 @@ export type SnapshotScan = ValidSnapshot | { readonly isValid: false; readonly r
 
 export type VisitZnode = (path: string, aclVersion: number) => void;
 
-const snapshotMagic = Buffer.from('ZKSN');
+export const snapshotMagic = Buffer.from('ZKSN');
 const headerBytes = 16;
 const sessionBytes = 12;
 /** Offsets in the fixed-size end of a znode: its ACL reference and StatPersisted. */

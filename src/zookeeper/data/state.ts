@@ -36,7 +36,7 @@ export function loadState(data: DataSet, recordLimit?: number): DataState {
 }
 
 /** The state that results from a given snapshot, or from the empty tree. */
-function replayFrom(
+export function replayFrom(
   snapshot: Snapshot | undefined,
   data: DataSet,
   recordLimit = Number.POSITIVE_INFINITY,
@@ -64,6 +64,10 @@ const faults: Readonly<Record<LogFault, string>> = {
   'bad-record': 'has a record that cannot be decoded',
   hole: 'has valid records after a corrupt region',
 };
+
+export function describeFault(fault: LogFault, offset: number): string {
+  return offset > 0 ? `${faults[fault]} at byte ${offset}` : faults[fault];
+}
 
 /** Proof that the server once reached a zxid. */
 interface Checkpoint {
@@ -118,7 +122,7 @@ class Replay {
     const fault = log.partialRecordBytes > this.#recordLimit ? 'bad-length' : log.fault;
     if (!fault) return;
     const isCovered = next !== undefined && next.zxid <= this.#zxid + 1n;
-    this.#report(fault, log, `${faults[fault]}${log.validBytes > 0 ? ` at byte ${log.validBytes}` : ''}`, {
+    this.#report(fault, log, describeFault(fault, log.validBytes), {
       stopsServer: fault !== 'hole',
       losesData: !isCovered && (fault !== 'truncated-header' || next !== undefined),
     });

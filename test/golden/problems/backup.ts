@@ -1,46 +1,73 @@
 // What provokes the problems of zk-backup and zk-restore.
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
-import { collect } from '../../../src/backup/collect.ts';
+import { completeState, warningsOf } from '../../../src/backup/check.ts';
 import {
   changedMeanwhile,
+  logsMissing,
+  notRotated,
+  outputIsTerminal,
+  sourceRemoved,
+  sourceStale,
+} from '../../../src/backup/create/problems.ts';
+import {
   damaged,
   fileMissing,
-  outputIsTerminal,
-  restoreInProgress,
+  listingIncomplete,
   severalFolders,
   unreadable,
-  volumeHasData,
+  unsupportedFormat,
   withoutManifest,
 } from '../../../src/backup/problems.ts';
-import { writeData } from '../../support/process/data-folders.ts';
-import { temporaryFolder } from '../../support/process/run.ts';
+import { restoreEpoch } from '../../../src/backup/restore/epoch.ts';
+import {
+  restoreInProgress,
+  restorePending,
+  targetUnreachable,
+  volumeHasData,
+} from '../../../src/backup/restore/problems.ts';
+import { dataSetOf, type Files, flipped } from '../../support/process/data-set.ts';
+import { snapshotOf } from '../../support/process/snapshot.ts';
+import { logOf } from '../../support/process/transaction-log.ts';
 import { type ProblemCase, problemsThrown } from './case.ts';
 
 const file = 'zookeeper.tar';
+const dataDir = '/var/lib/zookeeper/data';
+const timeMs = Date.UTC(2026, 0, 1);
+const complete = { 'snapshot.0': snapshotOf(), 'log.1': logOf(1n, 2n) };
 
-async function collectFrom(prepare: (folder: string) => void) {
-  using folder = temporaryFolder();
-  prepare(folder.path);
-  return await problemsThrown(() => collect([folder.path], false));
+function errorCase(id: ProblemCase['id'], files: Files): ProblemCase {
+  return { id, problems: () => problemsThrown(async () => completeState(file, dataSetOf(files))) };
 }
 
-function withDamagedLog(folder: string): void {
-  writeData({ dataDir: folder, dataLogDir: folder });
-  const log = join(folder, 'version-2', 'log.200000005');
-  const bytes = readFileSync(log);
-  bytes[200] = (bytes[200] ?? 0) ^ 1;
-  writeFileSync(log, bytes);
+function warningCase(id: ProblemCase['id'], files: Files): ProblemCase {
+  return { id, problems: () => warningsOf(file, completeState(file, dataSetOf(files))) };
 }
 
 export const backupProblems: readonly ProblemCase[] = [
+  errorCase('backup-without-data', {}),
+  errorCase('backup-of-damaged-data', { ...complete, 'log.1': flipped(complete['log.1'], 90) }),
+  errorCase('backup-of-damaged-data', { ...complete, 'snapshot.9': Buffer.alloc(0) }),
+  warningCase('backup-file-suspect', { ...complete, 'snapshot.2': Buffer.alloc(0) }),
+  warningCase('backup-snapshot-only', { 'snapshot.5': snapshotOf() }),
+  warningCase('backup-large-record', { ...complete, 'snapshot.2': snapshotOf('x'.repeat(1_100_000)) }),
+  { id: 'transaction-logs-missing', problems: () => [logsMissing(dataDir, '/var/lib/zookeeper/log')] },
+  { id: 'backup-source-stale', problems: () => [sourceRemoved(dataDir), sourceStale(dataDir, timeMs)] },
+  { id: 'backup-not-rotated', problems: () => [notRotated(file, 'it is a backup of a different volume')] },
+  { id: 'backup-listing-incomplete', problems: () => [listingIncomplete(dataDir, 'log.1 was purged')] },
   {
-    id: 'backup-without-data',
-    problems: () => collectFrom((folder) => mkdirSync(join(folder, 'version-2'))),
+    id: 'backup-format-unsupported',
+    problems: () => [unsupportedFormat('a.zip', 'a zip archive', 'unzip a.zip -d backup')],
   },
-  { id: 'backup-of-damaged-data', problems: () => collectFrom(withDamagedLog) },
+  { id: 'restore-pending', problems: () => [restorePending(dataDir, false), restorePending(dataDir, true)] },
+  {
+    id: 'restore-target-unreachable',
+    problems: () => [targetUnreachable('--to-zxid=0x2', file, ['from zxid 0x5 to zxid 0x9'])],
+  },
+  {
+    id: 'restore-epoch-exhausted',
+    problems: () => problemsThrown(async () => restoreEpoch([2 ** 31], timeMs)),
+  },
   { id: 'backup-changed-meanwhile', problems: () => [changedMeanwhile('log.200000005')] },
-  { id: 'backup-to-terminal', problems: () => outputIsTerminal().problems },
+  { id: 'backup-to-terminal', problems: () => [outputIsTerminal()] },
   { id: 'argument-missing', problems: () => [fileMissing('zk-restore')] },
   { id: 'backup-damaged', problems: () => [damaged(file, 'it ends before its checksums')] },
   { id: 'backup-without-manifest', problems: () => [withoutManifest(file)] },
@@ -49,7 +76,7 @@ export const backupProblems: readonly ProblemCase[] = [
     problems: () => unreadable(file, Object.assign(new Error(), { code })).problems,
   })),
   { id: 'backup-of-several-servers', problems: () => [severalFolders(file, ['a/version-2', 'b/version-2'])] },
-  { id: 'restore-over-data', problems: () => [volumeHasData('/var/lib/zookeeper/data', '0x200000009')] },
+  { id: 'restore-over-data', problems: () => [volumeHasData(dataDir, 0x2_0000_0009n)] },
   {
     id: 'restore-in-progress',
     problems: () => [

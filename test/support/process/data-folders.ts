@@ -1,5 +1,5 @@
 // The folders of a server with data, as one leaves them: a snapshot, and a transaction log behind it.
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { snapshotOf } from './snapshot.ts';
 import { logOf } from './transaction-log.ts';
@@ -20,6 +20,8 @@ export function writeData({ dataDir, dataLogDir }: DataFolders): void {
   for (const folder of [data, log]) mkdirSync(folder, { recursive: true });
   writeFileSync(join(data, 'snapshot.200000001'), snapshotOf('old'));
   writeFileSync(join(data, 'snapshot.200000006'), snapshotOf('new'));
+  // zk-backup waits for the logs to catch up with a snapshot that was just written.
+  utimesSync(join(data, 'snapshot.200000006'), 1, 1);
   writeFileSync(join(log, 'log.200000002'), logOf(...[2, 3, 4].map(zxid)));
   // With the space that a server reserves.
   writeFileSync(

@@ -1,19 +1,39 @@
 // Brings a staged backup into service, so that a volume has all of it or what it had before. Once the order is written
 // there is only one way, forwards: a run that is killed is finished by the next, and by the start of the server.
 import { existsSync, readdirSync, renameSync, rmSync } from 'node:fs';
-import { attemptWrite, readText, syncFolder, writeFile } from '../system/files.ts';
-import { historyPath, markerPath, restoreOrderPath } from '../volume/contents.ts';
-import { type History, renderHistory } from '../volume/history.ts';
-import { eachOf, type Folders, stagingOf } from './folders.ts';
+import { attemptWrite, readText, removeFile, syncFolder, writeFile } from '../../system/files.ts';
+import { historyPath, markerPath, restoreOrderPath } from '../../volume/contents.ts';
+import { type History, renderHistory } from '../../volume/history.ts';
+import { eachOf, type Folders, stagingOf } from '../folders.ts';
 
 /** @param history that of the volume with the backup; its time names what is kept of the data that was there */
-export function orderRestore({ dataDir }: Folders, history: History): void {
+export function orderRestore(folders: Folders, history: History): void {
+  const { dataDir } = folders;
+  let time = history.started.time.replace(/[-:]|\.\d+/g, '');
+  // Two restores within one second.
+  while (eachOf(folders).some((folder) => existsSync(`${folder}/version-2.before-${time}`))) time += '+';
   writeFile(historyPath(stagingOf(dataDir)), renderHistory(history));
-  writeFile(restoreOrderPath(dataDir), `${history.started.time.replace(/[-:]|\.\d+/g, '')}\n`);
+  writeFile(restoreOrderPath(dataDir), `${time}\n`);
 }
 
 export function isOrdered({ dataDir }: Folders): boolean {
   return existsSync(restoreOrderPath(dataDir));
+}
+
+/** Whether a run was killed after it had begun to move the staged data into place. */
+export function isPartlyApplied(folders: Folders): boolean {
+  if (!isOrdered(folders)) return false;
+  const time = readText(restoreOrderPath(folders.dataDir)).trim();
+  return eachOf(folders).some(
+    (folder) =>
+      !existsSync(`${stagingOf(folder)}/version-2`) || existsSync(`${folder}/version-2.before-${time}`),
+  );
+}
+
+/** Removes the order first, so that a partly deleted staging directory is never applied. */
+export function cancelRestore(folders: Folders): void {
+  if (isOrdered(folders)) removeFile(restoreOrderPath(folders.dataDir));
+  removeStaged(folders);
 }
 
 /** Every step can be made again. */

@@ -1,6 +1,6 @@
 // Entries of a tar archive as POSIX defines them (ustar), which every tar reads. Pure but for Buffer.
 
-const blockBytes = 512;
+export const blockBytes = 512;
 /** The largest size in eleven octal digits; a larger one is written in binary, as GNU tar does. */
 const mostOctal = 8 ** 11 - 1;
 

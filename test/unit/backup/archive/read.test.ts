@@ -1,13 +1,15 @@
 // Every byte of a small backup with a wrong bit, and every length to which it can be cut.
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { collect } from '../../../src/backup/collect.ts';
-import { createBackup } from '../../../src/backup/create.ts';
-import { type Manifest, renderManifest } from '../../../src/backup/manifest.ts';
-import { readBackup } from '../../../src/backup/read.ts';
-import { OperationalError } from '../../../src/problem.ts';
-import { writeData } from '../../support/process/data-folders.ts';
-import { temporaryFolder } from '../../support/process/run.ts';
+import { ByteStream } from '../../../../src/backup/archive/byte-stream.ts';
+import { type Manifest, renderManifest } from '../../../../src/backup/archive/manifest.ts';
+import { readBackup } from '../../../../src/backup/archive/read.ts';
+import { tarEntries } from '../../../../src/backup/archive/read-tar.ts';
+import { collect } from '../../../../src/backup/create/collect.ts';
+import { createBackup } from '../../../../src/backup/create/write.ts';
+import { OperationalError } from '../../../../src/problem.ts';
+import { writeData } from '../../../support/process/data-folders.ts';
+import { temporaryFolder } from '../../../support/process/run.ts';
 
 const manifest: Manifest = {
   format: 1,
@@ -28,7 +30,7 @@ async function makeBackup(): Promise<Buffer> {
   using folder = temporaryFolder();
   const folders = { dataDir: join(folder.path, 'data'), dataLogDir: join(folder.path, 'log') };
   writeData(folders);
-  using collected = await collect([folders.dataLogDir, folders.dataDir]);
+  using collected = await collect(folders, false);
   const pieces: Buffer[] = [];
   const read = (path: string) => (path === 'myid' ? '1\n' : undefined);
   await createBackup(collected, read, manifest, async (piece) => void pieces.push(Buffer.from(piece)));
@@ -37,15 +39,19 @@ async function makeBackup(): Promise<Buffer> {
 
 /** What a reader gets of an archive, or the id of the problem. */
 async function contentOf(bytes: Buffer): Promise<string> {
-  const found: string[] = [];
   const source = (async function* () {
     for (let at = 0; at < bytes.length; at += 1000) yield bytes.subarray(at, at + 1000);
   })();
   try {
-    const read = await readBackup('FILE', source, async (path, pieces) => {
-      for await (const piece of pieces) found.push(path, piece.toString('latin1'));
+    const { manifest, data } = await readBackup({
+      path: 'FILE',
+      entries: tarEntries(new ByteStream(source)),
     });
-    return [read === undefined ? 'no manifest' : renderManifest(read), ...found].join('\n');
+    const found = [
+      ...data.snapshots.map((file) => `${file.path} ${data.readSnapshot(file).isValid}`),
+      ...data.logs.map((file) => `${file.path} ${data.readLog(file).validBytes}`),
+    ];
+    return [manifest ? renderManifest(manifest) : 'no manifest', ...found].join('\n');
   } catch (error) {
     if (error instanceof OperationalError) return error.problems[0]?.id ?? '';
     throw error;

@@ -1,8 +1,8 @@
 // How far a program has come: on a terminal a line that is written over again, in a log of JSON an entry now and then.
-import { logFormat, logInfo } from '../system/log.ts';
-import { writeStderr } from '../system/streams.ts';
-import type { Write } from './create.ts';
-import { sizeText } from './summary.ts';
+import { logFormat, logInfo } from '../../system/log.ts';
+import { writeStderr } from '../../system/streams.ts';
+import { sizeText } from '../summary.ts';
+import type { Write } from './write.ts';
 
 const lineEveryMs = 200;
 const entryEveryMs = 10_000;

@@ -1,12 +1,19 @@
 // Writes a backup: a tar archive that is also a complete data folder, with a manifest and checksums at its end.
 import { createHash } from 'node:crypto';
 import { fstatSync, readSync } from 'node:fs';
-import { OperationalError, status } from '../problem.ts';
-import { epochFiles } from '../volume/contents.ts';
+import { OperationalError, status } from '../../problem.ts';
+import { epochFiles } from '../../volume/contents.ts';
+import {
+  checksumsPath,
+  epochPattern,
+  type Manifest,
+  manifestPath,
+  renderChecksums,
+  renderManifest,
+} from '../archive/manifest.ts';
+import { endOfArchive, paddingFor, renderHead } from '../archive/write-tar.ts';
 import type { Collected, CollectedFile } from './collect.ts';
-import { checksumsPath, type Manifest, manifestPath, renderChecksums, renderManifest } from './manifest.ts';
 import { changedMeanwhile } from './problems.ts';
-import { endOfArchive, paddingFor, renderHead } from './write-tar.ts';
 
 /** Takes the archive piece by piece, and settles when it may have the next. */
 export type Write = (piece: Buffer) => Promise<void>;
@@ -45,10 +52,13 @@ export async function createBackup(
     const bytes = Buffer.from(text ?? '');
     if (text !== undefined) await add(path, bytes.length, Date.now(), [bytes]);
   };
-  for (const one of files)
-    await add(`version-2/${one.name}`, one.bytes, fstatSync(one.descriptor).mtimeMs, piecesOf(one));
+  for (const one of files) await add(`version-2/${one.name}`, one.bytes, one.modifiedMs, piecesOf(one));
   // After the logs, because an epoch is noted before its first transaction; and the accepted one is never the older.
-  for (const name of epochFiles.toReversed()) await addText(`version-2/${name}`, read(`version-2/${name}`));
+  for (const path of epochFiles.toReversed().map((name) => `version-2/${name}`)) {
+    const text = read(path);
+    // A restore rejects a corrupt epoch file, and does not need one.
+    if (epochPattern.test(text ?? '')) await addText(path, text);
+  }
   for (const name of ['myid', 'zk-bootstrap.json']) await addText(name, read(name));
   await addText(manifestPath, renderManifest(manifest));
   await addText(checksumsPath, renderChecksums(checksums));
@@ -56,7 +66,7 @@ export async function createBackup(
   return total;
 }
 
-function* piecesOf({ name, descriptor, bytes }: CollectedFile): Generator<Buffer> {
+function* piecesOf({ kind, name, descriptor, bytes, modifiedMs }: CollectedFile): Generator<Buffer> {
   const buffer = Buffer.allocUnsafe(Math.min(pieceBytes, bytes));
   for (let offset = 0; offset < bytes; ) {
     const piece = buffer.subarray(
@@ -67,4 +77,6 @@ function* piecesOf({ name, descriptor, bytes }: CollectedFile): Generator<Buffer
     yield piece;
     offset += piece.length;
   }
+  if (kind === 'snapshot' && fstatSync(descriptor).mtimeMs !== modifiedMs)
+    throw new OperationalError(status.files, changedMeanwhile(name));
 }

@@ -1,27 +1,17 @@
 // Where a backup goes: standard output, or a file that is there only when it is whole.
-import {
-  closeSync,
-  constants,
-  fstatSync,
-  fsyncSync,
-  openSync,
-  readdirSync,
-  renameSync,
-  rmSync,
-  statSync,
-  writeSync,
-} from 'node:fs';
+import { closeSync, fsyncSync, openSync, renameSync, rmSync, statSync, writeSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { setImmediate as nextTurn, setTimeout as pause } from 'node:timers/promises';
-import { errorCode } from '../problem.ts';
-import { attemptWrite, syncFolder } from '../system/files.ts';
-import type { Write } from './create.ts';
+import { errorCode } from '../../problem.ts';
+import { attemptWrite, syncFolder } from '../../system/files.ts';
+import { letStreamsBlock } from '../../system/streams.ts';
+import { deferCleanup } from '../archive/extract.ts';
+import type { Write } from './write.ts';
 
 /** @throws {OperationalError} 74 also when the reader has gone: what it has is no backup */
 export function toStdout(): Write {
-  // Node makes a pipe non-blocking, and a second, separate descriptor stays as it is.
-  const file = fstatSync(1).isFIFO() ? openSync('/dev/fd/1', constants.O_WRONLY) : 1;
-  return (piece) => writeWhole('standard output', file, piece);
+  letStreamsBlock();
+  return (piece) => writeWhole('standard output', 1, piece);
 }
 
 async function writeWhole(name: string, file: number, piece: Buffer): Promise<void> {
@@ -51,6 +41,7 @@ function writeSome(file: number, piece: Buffer, at: number): number {
 export async function toFile<T>(path: string, work: (write: Write) => Promise<T>): Promise<T> {
   const sibling = join(dirname(path), `.${basename(path)}.new`);
   const file = attemptWrite(path, () => openSync(sibling, 'w', 0o600));
+  using _ = deferCleanup(() => rmSync(sibling, { force: true }));
   try {
     const result = await work((piece) => writeWhole(path, file, piece));
     attemptWrite(path, () => {
@@ -59,31 +50,11 @@ export async function toFile<T>(path: string, work: (write: Write) => Promise<T>
       syncFolder(dirname(path));
     });
     return result;
-  } catch (error) {
-    rmSync(sibling, { force: true });
-    throw error;
   } finally {
     closeSync(file);
   }
 }
 
-/** The backups that a folder holds, the oldest first: their names sort by time. */
-const nameOfBackup = /^zookeeper-\d{8}T\d{6}Z\.tar$/;
-
-export function isFolder(path: string): boolean {
-  return statSync(path, { throwIfNoEntry: false })?.isDirectory() ?? false;
-}
-
-export function nameAt(time: string): string {
-  return `zookeeper-${time.replace(/\.\d+/, '').replace(/[-:]/g, '')}.tar`;
-}
-
-/** Removes the oldest backups but so many; their names. */
-export function keepNewest(folder: string, count: number): readonly string[] {
-  const all = readdirSync(folder)
-    .filter((name) => nameOfBackup.test(name))
-    .sort();
-  const old = all.slice(0, Math.max(0, all.length - count));
-  for (const name of old) rmSync(join(folder, name));
-  return old;
+export function isDirectory(path: string): boolean {
+  return attemptWrite(path, () => statSync(path, { throwIfNoEntry: false })?.isDirectory() ?? false);
 }

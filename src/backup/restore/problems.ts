@@ -1,0 +1,66 @@
+// The problems of restoring a backup.
+import type { Problem } from '../../problem.ts';
+import { zxidText } from '../../zookeeper/data/zxid.ts';
+
+/** Suggests the last possible zxid of the epoch, which stays valid while clients write. */
+export function volumeHasData(dataDir: string, lastZxid: bigint): Problem {
+  return {
+    id: 'restore-over-data',
+    severity: 'error',
+    subject: dataDir,
+    message: `${dataDir} has data up to zxid ${zxidText(lastZxid)}; a restore would discard every write that is not in the backup`,
+    fix: `restore onto an empty volume, or confirm with --replace=${zxidText(lastZxid | 0xffff_ffffn)}, which sets the current data aside on this volume`,
+  };
+}
+
+export function restoreInProgress(path: string, holder: string): Problem {
+  return {
+    id: 'restore-in-progress',
+    severity: 'error',
+    subject: path,
+    message: `${path} is locked by ${holder}: another zk-restore is running on this volume`,
+    fix: 'wait for it to exit',
+  };
+}
+
+export function restorePending(dataDir: string, isPartlyApplied: boolean): Problem {
+  return {
+    id: 'restore-pending',
+    severity: 'error',
+    subject: dataDir,
+    message: `${dataDir} already has a ${isPartlyApplied ? 'partly applied' : 'pending'} restore`,
+    fix: isPartlyApplied
+      ? 'finish it first: run zk-restore without a file, or start the server'
+      : 'discard it with zk-restore --cancel, or restart the server to apply it',
+  };
+}
+
+export function targetUnreachable(flag: string, path: string, ranges: readonly string[]): Problem {
+  return {
+    id: 'restore-target-unreachable',
+    severity: 'error',
+    subject: flag,
+    message: `${flag} is outside the restorable range of ${path}: ${ranges.join(', or ') || 'none'}`,
+    fix: 'choose a point in that range, or use another backup; zk-backup --all includes older snapshots and logs',
+  };
+}
+
+export function epochExhausted(highest: number, nowMs: number): Problem {
+  return {
+    id: 'restore-epoch-exhausted',
+    severity: 'error',
+    subject: 'epoch',
+    message: `no valid epoch exceeds both the highest known epoch, ${highest}, and the one for the current time, ${new Date(nowMs).toISOString()}`,
+    fix: 'correct the system clock, or the currentEpoch or acceptedEpoch file that has this value',
+  };
+}
+
+export function cancelWithFile(path: string): Problem {
+  return {
+    id: 'unexpected-argument',
+    severity: 'error',
+    subject: path,
+    message: `--cancel takes no file, got ${path}`,
+    fix: 'run zk-restore --cancel, then restore the file with a second command',
+  };
+}

@@ -1,0 +1,140 @@
+// Differential test: the data-file reader against ZooKeeper's own loader, on real data with seeded damage.
+// LOADER_CASES and LOADER_SEED select a longer or a different run.
+import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import fc from 'fast-check';
+import { expect, it } from 'vitest';
+import { lastApplied } from '../../src/backup/fuzzy-snapshot.ts';
+import { openDataSet } from '../../src/zookeeper/data/files.ts';
+import { type DataState, loadState } from '../../src/zookeeper/data/state.ts';
+import { flipped } from '../support/process/data-set.ts';
+import { temporaryFolder } from '../support/process/run.ts';
+import { writeEventfulData } from '../support/server/eventful-data.ts';
+import { current, zookeeperJars } from '../support/server/zookeeper-jars.ts';
+
+/** What LoadData.java prints. */
+type Loaded =
+  | { readonly error: string }
+  | {
+      readonly snapshot: string;
+      readonly last: string;
+      readonly matchesLeader: boolean;
+      readonly replayed: readonly string[];
+    };
+
+const mutations = {
+  delete: () => undefined,
+  truncate: (bytes, at) => bytes.subarray(0, at),
+  halfHeader: (bytes) => bytes.subarray(0, 8),
+  flipBit: (bytes, at) => flipped(bytes, at, at % 8),
+  zeroAll: (bytes) => bytes.fill(0),
+  zeroTail: (bytes, at) => bytes.fill(0, at),
+  zeroSector: (bytes, at) => bytes.fill(0, at, Math.min(bytes.length, at + 512)),
+} satisfies Record<string, (bytes: Buffer, at: number) => Buffer | undefined>;
+
+const arbitraryChange = fc.record({
+  mutation: fc.constantFrom(...(Object.keys(mutations) as (keyof typeof mutations)[])),
+  kind: fc.constantFrom('snapshots', 'logs'),
+  age: fc.constantFrom(0, 0, 0, 1, 1, 2),
+  position: fc.nat(),
+});
+const cases = fc.sample(fc.array(arbitraryChange, { minLength: 1, maxLength: 4 }), {
+  numRuns: Number(process.env.LOADER_CASES ?? 200),
+  seed: Number(process.env.LOADER_SEED ?? 1),
+  unbiased: true,
+});
+
+/** The default jute.maxbuffer plus its default extra size. */
+const recordLimit = 2 * 0xfffff;
+/** The server does not check all framing bytes at both ends of a snapshot. The reader does, and is stricter there. */
+const framingBytes = 64;
+
+function applyChanges(directory: string, changes: (typeof cases)[number]): void {
+  for (const { mutation, kind, age, position } of changes) {
+    const data = openDataSet(directory, directory);
+    const file = data[kind].at(-1 - age);
+    if (!file) continue;
+    const bytes = readFileSync(file.path);
+    const [start, end] =
+      kind === 'logs' ? [0, data.readLog(file).validBytes] : [16, bytes.length - framingBytes];
+    if (end <= start) continue;
+    const changed = mutations[mutation](bytes, start + (position % (end - start)) || 1);
+    rmSync(file.path);
+    if (changed) writeFileSync(file.path, changed);
+  }
+}
+
+/** @param history every committed zxid that the undamaged directory had reached */
+function disagreement(state: DataState, loaded: Loaded, history: readonly bigint[]): string | undefined {
+  const { snapshot, last, damage } = state;
+  const fails = !snapshot || damage.some(({ stopsServer }) => stopsServer);
+  if ('error' in loaded) {
+    // A corrupt snapshot can crash the loader before it reaches the checksum.
+    const isCrash = !/IOException|EOFException/.test(loaded.error) && damage[0]?.kind === 'corrupt-snapshot';
+    return fails || isCrash ? undefined : `the server fails: ${loaded.error}`;
+  }
+  if (!snapshot && loaded.last === '0') return undefined;
+  if (fails) return 'the server loads the data';
+  if (`${snapshot.zxid} ${last.zxid}` !== `${loaded.snapshot} ${loaded.last}`)
+    return 'the server loads another state';
+  const losesData = damage.some((one) => one.losesData);
+  const warns = lastApplied(snapshot) >= last.zxid || damage.some(({ kind }) => kind === 'digest-mismatch');
+  if (!loaded.matchesLeader && !losesData && !warns) return 'a wrong tree is not reported';
+  const replayed = new Set(loaded.replayed.map(BigInt));
+  const isComplete = history.every((zxid) => zxid <= snapshot.zxid || replayed.has(zxid));
+  return losesData && isComplete ? 'complete data is reported as incomplete' : undefined;
+}
+
+it('the reader agrees with the server on what loads and what is missing', { timeout: 600_000 }, async () => {
+  using directory = temporaryFolder();
+  const originals = await writeEventfulData(current, directory.path);
+  const classPath = `${await zookeeperJars(current)}/*:/usr/share/java/metrics-core.jar:/usr/share/java/snappy-java.jar`;
+  const flags = ['-Xmx256m', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-cp', classPath];
+  const jvm = execa('java', [...flags, join(import.meta.dirname, 'java/LoadData.java')], {
+    buffer: { stdout: false },
+    reject: false,
+  });
+  using _ = { [Symbol.dispose]: () => void jvm.kill('SIGKILL') };
+  const answers = jvm.iterable();
+  const ask = async (command: string): Promise<Loaded> => {
+    jvm.stdin.write(`${command}\n`);
+    const { value, done } = await answers.next();
+    if (done) throw new Error((await jvm).stderr);
+    return JSON.parse(value);
+  };
+
+  const sets = originals.map((path) => openDataSet(path, path));
+  const committed = sets
+    .flatMap(({ logs, readLog }) => logs.flatMap((log) => readLog(log).runs))
+    .flatMap(({ first, last }) =>
+      Array.from({ length: Number(last.zxid - first.zxid) + 1 }, (_, index) => first.zxid + BigInt(index)),
+    );
+  const states = sets.map((data) => loadState(data));
+  expect(states.flatMap(({ damage }) => damage.filter(({ losesData }) => losesData))).toEqual([]);
+  await ask(`purge ${originals.at(-1)}`);
+
+  const disagreements: string[] = [];
+  const kinds = new Set<string>();
+  for (const [index, changes] of cases.entries()) {
+    const copy = join(directory.path, String(index));
+    cpSync(originals[index % originals.length] ?? '', copy, { recursive: true });
+    applyChanges(copy, changes);
+    const state = loadState(openDataSet(copy, copy), recordLimit);
+    const end = states[index % states.length]?.last.zxid ?? 0n;
+    const result = disagreement(
+      state,
+      await ask(`load ${copy}`),
+      committed.filter((zxid) => zxid <= end),
+    );
+    const findings = state.damage.map(({ file, description }) => `${file.name} ${description}`);
+    if (result)
+      disagreements.push(`case ${index}: ${result}; ${findings.join('; ')}; ${JSON.stringify(changes)}`);
+    for (const { kind } of state.damage) kinds.add(kind);
+    rmSync(copy, { recursive: true });
+  }
+  expect(disagreements).toEqual([]);
+  expect([...kinds]).toEqual(
+    expect.arrayContaining(['corrupt-snapshot', 'gap', 'crc', 'hole', 'zero-filled']),
+  );
+});
