@@ -1,13 +1,15 @@
-// Measures zk-backup beside `tar | sha256sum` of the same folder, in turns, with little data and with much; writes
+// Measures zk-backup beside `tar | sha256sum` of the same folder, in turns, at two sizes; writes
 // BACKUP.md. Needs a C compiler.
 //
 //   ROUNDS=10
 import { execFileSync } from 'node:child_process';
-import { closeSync, mkdirSync, mkdtempSync, openSync, rmSync, writeFileSync, writeSync } from 'node:fs';
+import { appendFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { adler32 } from '../src/zookeeper/data/adler32.ts';
+import { long, snapshotWith, text } from '../test/support/process/snapshot.ts';
+import { logOf, operations } from '../test/support/process/transaction-log.ts';
 import { describeMachine, noteIfBusy } from './machine.ts';
 import { median } from './median.ts';
 import { inTurns, ratioOf, ratioText } from './pairs.ts';
@@ -21,20 +23,35 @@ const folder = mkdtempSync(join(tmpdir(), 'zk-bootstrap-bench-'));
 const measure = join(folder, 'measure');
 const here = (path: string) => fileURLToPath(new URL(path, import.meta.url));
 
-/** A snapshot that the reader accepts: a head, bytes of any kind, and the seal. */
-function writeSnapshot(dataDir: string, mebibytes: number): void {
+/** Half of the size is a snapshot and half a log, both with 500 bytes of data per znode. */
+function writeData(dataDir: string, mebibytes: number): void {
   mkdirSync(join(dataDir, 'version-2'), { recursive: true });
-  const file = openSync(join(dataDir, 'version-2', 'snapshot.100000001'), 'w');
-  const piece = Buffer.alloc(1024 ** 2, 'ZKSN\0\0\0\x02 a node and another one');
+  const half = (mebibytes * 1024 ** 2) / 2;
+  const data = 'x'.repeat(500);
+  const paths = Array.from({ length: 1000 }, (_, index) => `/znode-${index}`);
   let checksum = 1;
-  for (let written = 0; written < mebibytes; written += 1) {
-    writeSync(file, piece);
-    checksum = adler32(piece, checksum);
+  const addToSnapshot = (bytes: Buffer): void => {
+    appendFileSync(join(dataDir, 'version-2/snapshot.1'), bytes);
+    checksum = adler32(bytes, checksum);
+  };
+  // The end marker and the seal.
+  const endBytes = 18;
+  const start = snapshotWith({}).subarray(0, -endBytes);
+  const znodes = snapshotWith({ znodes: paths.map((path) => ({ path, data })) }).subarray(
+    start.length,
+    -endBytes,
+  );
+  addToSnapshot(start);
+  for (let written = 0; written < half; written += znodes.length) addToSnapshot(znodes);
+  addToSnapshot(text('/'));
+  addToSnapshot(Buffer.concat([long(BigInt(checksum)), text('/')]));
+  for (let written = 0, zxid = 2n; written < half; ) {
+    const records = logOf(
+      ...paths.map((path) => ({ zxid: zxid++, timeMs: Date.now(), ...operations.create(path, data) })),
+    );
+    appendFileSync(join(dataDir, 'version-2/log.2'), records.subarray(written === 0 ? 0 : logOf().length));
+    written += records.length;
   }
-  const seal = Buffer.from([0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1, 0x2f]);
-  seal.writeUInt32BE(checksum, 4);
-  writeSync(file, seal);
-  closeSync(file);
 }
 
 interface Cost {
@@ -59,7 +76,7 @@ try {
   const rows: string[] = [];
   for (const size of sizesMib) {
     const dataDir = join(folder, String(size));
-    writeSnapshot(dataDir, size);
+    writeData(dataDir, size);
     const costs = await inTurns(ways, rounds, async (way) => run(way, dataDir));
     const speeds = (way: Way) => (costs.get(way) ?? []).map(({ seconds }) => size / seconds);
     for (const way of ways) {
@@ -79,7 +96,7 @@ try {
   const report = `# Backups
 
 Written by \`node bench/backup.ts\`: \`zk-backup\` into a pipe beside \`tar | sha256sum\` of the same folder, ${rounds} rounds in
-turns, with the page cache warm. \`zk-backup\` reads the data twice: it verifies the snapshot before it writes the first
+turns, with the page cache warm. \`zk-backup\` reads the data twice: it parses every znode and transaction before it writes the first
 byte. Medians; of the ratios the quartiles too; of the memory the most that a process took.
 
 ${describeMachine()}.${noteIfBusy()}

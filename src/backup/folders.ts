@@ -6,6 +6,7 @@ import type { Settings } from '../settings/resolve.ts';
 import { readText } from '../system/files.ts';
 import { listDataFiles } from '../zookeeper/data/files.ts';
 import { readProperties } from '../zookeeper/properties.ts';
+import { logsMissing } from './create/problems.ts';
 import { unreadable } from './problems.ts';
 
 /** Both can be the same directory. */
@@ -23,23 +24,39 @@ export function foldersOf({ values, origins, refused, problems }: Settings): Fol
     throw new OperationalError(status.configuration, problems);
   const explicit = (name: keyof Folders): string | undefined =>
     (origins[name]?.source ?? 'default') === 'default' ? undefined : values[name];
-  const configured = readZooCfg(`${values.confDir}/zoo.cfg`);
-  const dataDir = explicit('dataDir') ?? configured?.dataDir ?? values.dataDir;
-  // A backup job sees only the volume, which has the zoo.cfg of a dynamic member.
-  const server = [configured, readZooCfg(zooCfgPath(dataDir))].find((one) => one?.dataDir === dataDir);
-  return { dataDir, dataLogDir: explicit('dataLogDir') ?? server?.dataLogDir ?? values.dataLogDir };
+  const dataDir = explicit('dataDir') ?? readZooCfg(`${values.confDir}/zoo.cfg`)?.dataDir ?? values.dataDir;
+  return {
+    dataDir,
+    dataLogDir: explicit('dataLogDir') ?? serverLogDir(values.confDir, dataDir) ?? values.dataLogDir,
+  };
 }
 
-/** For reading: also finds logs that the server keeps in its data directory. */
+/**
+ * For reading: also finds logs that the server keeps in its data directory.
+ * @throws {OperationalError} 78 if the log directory is empty and the server uses another one
+ */
 export function sourceFoldersOf(settings: Settings): Folders {
-  const folders = foldersOf(settings);
-  const { dataDir, dataLogDir } = folders;
-  const hasLogs = (directory: string): boolean => listDataFiles(directory, 'log').length > 0;
+  const { dataDir, dataLogDir } = foldersOf(settings);
+  if (hasLogs(dataLogDir)) return { dataDir, dataLogDir };
+  if (hasLogs(dataDir)) return { dataDir, dataLogDir: dataDir };
+  const actual = serverLogDir(settings.values.confDir, dataDir) ?? dataLogDir;
+  if (actual !== dataLogDir)
+    throw new OperationalError(status.configuration, logsMissing(dataDir, dataLogDir, actual));
+  return { dataDir, dataLogDir };
+}
+
+function hasLogs(directory: string): boolean {
   try {
-    return !hasLogs(dataLogDir) && hasLogs(dataDir) ? { dataDir, dataLogDir: dataDir } : folders;
+    return listDataFiles(directory, 'log').length > 0;
   } catch (error) {
-    throw unreadable(describeFolders(folders), error);
+    throw unreadable(`${directory}/version-2`, error);
   }
+}
+
+/** A backup job sees only the volume, which has the zoo.cfg of a dynamic member. */
+function serverLogDir(confDir: string, dataDir: string): string | undefined {
+  return [`${confDir}/zoo.cfg`, zooCfgPath(dataDir)].map(readZooCfg).find((one) => one?.dataDir === dataDir)
+    ?.dataLogDir;
 }
 
 /** Only a file that startup generated counts: a user-supplied one is already part of the settings. */

@@ -4,7 +4,8 @@ import type { Log, Snapshot } from '../zookeeper/data/data-set.ts';
 import { scanFile } from '../zookeeper/data/files.ts';
 import { logScanner, type VisitTransaction } from '../zookeeper/data/log.ts';
 import { snapshotScanner, type VisitZnode } from '../zookeeper/data/snapshot.ts';
-import { counterOf, maxZxid, zxidOf } from '../zookeeper/data/zxid.ts';
+import { isEmptyTree } from '../zookeeper/data/state.ts';
+import { counterOf, maxZxid } from '../zookeeper/data/zxid.ts';
 
 /** The last transaction that the server is known to have applied before it finished the snapshot. */
 export function lastApplied({ zxid, statZxid, digestZxid, processedZxid }: Snapshot): bigint {
@@ -17,8 +18,7 @@ export function lastApplied({ zxid, statZxid, digestZxid, processedZxid }: Snaps
  */
 export function trailerBound(snapshot: Snapshot): bigint | undefined {
   if (snapshot.digestZxid > 0n) return maxZxid(snapshot.digestZxid + 1n, lastApplied(snapshot));
-  const isEmptyTree = snapshot.statZxid === 0n && [0n, zxidOf(1, 0)].includes(snapshot.zxid);
-  return isEmptyTree ? lastApplied(snapshot) : undefined;
+  return isEmptyTree(snapshot) ? lastApplied(snapshot) : undefined;
 }
 
 /**

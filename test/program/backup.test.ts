@@ -159,6 +159,12 @@ describe('zk-backup', () => {
         78,
         'transaction-logs-missing',
       ]);
+    // A job that has no zoo.cfg, and mounts an empty volume.
+    rmSync(common.ZK_CONF_DIR, { recursive: true });
+    const job = { ...common, ...settingsOf({ ...folders, dataLogDir: folder.path }) };
+    expect(await outcomeOf('zk-backup', [output], job)).toEqual([78, 'transaction-logs-missing']);
+    mkdirSync(join(folder.path, 'version-2'));
+    expect(await outcomeOf('zk-backup', [output], job)).toEqual([78, 'transaction-logs-missing']);
   });
 
   it('warns about a server that has not served recently, or was removed', async () => {

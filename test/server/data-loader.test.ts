@@ -1,6 +1,6 @@
 // Differential test: the data-file reader against ZooKeeper's own loader, on real data with seeded damage.
-// LOADER_CASES and LOADER_SEED select a longer or a different run.
-import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+// LOADER_CASES and LOADER_SEED select a longer or a different run. LOADER_RECORD=1 records new data with three servers.
+import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import fc from 'fast-check';
@@ -12,6 +12,8 @@ import { flipped } from '../support/process/data-set.ts';
 import { temporaryFolder } from '../support/process/run.ts';
 import { writeEventfulData } from '../support/server/eventful-data.ts';
 import { current, zookeeperJars } from '../support/server/zookeeper-jars.ts';
+
+const recording = join(import.meta.dirname, '../support/server/eventful-data.tar.gz');
 
 /** What LoadData.java prints. */
 type Loaded =
@@ -40,7 +42,7 @@ const arbitraryChange = fc.record({
   position: fc.nat(),
 });
 const cases = fc.sample(fc.array(arbitraryChange, { minLength: 1, maxLength: 4 }), {
-  numRuns: Number(process.env.LOADER_CASES ?? 200),
+  numRuns: Number(process.env.LOADER_CASES ?? 500),
   seed: Number(process.env.LOADER_SEED ?? 1),
   unbiased: true,
 });
@@ -88,7 +90,13 @@ function disagreement(state: DataState, loaded: Loaded, history: readonly bigint
 
 it('the reader agrees with the server on what loads and what is missing', { timeout: 600_000 }, async () => {
   using directory = temporaryFolder();
-  const originals = await writeEventfulData(current, directory.path);
+  if (process.env.LOADER_RECORD) {
+    await writeEventfulData(current, directory.path);
+    await execa('tar', ['-C', directory.path, '-czf', recording, '.']);
+  } else await execa('tar', ['-C', directory.path, '-xf', recording]);
+  const originals = readdirSync(directory.path)
+    .sort()
+    .map((name) => join(directory.path, name));
   const classPath = `${await zookeeperJars(current)}/*:/usr/share/java/metrics-core.jar:/usr/share/java/snappy-java.jar`;
   const flags = ['-Xmx256m', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-cp', classPath];
   const jvm = execa('java', [...flags, join(import.meta.dirname, 'java/LoadData.java')], {

@@ -23,8 +23,8 @@ export function readSourceVolume(folders: Folders, settings: Settings): Volume {
   if (failure) throw unreadable(failure.path, failure.code);
   const state = stateOf(volume);
   // A log directory that startup has used contains the volume ID.
-  const hadLogDirectory = typeof state.history?.started.before.logFolderMs === 'number';
-  const isOtherDirectory = hadLogDirectory && !volume.hasTransactionLogs && volume.logVolumeId === undefined;
+  const expectsId = folders.dataDir !== folders.dataLogDir && typeof state.history?.volumeId === 'string';
+  const isOtherDirectory = expectsId && volume.logVolumeId === undefined && !volume.hasTransactionLogs;
   if (volume.lacksLogFolder || (volume.hasSnapshots && isOtherDirectory))
     throw new OperationalError(status.configuration, logsMissing(folders.dataDir, folders.dataLogDir));
   const facts = {

@@ -1,13 +1,13 @@
 // The problems of creating a backup.
 import type { Problem } from '../../problem.ts';
 
-export function logsMissing(dataDir: string, dataLogDir: string): Problem {
+export function logsMissing(dataDir: string, dataLogDir: string, actual = 'DIR'): Problem {
   return {
     id: 'transaction-logs-missing',
     severity: 'error',
     subject: dataLogDir,
     message: `${dataLogDir} does not hold the transaction logs of ${dataDir}; a backup would lack every write since the last snapshot`,
-    fix: "mount the server's log volume, or pass its directory with --data-log-dir=DIR",
+    fix: `mount the server's log volume, and pass its directory with --data-log-dir=${actual}`,
   };
 }
 

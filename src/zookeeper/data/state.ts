@@ -69,6 +69,9 @@ export function describeFault(fault: LogFault, offset: number): string {
   return offset > 0 ? `${faults[fault]} at byte ${offset}` : faults[fault];
 }
 
+/** The digest that servers log while the tree has only its built-in znodes. */
+const emptyTreeDigest = 1_371_985_504n;
+
 /** Proof that the server once reached a zxid. */
 interface Checkpoint {
   readonly zxid: bigint;
@@ -85,6 +88,7 @@ class Replay {
   readonly #recordLimit: number;
   /** Without a snapshot, nothing shows that the tree was still empty after the first epoch. */
   readonly #hasBase: boolean;
+  readonly #baseDigest: bigint | undefined;
   #largestRecordBytes = 0;
   #zxid: bigint;
   #logged: Run['last'] | undefined;
@@ -98,6 +102,7 @@ class Replay {
     this.#zxid = snapshot?.zxid ?? 0n;
     this.#recordLimit = recordLimit;
     this.#hasBase = snapshot !== undefined || skipped.some(isInitial);
+    this.#baseDigest = snapshot && isEmptyTree(snapshot) ? emptyTreeDigest : undefined;
     if (snapshot) this.#checkSize(snapshot);
     for (const file of skipped) {
       if (!file.isValid) this.#report('corrupt-snapshot', file, `is corrupt: ${file.reason}`);
@@ -141,7 +146,7 @@ class Replay {
 
   #jumpTo({ zxid, operations, treeDigest }: Run['first'], log: Log): void {
     // An epoch usually starts with a session event, which leaves the tree digest unchanged.
-    const digestBefore = this.#logged?.treeDigest;
+    const digestBefore = this.#logged ? this.#logged.treeDigest : this.#baseDigest;
     const isComparable =
       digestBefore !== undefined &&
       treeDigest !== undefined &&
@@ -152,7 +157,7 @@ class Replay {
     );
     const lacksBase = !this.#hasBase && !this.#logged && epochOf(zxid) > 1;
     if (missed || lacksBase || counterOf(zxid) !== 1) this.#reportGap(missed?.file ?? log);
-    else if (isComparable && !isSameTree)
+    else if (isComparable && !isSameTree && (this.#logged || epochOf(zxid) > 1))
       this.#report(
         'digest-mismatch',
         log,
@@ -188,4 +193,8 @@ class Replay {
 /** The snapshot of the empty tree, before the first transaction of a standalone server or of an ensemble. */
 function isInitial({ zxid }: DataFile): boolean {
   return zxid === 0n || zxid === zxidOf(1, 0);
+}
+
+export function isEmptyTree(snapshot: Snapshot): boolean {
+  return isInitial(snapshot) && snapshot.statZxid === 0n;
 }

@@ -2,6 +2,7 @@
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.InputStreamReader;
+import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentHashMap;
@@ -11,14 +12,17 @@ import org.apache.zookeeper.server.persistence.FileTxnSnapLog;
 
 public class LoadData {
   public static void main(String[] arguments) throws Exception {
+    // PurgeTxnLog prints to standard output.
+    PrintStream answers = System.out;
+    System.setOut(System.err);
     BufferedReader input = new BufferedReader(new InputStreamReader(System.in));
     for (String line; (line = input.readLine()) != null; ) {
       File directory = new File(line.substring(line.indexOf(' ') + 1));
       if (line.startsWith("purge")) PurgeTxnLog.purge(directory, directory, 3);
       try {
-        System.out.println(load(directory));
+        answers.println(load(directory));
       } catch (Exception | Error failure) {
-        System.out.printf("{\"error\":\"%s\"}%n", failure.toString().replaceAll("[^\\w .:=-]", "?"));
+        answers.printf("{\"error\":\"%s\"}%n", failure.toString().replaceAll("[^\\w .:=-]", "?"));
       }
     }
   }

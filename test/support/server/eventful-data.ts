@@ -10,8 +10,8 @@ import { type JvmServers, startServers } from './jvm-server.ts';
 
 type Server = JvmServers['servers'][number];
 
-/** Copies the three volumes, one for each compression, into `destination` at two stages. Returns the copies. */
-export async function writeEventfulData(release: string, destination: string): Promise<readonly string[]> {
+/** Copies the three volumes, one for each compression, into `destination` at two stages. */
+export async function writeEventfulData(release: string, destination: string): Promise<void> {
   const common = {
     snapCount: 120,
     preAllocSize: 8,
@@ -26,12 +26,12 @@ export async function writeEventfulData(release: string, destination: string): P
   );
   const { servers } = ensemble;
   const volumeOf = (server: Server): string => join(ensemble.folder, String(servers.indexOf(server) + 1));
-  const copyAll = (stage: string): readonly string[] =>
-    servers.map((server, index) => {
-      const copy = join(destination, `${stage}-${index}`);
-      cpSync(volumeOf(server), copy, { recursive: true });
-      return copy;
-    });
+  const copyAll = (stage: string): void => {
+    for (const [index, server] of servers.entries())
+      cpSync(join(volumeOf(server), 'version-2'), join(destination, `${stage}-${index}/version-2`), {
+        recursive: true,
+      });
+  };
 
   const leader = await leaderOf(servers);
   const [lagging, follower] = servers.filter((server) => server !== leader) as [Server, Server];
@@ -51,13 +51,14 @@ export async function writeEventfulData(release: string, destination: string): P
   });
 
   for (const server of [lagging, follower]) server.restart();
-  await write(await leaderOf([lagging, follower]), '/second', 5);
+  await leaderOf([lagging, follower]);
+  // Before any write of the new epoch, the new leader truncates the old one's log instead of sending a snapshot.
   leader.restart();
-  await write(await leaderOf(servers), '/third', 5);
-  const early = copyAll('early');
-  await write(leader, '/fourth', 40);
+  await write(await leaderOf(servers), '/second', 10);
+  copyAll('early');
+  await write(leader, '/third', 40);
   await Promise.all(servers.map((server) => server.kill()));
-  return [...early, ...copyAll('late')];
+  copyAll('late');
 }
 
 async function leaderOf(servers: readonly Server[]): Promise<Server> {
