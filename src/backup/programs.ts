@@ -83,6 +83,16 @@ export const restoreProgram: Program = {
       about: "Set this volume's data aside, provided that it ends at or before this zxid",
       value: 'ZXID',
     },
+    'replace-ensemble': {
+      about: 'Make every member of this ensemble set its data aside, once all of them have restarted',
+      value: 'ID',
+      excludes: ['if-empty', 'cancel'],
+    },
+    lost: {
+      about: 'Do not wait for these members: server IDs, separated by commas',
+      value: 'IDS',
+      excludes: ['cancel'],
+    },
     'if-empty': {
       about: 'Skip FILE and exit 0 if the volume has data or a pending restore',
       excludes: ['replace'],

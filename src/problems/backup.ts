@@ -120,4 +120,15 @@ export const backup = {
       'The epoch must exceed all known epochs and the number of seconds since 2020, and must fit in 31 bits.',
     fix: 'Correct the system clock, or the corrupt currentEpoch or acceptedEpoch file.',
   },
+  'restore-ensemble-mismatch': {
+    severity: 'error',
+    title: '--replace-ensemble names a different ensemble',
+    fix: 'Check the cluster and namespace, then use the ID that zk-member status shows. An ensemble created by an earlier release has the ID none.',
+  },
+  'restore-peers-have-data': {
+    severity: 'warning',
+    title: 'The restore covers one volume, but other members still have data',
+    meaning: 'The restored server waits in startup, and the other members are not affected.',
+    fix: 'To replace the data of every member, restore with --replace-ensemble=ID. A single lost volume needs no backup, because it syncs from its peers.',
+  },
 } as const satisfies ProblemPages;

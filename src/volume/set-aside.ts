@@ -82,3 +82,8 @@ export function readResyncRequest(directories: Directories): StoredRequest | und
 export function removeResyncRequest(directories: Directories): void {
   removeFile(requestPath(directories));
 }
+
+/** For a restore, whose data must not be set aside because of an earlier request or an interrupted run. */
+export function cancelSetAside(directories: Directories): void {
+  for (const path of [requestPath(directories), intentPath(directories)].filter(existsSync)) removeFile(path);
+}

@@ -143,7 +143,7 @@ describe('without volumes', () => {
 
   scenario('restore-young', async () => {
     // Begins where the one before has left: one volume with everything.
-    await namespace.type(linesOf(backupGuide, 'Back up', 'kubectl')[0] ?? '');
+    await namespace.type(linesOf(backupGuide, 'Back up', 'kubectl').join('\n'));
     await loseEverything();
     await restore();
     expect(await get('/kept')).toContain('before');
@@ -173,10 +173,9 @@ async function loseEverything(): Promise<void> {
 
 /** As for an ensemble that serves: its first command is refused, and names what the second has to. */
 async function restore(): Promise<void> {
-  const [, commands = ''] = blocksOf(backupGuide, 'An ensemble');
-  const [first = '', ...others] = commands.split('\n');
+  const [first = '', ...others] = blocksOf(backupGuide, 'Restore over a serving ensemble');
   const { text } = await namespace.tryType(first);
-  const pattern = /--replace=0x[0-9a-f]+/;
+  const pattern = /--replace-ensemble=\w+/;
   const [word = 'nothing'] = pattern.exec(text) ?? [];
   expect(word, text).toMatch(pattern);
   await namespace.type(others.join('\n').replace(pattern, word));

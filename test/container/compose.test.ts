@@ -142,10 +142,10 @@ describe('three servers', () => {
   });
 
   it('lose all volumes, and have the data of a backup again, by the commands of docs/backup.md', async () => {
-    await create(project.address(0), '/backed', 'up');
-    const [, drill = ''] = blocksOf('docs/backup.md', 'The drill');
+    await create(project.address(0), '/app', 'up');
+    const [, drill = ''] = blocksOf('docs/backup.md', 'Test a backup');
     await project.type(drill);
-    for (const address of addresses) await untilRead(address, '/backed', 'up');
+    for (const address of addresses) await untilRead(address, '/app', 'up');
   });
 
   it('grow to five with what they hold', async () => {

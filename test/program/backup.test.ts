@@ -15,8 +15,10 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
-import { historyOfRestored, renderHistory } from '../../src/volume/history.ts';
+import { type History, historyOfRestored, renderHistory } from '../../src/volume/history.ts';
 import { lockPath } from '../../src/volume/lock.ts';
+import { parseRequest } from '../../src/volume/marker.ts';
+import { readResyncRequest, writeResyncRequest } from '../../src/volume/set-aside.ts';
 import { blocksOf } from '../support/documents/blocks.ts';
 import { type DataFolders, settingsOf, writeData } from '../support/process/data-folders.ts';
 import type { Faults } from '../support/process/fault-injection.ts';
@@ -56,6 +58,14 @@ async function outcomeOf(
 ): Promise<readonly (number | string | undefined)[]> {
   const { status, stderr } = await run(...command);
   return [status, ...printedIds(stderr)];
+}
+
+const ensembleId = '3f9c2a7b5d1e4c08';
+const ensemble = `${ensembleId},created=1,epoch=0`;
+
+function writeHistory({ dataDir }: DataFolders, fields: Partial<History>): void {
+  const history = historyOfRestored({ id: 1, zookeeper: null, toolkit: '0', time: '' });
+  writeFileSync(join(dataDir, 'zk-bootstrap.json'), renderHistory({ ...history, ...fields }));
 }
 
 const needed = ['acceptedEpoch', 'currentEpoch', 'log.200000005', 'snapshot.200000006'];
@@ -116,13 +126,8 @@ describe('zk-backup', () => {
 
   it.each<[string, (folders: DataFolders) => void]>([
     ['a higher zxid', ({ dataLogDir }) => truncateSync(join(dataLogDir, 'version-2/log.200000005'), 200)],
-    [
-      'another volume ID',
-      ({ dataDir }) => {
-        const history = historyOfRestored({ id: 1, zookeeper: null, toolkit: '0', time: '' });
-        writeFileSync(join(dataDir, 'zk-bootstrap.json'), renderHistory({ ...history, volumeId: 'new' }));
-      },
-    ],
+    ['another volume ID', (folders) => writeHistory(folders, { volumeId: 'new' })],
+    ['another ensemble ID', (folders) => writeHistory(folders, { ensemble })],
   ])('never rotates out a backup with %s', async (_, change) => {
     using backup = await withBackup();
     using target = temporaryFolder();
@@ -164,6 +169,7 @@ describe('zk-backup', () => {
     const job = { ...common, ...settingsOf({ ...folders, dataLogDir: folder.path }) };
     expect(await outcomeOf('zk-backup', [output], job)).toEqual([78, 'transaction-logs-missing']);
     mkdirSync(join(folder.path, 'version-2'));
+    writeHistory(folders, { volumeId: 'original' });
     expect(await outcomeOf('zk-backup', [output], job)).toEqual([78, 'transaction-logs-missing']);
   });
 
@@ -174,8 +180,7 @@ describe('zk-backup', () => {
       (await run('zk-backup', [`--output=${backup.file}`], settingsOf(backup.folders))).stderr;
     utimesSync(join(dataDir, 'version-2/currentEpoch'), 1, 1);
     expect(await warnings()).toMatch(/backup-source-stale.*1970/);
-    const history = historyOfRestored({ id: 1, zookeeper: null, toolkit: '0', time: '' });
-    writeFileSync(join(dataDir, 'zk-bootstrap.json'), renderHistory({ ...history, membership: 'dynamic' }));
+    writeHistory(backup.folders, { membership: 'dynamic' });
     mkdirSync(join(dataDir, 'membership'));
     writeFileSync(join(dataDir, 'membership/zoo.cfg'), 'dynamicConfigFile=zoo.cfg.dynamic.200000003');
     writeFileSync(
@@ -292,6 +297,21 @@ describe('zk-restore', () => {
     expect(dataIn(backup.folders)).toEqual(before);
     for (const folder of Object.values(backup.folders))
       expect(readdirSync(folder)).not.toContain('zk-restore');
+  });
+
+  it('records a request to replace the ensemble only with the right ID', async () => {
+    using backup = await withBackup();
+    writeHistory(backup.folders, { ensemble });
+    writeResyncRequest(backup.folders, { force: true });
+    const restore = (...flags: readonly string[]) =>
+      outcomeOf('zk-restore', [...flags, backup.file], settingsOf(backup.folders));
+    expect(await restore('--replace-ensemble=none')).toEqual([78, 'restore-ensemble-mismatch']);
+    expect(await restore('--replace-ensemble=yes')).toEqual([64, 'invalid-value']);
+    expect(await restore(`--replace-ensemble=${ensembleId}`, '--lost=zk-2')).toEqual([64, 'invalid-value']);
+    expect(await restore(`--replace-ensemble=${ensembleId}`, '--lost=3')).toEqual([0]);
+    const marker = readFileSync(join(backup.folders.dataLogDir, 'initialize'), 'utf8');
+    expect(parseRequest(marker)).toMatchObject({ replaces: ensembleId, lost: [3] });
+    expect(readResyncRequest(backup.folders)).toBeUndefined();
   });
 
   it('leaves no staged files of a truncated archive', async () => {

@@ -1,10 +1,11 @@
-import { existsSync, mkdirSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
-import { execa } from 'execa';
+import { type ExecaError, execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import type { EnsembleDocument } from '../../src/local/document.ts';
-import { create, read, untilRead } from '../support/client/clients.ts';
+import { findLocalZooKeeper } from '../../src/local/release/find.ts';
+import { create, read, untilRead, Writer } from '../support/client/clients.ts';
 import { readTree } from '../support/client/tree.ts';
 import { blocksOf } from '../support/documents/blocks.ts';
 import { program, temporaryFolder } from '../support/process/run.ts';
@@ -62,10 +63,11 @@ async function ownTree(address: string): Promise<ReadonlyMap<string, string>> {
 }
 
 it('the drill of docs/backup.md gives the same tree, also where nobody has written yet', async () => {
-  const [drill = ''] = blocksOf('docs/backup.md', 'The drill');
+  const [drill = ''] = blocksOf('docs/backup.md', 'Test a backup');
   await using place = localPlace();
   const started = await place.run(['--detach', '--json', '--servers=1']);
   const { folder, connect } = JSON.parse(started.stdout) as EnsembleDocument;
+  const home = findLocalZooKeeper({ PATH: process.env.PATH }, place.path);
   const { uid, gid } = userInfo();
   const user = { ZK_USER: `${uid}:${gid}` };
   const source = {
@@ -73,14 +75,18 @@ it('the drill of docs/backup.md gives the same tree, also where nobody has writt
     ZK_DATA_DIR: join(folder, 'zk-0', 'data'),
     ZK_DATA_LOG_DIR: join(folder, 'zk-0', 'log'),
   };
-  for (const paths of [[], ['/a', '/a/b', '/c']]) {
+  for (const paths of [[], ['/app', '/app/b', '/c']]) {
     for (const path of paths) await create(connect, path, path);
     const cwd = join(place.path, String(paths.length));
     mkdirSync(cwd);
     const type = (commands: string, given = user) =>
       execa('bash', ['-ec', commands], { cwd, env: place.environment(given), extendEnv: false });
     await type('zk-backup > zookeeper.tar', source);
-    await type(drill);
+    const { exitCode, stdout: printed } = await type(`PATH=$PATH:${home}/bin\n${drill}`).catch(
+      (error: ExecaError) => error,
+    );
+    // The drill fails unless the znode is there.
+    expect([exitCode === 0, /^\/app$/m.test(String(printed))]).toEqual([paths.length > 0, paths.length > 0]);
     const { stdout } = await place.run(['status', '--json', join(cwd, 'drill')]);
     const { servers } = JSON.parse(stdout) as EnsembleDocument;
     expect(servers).toHaveLength(3);
@@ -91,7 +97,7 @@ it('the drill of docs/backup.md gives the same tree, also where nobody has writt
 
 describe('an ensemble that serves data that is to be given up', () => {
   it.each(['static', 'dynamic'])(
-    'goes on from a backup when all were stopped, and the others have new volumes: %s',
+    'is replaced with a backup, in place or with new volumes for the other members: %s',
     async (membership) => {
       using folder = temporaryFolder();
       const backup = join(folder.path, 'backup.tar');
@@ -103,20 +109,54 @@ describe('an ensemble that serves data that is to be given up', () => {
       expect(await run(first, 'zk-backup', `--output=${backup}`)).toMatchObject({ exitCode: 0 });
       await create(first.address, '/after', '1');
 
+      const writer = new Writer(
+        pods.all.map(({ address }) => address),
+        '/after',
+        20,
+      );
+      await using _ = { [Symbol.asyncDispose]: () => writer.stop() };
+      writer.start();
+      const [confirm = ''] =
+        /--replace-ensemble=\w+/.exec((await run(first, 'zk-restore', backup)).stderr) ?? [];
+      await writer.untilWritten(5);
+      expect(await run(first, 'zk-restore', confirm, backup)).toMatchObject({ exitCode: 0 });
+      await writer.stop();
+      for (const pod of pods.all) {
+        expect(others.some(hasDataSetAside)).toBe(false);
+        await pod.stop();
+        pod.start();
+        await pod.untilAlive();
+      }
+      await expectBackupServed(pods);
+      expect(pods.all.every(hasDataSetAside)).toBe(true);
+
+      await create(first.address, '/after', '2');
       const refused = await run(first, 'zk-restore', backup);
+      expect(refused.stderr).not.toContain(confirm);
       const [replace = ''] = /--replace=0x[0-9a-f]+/.exec(refused.stderr) ?? [];
-      expect(await run(first, 'zk-restore', replace, backup)).toMatchObject({ exitCode: 0 });
+      expect(await run(first, 'zk-restore', replace, backup)).toMatchObject({
+        exitCode: 0,
+        stderr: expect.stringContaining('[restore-peers-have-data]'),
+      });
       await pods.killAll();
       for (const pod of others) {
         pod.loseVolume();
         pod.start();
       }
       first.start();
-      await pods.untilAllServe();
-      for (const pod of pods.all) {
-        await untilRead(pod.address, '/before', '1');
-        expect(await read(pod.address, '/after')).toBeUndefined();
-      }
+      await expectBackupServed(pods);
     },
   );
 });
+
+function hasDataSetAside({ dataDir }: Pod): boolean {
+  return readdirSync(dataDir).some((name) => name.startsWith('version-2.'));
+}
+
+async function expectBackupServed(pods: Pods): Promise<void> {
+  await pods.untilAllServe();
+  for (const { address } of pods.all) {
+    await untilRead(address, '/before', '1');
+    expect(await read(address, '/after')).toBeUndefined();
+  }
+}

@@ -1,4 +1,4 @@
-// Undoes a recursive delete that happened under a writer and frequent snapshots. PITR_RELEASES lists other releases.
+// Undoes a recursive delete that happened under a writer and frequent snapshots.
 import { join } from 'node:path';
 import type zookeeper from 'node-zookeeper-client';
 import { expect, it } from 'vitest';
@@ -8,7 +8,7 @@ import { readTree } from '../support/client/tree.ts';
 import { run, temporaryFolder } from '../support/process/run.ts';
 import { Pods } from '../support/server/pods.ts';
 import { releaseHome } from '../support/server/release-home.ts';
-import { current } from '../support/server/zookeeper-jars.ts';
+import { releaseMatrix } from '../support/server/zookeeper-jars.ts';
 
 const jvmFlags =
   '-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dzookeeper.snapCount=40 -Dzookeeper.preAllocSize=64';
@@ -29,7 +29,7 @@ async function lastZxid(port: number): Promise<bigint> {
   return BigInt(/Zxid: (\w+)/.exec(reply.kind === 'answer' ? reply.text : '')?.[1] ?? 'no zxid');
 }
 
-it.each(process.env.PITR_RELEASES?.split(',') ?? [current])(
+it.each(releaseMatrix())(
   'ZooKeeper %s is restored to the transaction before a recursive delete',
   async (release) => {
     using directory = temporaryFolder();

@@ -1,6 +1,7 @@
 // Names and rotates the backups in a directory. A backup is deleted only if the new one supersedes it.
 import { closeSync, existsSync, openSync, readdirSync, readSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { parseIdentity } from '../../ensemble/lineage.ts';
 import type { Problem } from '../../problem.ts';
 import { parseHistory } from '../../volume/history.ts';
 import { manifestPath, parseManifest } from '../archive/manifest.ts';
@@ -41,11 +42,13 @@ export function planRotation(directory: string, newPath: string, keep: number): 
 interface Lineage {
   /** The volume ID or, for a volume without a history, the server ID. */
   readonly volume: string | null;
+  readonly ensemble: string | undefined;
   readonly zxid: bigint;
 }
 
 function reasonToKeep(old: Lineage | undefined, latest: Lineage | undefined): string | undefined {
   if (!old || !latest) return 'its manifest cannot be read';
+  if (old.ensemble !== latest.ensemble) return 'it is a backup of a different ensemble';
   if (old.volume !== latest.volume) return 'it is a backup of a different volume';
   return old.zxid > latest.zxid ? 'it has a higher zxid than the new backup' : undefined;
 }
@@ -55,7 +58,13 @@ function readLineage(path: string): Lineage | undefined {
     const texts = readEntries(path, [manifestPath, historyName]);
     const manifest = parseManifest(texts.get(manifestPath));
     const history = parseHistory(texts.get(historyName));
-    return manifest && { volume: history?.volumeId ?? manifest.id, zxid: BigInt(manifest.last.zxid) };
+    return (
+      manifest && {
+        volume: history?.volumeId ?? manifest.id,
+        ensemble: parseIdentity(history?.ensemble)?.id,
+        zxid: BigInt(manifest.last.zxid),
+      }
+    );
   } catch {
     return undefined;
   }

@@ -1,15 +1,27 @@
 // The data that a restore would replace. It may be corrupt, so nothing here requires it to load.
+
+import { idOf, parseIdentity } from '../../ensemble/lineage.ts';
 import { readText } from '../../system/files.ts';
-import { epochFiles, epochPath } from '../../volume/contents.ts';
+import { epochFiles, epochPath, historyPath } from '../../volume/contents.ts';
+import { parseHistory } from '../../volume/history.ts';
 import { readLastWrite } from '../../volume/last-write.ts';
 import { listDataFiles } from '../../zookeeper/data/files.ts';
 import { epochOf, maxZxid } from '../../zookeeper/data/zxid.ts';
 import { epochPattern } from '../archive/manifest.ts';
 import { describeFolders, eachOf, type Folders } from '../folders.ts';
 import { unreadable } from '../problems.ts';
+import type { ExistingData } from './confirm.ts';
+
+/** Undefined for a volume without data files. */
+export function readExisting(folders: Folders): ExistingData | undefined {
+  const { dataDir } = folders;
+  const lastZxid = lastZxidOn(folders);
+  const identity = parseIdentity(parseHistory(readOrEmpty(historyPath(dataDir)))?.ensemble);
+  return lastZxid === undefined ? undefined : { dataDir, lastZxid, ensembleId: idOf(identity) };
+}
 
 /** The highest zxid in a file name or in the newest log; undefined without data files. */
-export function lastZxidOn(folders: Folders): bigint | undefined {
+function lastZxidOn(folders: Folders): bigint | undefined {
   try {
     const zxids = eachOf(folders).flatMap((directory) => {
       const files = [
@@ -26,13 +38,14 @@ export function lastZxidOn(folders: Folders): bigint | undefined {
 }
 
 export function epochsOn(folders: Folders): readonly number[] {
-  const stored = epochFiles.flatMap((name) => {
-    try {
-      const text = readText(epochPath(folders.dataDir, name));
-      return epochPattern.test(text) ? [Number(text)] : [];
-    } catch {
-      return [];
-    }
-  });
-  return [epochOf(lastZxidOn(folders) ?? 0n), ...stored];
+  const texts = epochFiles.map((name) => readOrEmpty(epochPath(folders.dataDir, name)));
+  return [epochOf(lastZxidOn(folders) ?? 0n), ...texts.filter((text) => epochPattern.test(text)).map(Number)];
+}
+
+function readOrEmpty(path: string): string {
+  try {
+    return readText(path);
+  } catch {
+    return '';
+  }
 }

@@ -1,17 +1,20 @@
-// Brings a staged backup into service, so that a volume has all of it or what it had before. Once the order is written
-// there is only one way, forwards: a run that is killed is finished by the next, and by the start of the server.
+// Moves a staged backup into place atomically. The order file is the commit point: if a run is killed after writing it,
+// the next zk-restore or server startup finishes the move.
 import { existsSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import { attemptWrite, readText, removeFile, syncFolder, writeFile } from '../../system/files.ts';
 import { historyPath, markerPath, restoreOrderPath } from '../../volume/contents.ts';
 import { type History, renderHistory } from '../../volume/history.ts';
+import { type RecoveryRequest, renderRequest } from '../../volume/marker.ts';
+import { cancelSetAside } from '../../volume/set-aside.ts';
 import { eachOf, type Folders, stagingOf } from '../folders.ts';
 
-/** @param history that of the volume with the backup; its time names what is kept of the data that was there */
-export function orderRestore(folders: Folders, history: History): void {
+/** @param history of the restored volume; its time becomes the suffix of the data that is set aside */
+export function orderRestore(folders: Folders, history: History, request: RecoveryRequest | undefined): void {
   const { dataDir } = folders;
   let time = history.started.time.replace(/[-:]|\.\d+/g, '');
   // Two restores within one second.
   while (eachOf(folders).some((folder) => existsSync(`${folder}/version-2.before-${time}`))) time += '+';
+  if (request) writeFile(markerPath(stagingOf(dataDir)), renderRequest(request));
   writeFile(historyPath(stagingOf(dataDir)), renderHistory(history));
   writeFile(restoreOrderPath(dataDir), `${time}\n`);
 }
@@ -36,7 +39,7 @@ export function cancelRestore(folders: Folders): void {
   removeStaged(folders);
 }
 
-/** Every step can be made again. */
+/** Every step is idempotent. */
 export function finishRestore(folders: Folders): void {
   const { dataDir, dataLogDir } = folders;
   const time = readText(restoreOrderPath(dataDir)).trim();
@@ -58,8 +61,10 @@ export function finishRestore(folders: Folders): void {
     setAside(historyPath(dataDir));
     attemptWrite(historyPath(dataDir), () => renameSync(history, historyPath(dataDir)));
   }
+  cancelSetAside(folders);
   // This is the volume to continue from.
-  writeFile(markerPath(dataLogDir), 'restored\n');
+  const request = markerPath(stagingOf(dataDir));
+  writeFile(markerPath(dataLogDir), existsSync(request) ? readText(request) : 'restored\n');
   attemptWrite(stagingOf(dataDir), () => rmSync(restoreOrderPath(dataDir)));
   syncFolder(stagingOf(dataDir));
   removeStaged(folders);

@@ -3,13 +3,13 @@ import type { Problem } from '../../problem.ts';
 import { zxidText } from '../../zookeeper/data/zxid.ts';
 
 /** Suggests the last possible zxid of the epoch, which stays valid while clients write. */
-export function volumeHasData(dataDir: string, lastZxid: bigint): Problem {
+export function volumeHasData(dataDir: string, lastZxid: bigint, ensembleId: string): Problem {
   return {
     id: 'restore-over-data',
     severity: 'error',
     subject: dataDir,
     message: `${dataDir} has data up to zxid ${zxidText(lastZxid)}; a restore would discard every write that is not in the backup`,
-    fix: `restore onto an empty volume, or confirm with --replace=${zxidText(lastZxid | 0xffff_ffffn)}, which sets the current data aside on this volume`,
+    fix: `confirm with --replace-ensemble=${ensembleId} to replace the data of every member, or with --replace=${zxidText(lastZxid | 0xffff_ffffn)} for this volume only; the current data is set aside, not deleted`,
   };
 }
 
@@ -62,5 +62,25 @@ export function cancelWithFile(path: string): Problem {
     subject: path,
     message: `--cancel takes no file, got ${path}`,
     fix: 'run zk-restore --cancel, then restore the file with a second command',
+  };
+}
+
+export function ensembleMismatch(id: string, known: readonly string[]): Problem {
+  return {
+    id: 'restore-ensemble-mismatch',
+    severity: 'error',
+    subject: '--replace-ensemble',
+    message: `--replace-ensemble=${id} does not match the ID of this ensemble, ${known.join(' or ')}`,
+    fix: 'check that you are in the right cluster and namespace, then use the ID that zk-member status shows',
+  };
+}
+
+export function peersHaveData(ensembleId: string): Problem {
+  return {
+    id: 'restore-peers-have-data',
+    severity: 'warning',
+    subject: ensembleId,
+    message: `other members have the data of ensemble ${ensembleId}; this server will not serve the backup while they do`,
+    fix: `to replace their data too, run zk-restore --cancel and restore with --replace-ensemble=${ensembleId}; to rebuild only this volume from its peers, cancel and run zk-member resync`,
   };
 }

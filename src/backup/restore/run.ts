@@ -1,4 +1,6 @@
 // The steps of zk-restore: check the volume, stage the backup, record the order, and apply it if no server is running.
+
+import type { PeerStates } from '../../bootstrap/states.ts';
 import type { Ensemble } from '../../ensemble/ensemble.ts';
 import { OperationalError, type Problem, status } from '../../problem.ts';
 import type { Settings } from '../../settings/resolve.ts';
@@ -8,19 +10,21 @@ import { lockFile } from '../../system/lock.ts';
 import { logInfo, logProblems } from '../../system/log.ts';
 import { historyOfRestored } from '../../volume/history.ts';
 import { lockPath } from '../../volume/lock.ts';
+import type { RecoveryRequest } from '../../volume/marker.ts';
 import { type DataState, loadState } from '../../zookeeper/data/state.ts';
 import { epochOf, zxidText } from '../../zookeeper/data/zxid.ts';
 import { deferCleanup, scratchDirectory } from '../archive/extract.ts';
 import { type Backup, readBackup } from '../archive/read.ts';
 import { openSource, type Source } from '../archive/source.ts';
-import { type Options, parseTime, parseZxid, zxidPattern } from '../arguments.ts';
+import { type Options, parseTime, parseZxid } from '../arguments.ts';
 import { warningsOf } from '../check.ts';
 import { eachOf, type Folders } from '../folders.ts';
 import { fileMissing } from '../problems.ts';
 import { restoreProgram } from '../programs.ts';
 import { stateText } from '../summary.ts';
+import { confirmedRequest, nextSteps, peerEnsembleIds, peerEpochs } from './confirm.ts';
 import { restoreEpoch } from './epoch.ts';
-import { epochsOn, lastZxidOn } from './existing.ts';
+import { epochsOn, readExisting } from './existing.ts';
 import {
   cancelRestore,
   finishRestore,
@@ -30,18 +34,25 @@ import {
   removeStaged,
 } from './order.ts';
 import { stateAt, type Target } from './point.ts';
-import { cancelWithFile, restoreInProgress, restorePending, volumeHasData } from './problems.ts';
+import { cancelWithFile, peersHaveData, restoreInProgress, restorePending } from './problems.ts';
 import { createStaging, keepOnly, startEpoch } from './stage.ts';
 
 declare const TOOLKIT_VERSION: string;
 
 const { name } = restoreProgram;
+const needsFile = ['to-zxid', 'to-time', 'dry-run', 'replace-ensemble', 'lost'];
 
 export interface Server {
   readonly settings: Settings;
   readonly folders: Folders;
   /** Undefined if the settings do not define one. */
   readonly ensemble: Ensemble | undefined;
+  surveyPeers(): Promise<PeerStates>;
+}
+
+interface Approval {
+  readonly request: RecoveryRequest | undefined;
+  readonly peers: PeerStates;
 }
 
 export async function runRestore(path: string | undefined, options: Options, server: Server): Promise<void> {
@@ -52,13 +63,15 @@ export async function runRestore(path: string | undefined, options: Options, ser
   }
   const target = targetOf(options);
   // Without arguments, the command applies a pending restore.
-  if (path === undefined && (target || options.has('dry-run') || !isOrdered(folders)))
+  if (path === undefined && (needsFile.some((flag) => options.has(flag)) || !isOrdered(folders)))
     throw new OperationalError(status.usage, fileMissing(name));
   const source = path === undefined ? undefined : openSource(path);
   if (source && options.has('dry-run')) return dryRun(source, target, options, server);
   acquireVolume(server);
-  if (source && shouldRestore(options, server)) await stage(source, target, server);
+  const approval = source && (await approve(options, server));
+  if (approval) await stage(source, target, approval, server);
   if (isOrdered(folders)) apply(folders);
+  if (approval?.request) logInfo(name, nextSteps(approval.request));
 }
 
 function targetOf(options: Options): Target | undefined {
@@ -77,23 +90,19 @@ function acquireVolume({ folders, settings }: Server): void {
   if (lock.kind === 'taken') refuse(restoreInProgress(path, lock.holder));
 }
 
-/** False if --if-empty skips the restore. */
-function shouldRestore(options: Options, { folders }: Server): boolean {
-  const { dataDir } = folders;
-  if (isOrdered(folders)) {
-    if (!options.has('if-empty')) refuse(restorePending(dataDir, isPartlyApplied(folders)));
-    logInfo(name, `${dataDir}: has a pending restore; skipping this backup`);
-    return false;
+/** Undefined if --if-empty skips the restore. */
+async function approve(options: Options, { folders, surveyPeers }: Server): Promise<Approval | undefined> {
+  const existing = readExisting(folders);
+  if (options.has('if-empty') && (existing || isOrdered(folders))) {
+    const content = existing ? `data up to zxid ${zxidText(existing.lastZxid)}` : 'a pending restore';
+    logInfo(name, `${folders.dataDir}: has ${content}; skipping this backup`);
+    return undefined;
   }
-  const last = lastZxidOn(folders);
-  if (last === undefined) return true;
-  if (options.has('if-empty')) {
-    logInfo(name, `${dataDir}: has data up to zxid ${zxidText(last)}; skipping this backup`);
-    return false;
-  }
-  const confirmed = options.get('replace') ?? '';
-  if (!zxidPattern.test(confirmed) || BigInt(confirmed) < last) refuse(volumeHasData(dataDir, last));
-  return true;
+  if (isOrdered(folders)) refuse(restorePending(folders.dataDir, isPartlyApplied(folders)));
+  const peers = await surveyPeers();
+  const request = confirmedRequest(options, existing, peers);
+  if (!request?.replaces) logProblems(name, peerEnsembleIds(peers).map(peersHaveData));
+  return { request, peers };
 }
 
 async function dryRun(
@@ -106,10 +115,16 @@ async function dryRun(
   using scratch = target && scratchDirectory();
   const backup = await readBackup(source, scratch && { snapshot: scratch.path, log: scratch.path });
   report(backup, 'whole', stateAt(backup, target));
-  if (shouldRestore(options, server)) await chooseEpoch(backup, server);
+  const approval = await approve(options, server);
+  if (approval) chooseEpoch(backup, approval, server);
 }
 
-async function stage(source: Source, target: Target | undefined, server: Server): Promise<void> {
+async function stage(
+  source: Source,
+  target: Target | undefined,
+  approval: Approval,
+  server: Server,
+): Promise<void> {
   const { folders, ensemble } = server;
   using _ = deferCleanup(() => {
     if (!isOrdered(folders)) removeStaged(folders);
@@ -121,19 +136,20 @@ async function stage(source: Source, target: Target | undefined, server: Server)
   keepOnly(state, data, staging);
   // If the settings do not say, the restored server is assumed to be like the original.
   const isStandalone = ensemble ? ensemble.members.length === 1 : epochs.length === 0;
-  startEpoch(await chooseEpoch(backup, server), isStandalone, staging);
+  startEpoch(chooseEpoch(backup, approval, server), isStandalone, staging);
   const history = historyOfRestored({
     id: ensemble?.myId ?? (Number(manifest?.id) || 1),
     zookeeper: manifest?.zookeeper ?? null,
     toolkit: TOOLKIT_VERSION,
     time: new Date().toISOString(),
   });
-  orderRestore(folders, history);
+  orderRestore(folders, history, approval.request);
   report(backup, 'staged', state);
 }
 
-async function chooseEpoch({ data, epochs }: Backup, { folders }: Server): Promise<number> {
-  return restoreEpoch([epochOf(loadState(data).last.zxid), ...epochs, ...epochsOn(folders)], Date.now());
+function chooseEpoch({ data, epochs }: Backup, { peers }: Approval, { folders }: Server): number {
+  const known = [epochOf(loadState(data).last.zxid), ...epochs, ...epochsOn(folders), ...peerEpochs(peers)];
+  return restoreEpoch(known, Date.now());
 }
 
 function apply(folders: Folders): void {

@@ -19,6 +19,8 @@ import {
 } from '../../../src/backup/problems.ts';
 import { restoreEpoch } from '../../../src/backup/restore/epoch.ts';
 import {
+  ensembleMismatch,
+  peersHaveData,
   restoreInProgress,
   restorePending,
   targetUnreachable,
@@ -31,6 +33,7 @@ import { type ProblemCase, problemsThrown } from './case.ts';
 
 const file = 'zookeeper.tar';
 const dataDir = '/var/lib/zookeeper/data';
+const ensembleId = '3f9c2a7b5d1e4c08';
 const timeMs = Date.UTC(2026, 0, 1);
 const complete = { 'snapshot.0': snapshotOf(), 'log.1': logOf(1n, 2n) };
 
@@ -76,7 +79,9 @@ export const backupProblems: readonly ProblemCase[] = [
     problems: () => unreadable(file, Object.assign(new Error(), { code })).problems,
   })),
   { id: 'backup-of-several-servers', problems: () => [severalFolders(file, ['a/version-2', 'b/version-2'])] },
-  { id: 'restore-over-data', problems: () => [volumeHasData(dataDir, 0x2_0000_0009n)] },
+  { id: 'restore-over-data', problems: () => [volumeHasData(dataDir, 0x2_0000_0009n, ensembleId)] },
+  { id: 'restore-ensemble-mismatch', problems: () => [ensembleMismatch('none', [ensembleId])] },
+  { id: 'restore-peers-have-data', problems: () => [peersHaveData(ensembleId)] },
   {
     id: 'restore-in-progress',
     problems: () => [

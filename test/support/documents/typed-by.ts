@@ -44,10 +44,12 @@ export const typedBy: Readonly<Record<string, Readonly<Record<string, readonly s
   },
   'docs/backup.md': {
     'Back up': [plain],
-    'On a schedule': [clientSide],
+    'Schedule backups': [clientSide],
     Restore: ['test/program/backup.test.ts'],
-    'An ensemble': [clientSide, plain],
-    'The drill': [backup, compose],
+    'Restore onto empty volumes': [clientSide],
+    'Restore over a serving ensemble': [plain, plain, plain, plain],
+    'Point-in-time recovery': [clientSide, clientSide],
+    'Test a backup': [backup, compose],
   },
   'docs/clients.md': { 'Convert an existing ensemble': [clientSide] },
   'docs/images.md': {
