@@ -71,17 +71,13 @@ function applyChanges(directory: string, changes: (typeof cases)[number]): void 
 function disagreement(state: DataState, loaded: Loaded, history: readonly bigint[]): string | undefined {
   const { snapshot, last, damage } = state;
   const fails = !snapshot || damage.some(({ stopsServer }) => stopsServer);
-  if ('error' in loaded) {
-    // A corrupt snapshot can crash the loader before it reaches the checksum.
-    const isCrash = !/IOException|EOFException/.test(loaded.error) && damage[0]?.kind === 'corrupt-snapshot';
-    return fails || isCrash ? undefined : `the server fails: ${loaded.error}`;
-  }
+  if ('error' in loaded) return fails ? undefined : `the server fails: ${loaded.error}`;
   if (!snapshot && loaded.last === '0') return undefined;
   if (fails) return 'the server loads the data';
   if (`${snapshot.zxid} ${last.zxid}` !== `${loaded.snapshot} ${loaded.last}`)
     return 'the server loads another state';
   const losesData = damage.some((one) => one.losesData);
-  const warns = lastApplied(snapshot) >= last.zxid || damage.some(({ kind }) => kind === 'digest-mismatch');
+  const warns = lastApplied(snapshot) > last.zxid || damage.some(({ kind }) => kind === 'digest-mismatch');
   if (!loaded.matchesLeader && !losesData && !warns) return 'a wrong tree is not reported';
   const replayed = new Set(loaded.replayed.map(BigInt));
   const isComplete = history.every((zxid) => zxid <= snapshot.zxid || replayed.has(zxid));

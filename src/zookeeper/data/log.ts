@@ -30,6 +30,8 @@ export interface LogScan {
   /** The offset after the last valid record. Preallocated zeros, a partial record or the fault follow. */
   readonly validBytes: number;
   readonly fault: LogFault | undefined;
+  /** The last zxid after a hole. */
+  readonly skippedZxid: bigint | undefined;
   readonly largestRecordBytes: number;
   /** The length field of a partial record at `validBytes`, which a crash leaves behind; otherwise 0. */
   readonly partialRecordBytes: number;
@@ -77,6 +79,7 @@ class LogParser {
   readonly #runs: Run[] = [];
   readonly #sizes = { validBytes: 0, largestRecordBytes: 0, partialRecordBytes: 0 };
   #config: string | undefined;
+  #skippedZxid: bigint | undefined;
 
   constructor(input: Input, depth: Depth, visit: VisitTransaction | undefined) {
     this.#input = input;
@@ -86,7 +89,7 @@ class LogParser {
 
   *parse(): Parser<LogScan> {
     const fault = (yield* this.#parseHeader()) ?? (yield* this.#parseRecords()) ?? (yield* this.#parseRest());
-    return { runs: this.#runs, fault, config: this.#config, ...this.#sizes };
+    return { runs: this.#runs, fault, skippedZxid: this.#skippedZxid, config: this.#config, ...this.#sizes };
   }
 
   *#parseHeader(): Parser<LogFault | undefined> {
@@ -150,7 +153,7 @@ class LogParser {
     return undefined;
   }
 
-  /** Searches the rest of the file, normally preallocated zeros, for a valid record. */
+  /** Searches the rest of the file, normally preallocated zeros, for valid records. */
   *#parseRest(): Parser<LogFault | undefined> {
     if (this.#depth === 'quick') return undefined;
     const input = this.#input;
@@ -163,10 +166,12 @@ class LogParser {
           input.at += count - prefixBytes;
       } else if (length >= header.bytes && length <= maxSearchedRecordBytes) {
         yield* input.fill(prefixBytes + length + 1);
-        if (isComplete(input, length) && hasValidChecksum(input, length)) return 'hole';
+        if (!isComplete(input, length) || !hasValidChecksum(input, length)) continue;
+        this.#skippedZxid = input.view.getBigInt64(input.at + prefixBytes + header.zxid);
+        input.at += prefixBytes + length;
       }
     }
-    return undefined;
+    return this.#skippedZxid === undefined ? undefined : 'hole';
   }
 }
 

@@ -126,7 +126,8 @@ class Replay {
     }
     const fault = log.partialRecordBytes > this.#recordLimit ? 'bad-length' : log.fault;
     if (!fault) return;
-    const isCovered = next !== undefined && next.zxid <= this.#zxid + 1n;
+    const lastAffected = log.skippedZxid ?? (next && next.zxid - 1n);
+    const isCovered = lastAffected !== undefined && lastAffected <= this.#zxid;
     this.#report(fault, log, describeFault(fault, log.validBytes), {
       stopsServer: fault !== 'hole',
       losesData: !isCovered && (fault !== 'truncated-header' || next !== undefined),

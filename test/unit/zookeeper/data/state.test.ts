@@ -34,6 +34,7 @@ it.each<[string, ...Files[]]>([
   ['a snapshot sync within a log', valid('7'), log(1n, 2n, 8n, 9n)],
   ['a corrupt snapshot that the logs cover', valid('0'), corrupt('2'), log(1n, 2n), log(epoch2)],
   ['corruption that the snapshot covers', valid('2'), badCrc, log(3n)],
+  ['a hole that the snapshot covers', valid('2'), { 'log.1': logOf(1n, 2n).fill(0, 16, 40) }, log(epoch2)],
   ['a trailing log without a header', valid('0'), log(1n), { 'log.2': Buffer.alloc(3) }],
   ['equal digests around a corrupt snapshot', valid('0'), corrupt('200000000'), withDigests(5n, 5n)],
 ])('nothing is missing with %s', (_, ...files) => {
