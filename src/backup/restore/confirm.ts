@@ -30,7 +30,10 @@ export function confirmedRequest(
     const { dataDir, lastZxid, ensembleId } = existing;
     const limit = options.get('replace') ?? '';
     if (!zxidPattern.test(limit) || BigInt(limit) < lastZxid)
-      throw new OperationalError(status.configuration, volumeHasData(dataDir, lastZxid, ensembleId));
+      throw new OperationalError(
+        status.configuration,
+        volumeHasData(dataDir, lastZxid, replaces ? undefined : ensembleId),
+      );
   }
   return replaces || lost ? { replaces, lost } : undefined;
 }

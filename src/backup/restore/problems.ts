@@ -3,13 +3,17 @@ import type { Problem } from '../../problem.ts';
 import { zxidText } from '../../zookeeper/data/zxid.ts';
 
 /** Suggests the last possible zxid of the epoch, which stays valid while clients write. */
-export function volumeHasData(dataDir: string, lastZxid: bigint, ensembleId: string): Problem {
+export function volumeHasData(dataDir: string, lastZxid: bigint, ensembleId: string | undefined): Problem {
+  const thisVolume = `--replace=${zxidText(lastZxid | 0xffff_ffffn)}`;
+  const action = ensembleId
+    ? `confirm with --replace-ensemble=${ensembleId} to replace the data of every member, or with ${thisVolume} for this volume only`
+    : `add ${thisVolume}, because this volume is not part of that ensemble`;
   return {
     id: 'restore-over-data',
     severity: 'error',
     subject: dataDir,
     message: `${dataDir} has data up to zxid ${zxidText(lastZxid)}; a restore would discard every write that is not in the backup`,
-    fix: `confirm with --replace-ensemble=${ensembleId} to replace the data of every member, or with --replace=${zxidText(lastZxid | 0xffff_ffffn)} for this volume only; the current data is set aside, not deleted`,
+    fix: `${action}; the current data is set aside, not deleted`,
   };
 }
 

@@ -86,8 +86,9 @@ class Replay {
   readonly #damage: Damage[] = [];
   readonly #checkpoints: Checkpoint[] = [];
   readonly #recordLimit: number;
-  /** Without a snapshot, nothing shows that the tree was still empty after the first epoch. */
-  readonly #hasBase: boolean;
+  readonly #hasSnapshot: boolean;
+  /** Even a corrupt one shows that the server started empty, so that its first write can be in a later epoch. */
+  readonly #hadInitialSnapshot: boolean;
   readonly #baseDigest: bigint | undefined;
   #largestRecordBytes = 0;
   #zxid: bigint;
@@ -101,8 +102,9 @@ class Replay {
   ) {
     this.#zxid = snapshot?.zxid ?? 0n;
     this.#recordLimit = recordLimit;
-    this.#hasBase = snapshot !== undefined || skipped.some(isInitial);
-    this.#baseDigest = snapshot && isEmptyTree(snapshot) ? emptyTreeDigest : undefined;
+    this.#hasSnapshot = snapshot !== undefined;
+    this.#hadInitialSnapshot = skipped.some(isInitial);
+    this.#baseDigest = !snapshot || isEmptyTree(snapshot) ? emptyTreeDigest : undefined;
     if (snapshot) this.#checkSize(snapshot);
     for (const file of skipped) {
       if (!file.isValid) this.#report('corrupt-snapshot', file, `is corrupt: ${file.reason}`);
@@ -156,9 +158,13 @@ class Replay {
     const missed = this.#checkpoints.findLast(
       (point) => point.zxid > this.#zxid && point.zxid < zxid && !(isSameTree && counterOf(point.zxid) === 0),
     );
-    const lacksBase = !this.#hasBase && !this.#logged && epochOf(zxid) > 1;
+    const isOtherTree = isComparable && !isSameTree;
+    const lacksBase =
+      !this.#hasSnapshot &&
+      !this.#logged &&
+      (isOtherTree || (!this.#hadInitialSnapshot && epochOf(zxid) > 1));
     if (missed || lacksBase || counterOf(zxid) !== 1) this.#reportGap(missed?.file ?? log);
-    else if (isComparable && !isSameTree && (this.#logged || epochOf(zxid) > 1))
+    else if (isOtherTree)
       this.#report(
         'digest-mismatch',
         log,

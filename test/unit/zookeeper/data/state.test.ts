@@ -44,6 +44,11 @@ it.each<[string, ...Files[]]>([
 it.each<[string, ...Files[]]>([
   ['only logs of a later epoch', log(epoch2)],
   ['only logs from a later transaction', log(2n)],
+  [
+    'a first epoch that started with data',
+    corrupt('100000000'),
+    { 'log.100000001': logOf({ zxid: zxidOf(1, 1), ...operations.createSession(), treeDigest: 5n }) },
+  ],
   ['a gap within a log', log(1n, 3n)],
   ['a gap between logs', log(1n), log(3n)],
   ['a gap at the start of an epoch', log(1n, zxidOf(1, 2))],
