@@ -63,6 +63,8 @@ export interface Self extends Candidate {
   readonly pending?: Roles | undefined;
   /** The server has run but never logged a write, so its identity is provisional. */
   readonly isBlank?: boolean | undefined;
+  /** It is blank because it started empty to vote for a peer with data, and has not synced yet. */
+  readonly isFollowing?: boolean | undefined;
   /** None of the addresses that the volume last served with is configured. */
   readonly isRenamed?: boolean | undefined;
   /** The IDs of the peers that it queries. */

@@ -100,6 +100,7 @@ function describeVolume(facts: Facts, ensemble: Ensemble, state: VolumeState): O
     modes: facts.modes,
     hasStoredList: state.hasStoredList,
     isBlank: state.isBlank,
+    isFollowing: state.isBlank && history?.origin === 'joined',
     identity: state.identity,
     proposal: state.proposal,
     epoch: facts.volume.evidence.epoch?.value || 0,

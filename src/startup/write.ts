@@ -1,6 +1,6 @@
 // Writes startup's decisions to the volume. Each write first verifies that the volume is still what the peers were told.
 import { readlinkSync, renameSync, rmSync, symlinkSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { proposalOf } from '../bootstrap/outcome.ts';
 import type { Self } from '../bootstrap/states.ts';
 import type { StartOutcome } from '../ensemble/start-outcome.ts';
@@ -13,6 +13,7 @@ import { writeFiles } from '../generate/write.ts';
 import { writeSecrets } from '../membership/reconfig/secrets.ts';
 import { zooCfgPath } from '../membership/stored/conf-folder.ts';
 import { errorCode, OperationalError, type Problem, status } from '../problem.ts';
+import { makeFolder } from '../system/folders.ts';
 import { hasUsableData } from '../volume/contents.ts';
 import { readLastWrite } from '../volume/last-write.ts';
 import { renderRequest } from '../volume/marker.ts';
@@ -66,6 +67,9 @@ export function writeOutcome(program: string, facts: Facts, first: Plan, outcome
   if (plan === undefined) throw refusalOf(errorsOf(result));
   // java.env publishes the identity, which was not known when the configuration was first written.
   const changed = plan.files.filter(({ text }, index) => text !== first.files[index]?.text);
+  // An empty volume has no version-2 directory for its epoch files yet.
+  if (outcome.kind === 'following')
+    for (const { path } of plan.volumeFiles) makeFolder(dirname(path), undefined);
   writeFiles(program, [...changed, ...plan.volumeFiles]);
   for (const path of plan.removedFiles) rmSync(path, { force: true });
   if (facts.mode !== 'static') {

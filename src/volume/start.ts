@@ -116,7 +116,10 @@ export function volumeFiles(
     ];
   return [
     ...(isFirstStart
-      ? markFiles(step === 'mark' ? undefined : progress, volume, voters, settings, state)
+      ? [
+          ...markFiles(step === 'mark' ? undefined : progress, volume, voters, settings, state),
+          ...epochJump(state, identity, volume, dataDir),
+        ]
       : state.content === 'data'
         ? epochJump(state, identity, volume, dataDir)
         : withoutMarker(volume, dataLogDir)),

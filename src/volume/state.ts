@@ -8,7 +8,14 @@ import { memberTexts } from '../ensemble/server-lines.ts';
 import type { StartedAs } from '../ensemble/started-as.ts';
 import { hasData, hasUsableData, type Volume } from './contents.ts';
 import { counterOf, lastSyncOf } from './evidence.ts';
-import { type History, lastServed, parseHistory, type RecordedStart, withoutCopiedTimes } from './history.ts';
+import {
+  type History,
+  isJustRestored,
+  lastServed,
+  parseHistory,
+  type RecordedStart,
+  withoutCopiedTimes,
+} from './history.ts';
 import { parseMark, parseRequest, type RecoveryRequest } from './marker.ts';
 
 export interface VolumeState {
@@ -61,8 +68,10 @@ export function stateOf(volume: Volume, ensemble?: Ensemble): VolumeState {
     (marker === undefined || choice !== undefined) &&
     (history !== undefined || hasData(volume) || (volume.evidence.epoch?.value ?? 0) >= 1);
   const isExpired = choice?.lastSync !== undefined && choice.lastSync !== lastSyncOf(volume.evidence);
+  // Without its request, a backup would start as the data of a standalone server, with fewer checks and no identity.
+  const isForAnyList = !choice?.voters || (history !== undefined && isJustRestored(history));
   const isChosen =
-    hasSomething && choice !== undefined && !isExpired && (!choice.voters || isForNow(choice.voters));
+    hasSomething && choice !== undefined && !isExpired && (isForAnyList || isForNow(choice.voters));
   const request = isChosen ? choice : undefined;
   const currentMark = !hasSomething && isForNow(mark?.voters) ? mark : undefined;
   const marked = mark?.voters && { voters: mark.voters, observers: [], quorum: [] };

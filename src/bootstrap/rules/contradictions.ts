@@ -42,7 +42,10 @@ function contradictionOf(self: Candidate, id: number, state: PeerState | undefin
       const { peer } = state;
       if (self.content !== 'data' || peer.content !== 'data') return undefined;
       if (ranAlone(self)) return { id, reason: 'waits with other data', obstacle: 'has-other-data' };
+      // With a lower epoch, the peer's list is from before this server was added.
+      const isOlder = peer.epoch !== undefined && peer.epoch < (self.epoch ?? 0);
       const isLeftOut =
+        !isOlder &&
         !self.isChosen &&
         self.last?.voters.includes(self.id) === true &&
         peer.last?.voters.includes(self.id) === false;

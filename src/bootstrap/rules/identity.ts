@@ -7,11 +7,13 @@ import {
   isLater,
   type Lineage,
 } from '../../ensemble/lineage.ts';
+import { hasQuorum } from '../../ensemble/quorum.ts';
 import { hostsInLines } from '../../ensemble/roles.ts';
 import { isNewer } from '../../zookeeper/last-write.ts';
 import type { Decision } from '../decision.ts';
 import {
   type Candidate,
+  hasNoData,
   identityOf,
   isRunning,
   type PeerState,
@@ -46,6 +48,8 @@ function isStranger(self: Self, state: PeerState): boolean {
 function isBystander(self: Self, peer: Candidate, hasRunningPeer: boolean): boolean {
   if (self.content !== 'data' || peer.content !== 'data' || ranAlone(self)) return false;
   if (peer.isRestored) return true;
+  // This server has no data that could be mixed, and the peer is waiting for its vote.
+  if (self.isFollowing && idOf(self.identity) === idOf(peer.proposal ?? peer.identity)) return true;
   if (self.isChosen || isSameEnsemble(self, peer) || descendsFrom(peer.identity, self.identity)) return false;
   return hasRunningPeer || !ranAlone(peer) || !isLater(peer.identity, self.identity);
 }
@@ -65,7 +69,10 @@ export function decideByIdentity(self: Self, peers: PeerStates): Decision | unde
     const needsVote = foreign.some(
       ([, state]) => state.kind === 'runs' && state.membershipMode === 'static' && state.startedAs !== 'new',
     );
-    if (needsVote && self.membershipMode !== 'dynamic') return { kind: 'start' };
+    // If this server was declared lost, empty volumes vote in its place. With them, it could lead with older data.
+    const empty = foreign.filter(([, state]) => hasNoData(state)).map(([id]) => id);
+    if (needsVote && !hasQuorum(self.roles, [self.id, ...empty]) && self.membershipMode !== 'dynamic')
+      return { kind: 'start' };
   }
   const waitingFor = foreign.map(([id, state]) => ({
     id,

@@ -43,12 +43,19 @@ function startWithoutRecovery(self: Self, peers: PeerStates): Decision | undefin
     const decision = decideAsMember({ ...self, isChosen: false }, peers);
     return decision.kind === 'start' ? wait(self, answersOf(self, peers)) : decision;
   }
+  if (hasAdoptedRename(self, peers)) return { kind: 'start' };
   const { roles, last = roles, pending = last } = self;
   const keepsList = self.membershipMode === 'dynamic' && self.hasStoredList;
   if (self.proposal || self.isRenamed || !(keepsList || isSameQuorum(last, roles))) return undefined;
   if (self.standing === 'removed' || self.standing === 'unlisted') return undefined;
   const intact = [self.id, ...idsWhere(peers, (state) => isIntact(self, state))];
   return hasQuorum(last, intact) && hasQuorum(pending, intact) ? { kind: 'start' } : undefined;
+}
+
+/** The marker remains if the JVM failed to start after this volume took the identity of the renamed ensemble. */
+function hasAdoptedRename({ isRenamed, hasStoredList, identity }: Self, peers: PeerStates): boolean {
+  if (!isRenamed || hasStoredList || identity === undefined) return false;
+  return [...peers.values()].some((state) => state.kind === 'runs' && state.identity?.id === identity.id);
 }
 
 function isIntact(self: Self, state: PeerState): boolean {

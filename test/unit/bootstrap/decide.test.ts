@@ -227,6 +227,45 @@ describe.each([
   });
 });
 
+describe('a static server during a growth, recovery or rename', () => {
+  const blank = { isBlank: true, last: undefined };
+  const standalone = hasData({ identity: original, last: list(2) });
+  const added = { id: 4, roles: list(2, 3, 4), last: list(2, 3, 4) };
+  const unaware = (epoch: number) =>
+    hasData({ identity: original, roles: added.roles, last: list(2, 3), epoch });
+  const recovering = runs(recovered, { membershipMode: 'static' });
+  const confirmed = { isChosen: true, isRenamed: true, identity: recovered };
+  decides(member, [
+    [
+      'votes again if it restarts before its first sync',
+      { ...blank, isFollowing: true },
+      [standalone, absent],
+      start,
+    ],
+    [
+      'does not vote with the blank volume of a bootstrap',
+      blank,
+      [standalone, absent],
+      { kind: 'left-behind' },
+    ],
+    ['does not wait for a peer that missed the growth', added, [unaware(1), absent], start],
+    [
+      'waits for a peer that served without it since',
+      added,
+      [unaware(2), absent],
+      waitsFor('has-other-past', 2),
+    ],
+    ['votes for a recovery that has all its writes', {}, [recovering, waits()], start],
+    [
+      'does not form a quorum with empty volumes',
+      {},
+      [recovering, runs(recovered, { startedAs: 'new' })],
+      waitsFor('other-ensemble', 2, 3),
+    ],
+    ['does not repeat a rename whose identity it has', confirmed, [recovering, waits()], start],
+  ]);
+});
+
 describe('a dynamic server with data', () => {
   decides({ ...member, ...stored }, [
     ['waits after its removal while the members are down', { standing: 'removed' }, [absent, absent], wait],

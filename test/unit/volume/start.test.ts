@@ -3,8 +3,9 @@ import { makePlan } from '../../../src/generate/plan.ts';
 import { renderVolume } from '../../../src/generate/render.ts';
 import { emptyVolume, type Volume } from '../../../src/volume/contents.ts';
 import { bareEvidence } from '../../../src/volume/evidence.ts';
-import { parseHistory } from '../../../src/volume/history.ts';
+import { historyOfRestored, parseHistory, renderHistory } from '../../../src/volume/history.ts';
 import { volumeNotStarted, type WaitProgress } from '../../../src/volume/start.ts';
+import { recovered } from '../../support/process/candidates.ts';
 import { factsOf, hostOf } from '../../support/process/settings.ts';
 import { historyOf, servers } from '../../support/process/volume.ts';
 
@@ -219,4 +220,18 @@ describe('a generator that does not wait warns that the volume was not bootstrap
       isNoted ? [{ id: 'volume-not-bootstrapped', subject }] : [],
     );
   });
+});
+
+it('raises acceptedEpoch on an empty volume that votes for a recovery', () => {
+  expect(written({}, {}, { kind: 'following', identity: recovered })).toMatchObject({
+    '/var/lib/zookeeper/data/version-2/acceptedEpoch': String(recovered.epoch),
+  });
+});
+
+it('keeps the request of a restored backup when the member list changes', () => {
+  const restored = renderHistory(
+    historyOfRestored({ id: 1, zookeeper: null, toolkit: '0.1.0', time: '2026-01-01T00:00:00Z' }),
+  );
+  const volume = { ...data, history: restored, marker: 'chosen of 1 2 3 4 5\n' };
+  expect(written({}, volume, { kind: 'requested' })).toEqual({ [marker]: 'chosen of 1 2 3\n' });
 });
