@@ -1,21 +1,41 @@
-// npm run explore [-- --source CHECKOUT] [--states NUMBER] [WORDS]: visits every order of steps of the explorations whose
-// name has the words, and prints the steps to the first loss of each. Status 1 when there is one.
+// npm run explore [-- --extra N] [--states N] [WORDS]: runs the explorations whose names contain the words. Exits with 1
+// if there is a counterexample. See README.md.
 import { parseArgs } from 'node:util';
-import { explorations, explore } from './explorations.ts';
-import { Product } from './product.ts';
+import { createProduct } from './adapter/product.ts';
+import { explorations } from './explorations/all.ts';
+import { clearCaches } from './model/intern.ts';
+import { explore } from './search.ts';
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
-  options: { source: { type: 'string', default: '.' }, states: { type: 'string', default: '1000000' } },
+  options: { extra: { type: 'string', default: '1' }, states: { type: 'string', default: '1000000' } },
 });
-const product = await Product.from(values.source);
 const words = positionals.join(' ');
+const selected = [...explorations].filter(([name]) => name.includes(words));
+if (selected.length === 0) usageError(`no exploration has "${words}" in its name`);
+const limits = { extra: countOf('extra'), maxStates: countOf('states'), maxCounterexamples: 3 };
+const product = createProduct();
 
-for (const [name, exploration] of Object.entries(explorations)) {
-  if (!name.includes(words)) continue;
-  const { states, depth, isComplete, loss } = explore(product, exploration, Number(values.states));
-  const extent = isComplete ? 'all' : `up to ${depth} steps`;
-  console.log(`${loss ? 'LOSS' : 'none lost'}  ${name}: ${states} states, ${extent}`);
-  for (const step of loss ?? []) console.log(`        ${step}`);
-  if (loss) process.exitCode = 1;
+for (const [name, exploration] of selected) {
+  const { states, depth, isExhaustive, exceptions, counterexamples } = explore(product, exploration, limits);
+  clearCaches();
+  const extent = `${states} states, depth ${depth}, ${isExhaustive ? 'exhaustive' : 'not exhaustive'}`;
+  const notes = exceptions.map((exception) => `; exception: ${exception}`).join('');
+  console.log(`${counterexamples.size > 0 ? 'FAIL' : 'ok  '}  ${name}: ${extent}${notes}`);
+  for (const [violation, steps] of counterexamples) {
+    console.log([`      ${violation}`, ...steps].join('\n        '));
+    process.exitCode = 1;
+  }
+}
+
+function countOf(option: keyof typeof values): number {
+  const text = values[option];
+  return /^\d+$/.test(text)
+    ? Number(text)
+    : usageError(`--${option}: expected a whole number, got "${text}"`);
+}
+
+function usageError(message: string): never {
+  console.error(message);
+  process.exit(64);
 }

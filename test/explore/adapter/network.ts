@@ -1,0 +1,103 @@
+// Replaces the network: what a server presents to its peers, and what they reply.
+import type { PeerState, PeerStates, Self } from '../../../src/bootstrap/states.ts';
+import { candidateIn, helloOf } from '../../../src/bootstrap/transport/hello.ts';
+import { findEnsemble } from '../../../src/ensemble/ensemble.ts';
+import { startedInEnvironment } from '../../../src/ensemble/started-as.ts';
+import { chooseMode } from '../../../src/generate/mode.ts';
+import { volumeErrors } from '../../../src/generate/plan.ts';
+import type { WantedMember } from '../../../src/membership/configuration.ts';
+import type { Wanted } from '../../../src/membership/wanted.ts';
+import { resolveMembers } from '../../../src/startup/members.ts';
+import { memoize } from '../model/intern.ts';
+import {
+  type Deployment,
+  type Disk,
+  idsUpTo,
+  type Jvm,
+  lastZxid,
+  type Server,
+  type State,
+} from '../model/state.ts';
+import { gatherFacts, hostName, linesOf } from './volume.ts';
+
+export interface Surveyed {
+  readonly self: Self;
+  readonly peers: PeerStates;
+}
+
+/** The ensemble is undefined if the settings do not include this server. */
+export const inspect = memoize((id: number, pod: Deployment, disk: Disk, mode: Server['mode']) => {
+  const facts = chooseMode(gatherFacts(id, pod, disk), mode);
+  const found = findEnsemble(facts.host, facts.settings);
+  if (!('members' in found))
+    return { facts, ensemble: undefined, errors: found.map((problem) => problem.id) };
+  return { facts, ensemble: found, errors: volumeErrors(facts, found).map((problem) => problem.id) };
+});
+
+export function desiredMembers(replicas: number): readonly WantedMember[] {
+  return idsUpTo(replicas).map((id) => ({ id, role: 'participant' }));
+}
+
+/** @param replicas undefined for the first survey, which reads neither the StatefulSet nor the transaction log */
+const resolve = memoize(
+  (id: number, pod: Deployment, disk: Disk, mode: Server['mode'], replicas: number | undefined) => {
+    const { facts, ensemble } = inspect(id, pod, disk, mode);
+    if (!ensemble) return undefined;
+    const desired: Wanted =
+      replicas && pod.hasApiServer && facts.mode === 'dynamic'
+        ? { kind: 'members', members: desiredMembers(replicas), isShared: false }
+        : { kind: 'none' };
+    const resolved = resolveMembers(facts, ensemble, replicas ? desired : undefined);
+    const isReadable = replicas && disk.log && !disk.isCorrupt;
+    const self = {
+      ...resolved.self,
+      lastWrite: isReadable ? { zxid: lastZxid(disk).toString(16), time: null } : undefined,
+    };
+    return { self, others: resolved.others, hello: candidateIn(helloOf(resolved, self)) };
+  },
+);
+
+export function survey(state: State, { id, pod, disk, mode }: Server, isFirst = false): Surveyed {
+  const resolved = pod && resolve(id, pod, disk, mode, isFirst ? undefined : state.replicas);
+  if (!resolved) throw new Error(`server ${id} cannot survey its peers`);
+  return {
+    self: resolved.self,
+    peers: new Map(resolved.others.map((peer) => [peer.id, query(state, peer.id, peer.host)])),
+  };
+}
+
+const down: PeerState = { kind: 'absent', reason: 'connection refused', obstacle: 'not-up' };
+const held: PeerState = { kind: 'absent', reason: 'its volume is refused', obstacle: 'held' };
+
+function query({ servers, originals, replicas }: State, id: number, host: string): PeerState {
+  const server = [servers[id - 1], originals[id - 1]].find(
+    (one) => one?.pod && hostName(id, one.pod.domain) === host,
+  );
+  if (!server?.pod) return down;
+  const { pod, disk, mode, jvm, leader, error } = server;
+  if (jvm)
+    return replyOf(
+      jvm,
+      leader === undefined ? undefined : leader === id ? 'leader' : 'follower',
+      lastZxid(disk),
+    );
+  // The manifests hold a container whose volume is refused. Elsewhere it exits.
+  if (error || inspect(id, pod, disk, mode).errors.length > 0) return pod.hasApiServer ? held : down;
+  const peer = resolve(id, pod, disk, mode, replicas)?.hello;
+  return peer ? { kind: 'waits', peer } : down;
+}
+
+const replyOf = memoize((jvm: Jvm, mode: string | undefined, zxid: number): PeerState => {
+  if (jvm.mode === 'standalone') return { kind: 'serves-standalone' };
+  const { voters, ...published } = startedInEnvironment(jvm.environment) ?? {};
+  if (mode === undefined) return { kind: 'runs', membership: voters && { voters }, ...published };
+  const configuration = { lines: linesOf(jvm.configuration), version: BigInt(jvm.configuration.version) };
+  return {
+    kind: 'serves',
+    mode,
+    membership: jvm.configuration,
+    configuration,
+    zxid: BigInt(zxid),
+    ...published,
+  };
+});

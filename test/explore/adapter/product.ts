@@ -1,0 +1,109 @@
+// Connects the model to the product: startup, the helper and the operator's commands.
+import { relevantPeers, servingEnsemble } from '../../../src/bootstrap/rules/identity.ts';
+import { recoveryObstacles } from '../../../src/bootstrap/rules/recovery.ts';
+import type { Obstacle } from '../../../src/bootstrap/states.ts';
+import { idOf, parseIdentity } from '../../../src/ensemble/lineage.ts';
+import { publishedPath, startedInEnvironment } from '../../../src/ensemble/started-as.ts';
+import { parseConfiguration } from '../../../src/membership/configuration.ts';
+import { plan } from '../../../src/membership/reconfig/plan.ts';
+import { lastSyncOf } from '../../../src/volume/evidence.ts';
+import { historyOfRestored, parseHistory, renderHistory } from '../../../src/volume/history.ts';
+import { renderRequest } from '../../../src/volume/marker.ts';
+import { memoize } from '../model/intern.ts';
+import type { Product } from '../model/product.ts';
+import { emptyDisk, epochOf } from '../model/state.ts';
+import { desiredMembers, survey } from './network.ts';
+import { productRules, type Rules, runPipeline } from './startup.ts';
+import { configurationIn, gatherFacts, paths, textOf, timeAt, withFile } from './volume.ts';
+
+/** `zk-member recover` fails for these, and leaves the other obstacles to startup. */
+const objections: readonly Obstacle[] = ['serves-without-choice', 'may-be-newer', 'has-newer-data'];
+const epochsSkippedByRestore = 65_536;
+
+export function createProduct(overrides: Partial<Rules> = {}): Product {
+  const rules = { ...productRules, ...overrides };
+  return {
+    start: (state, server) => runPipeline(rules, state, server),
+
+    // An impatient helper makes every change that a patient one makes, and the intermediate ones too.
+    reconfigure: memoize((configuration, replicas, serving) => {
+      const committed = parseConfiguration(textOf(configuration)).servers;
+      const wanted = desiredMembers(replicas);
+      const step = plan({
+        committed,
+        wanted,
+        myId: Math.min(...serving),
+        adds: 'all',
+        serves: new Set(serving),
+        isPatient: false,
+      });
+      if (step.kind !== 'change') return undefined;
+      return [
+        ...configuration.voters.filter((id) => !step.leave.includes(id)),
+        ...step.join.map(({ id }) => id),
+      ].sort();
+    }),
+
+    recover(state, server, { lost, discardsNewer }) {
+      const { self: volume, peers } = survey(state, server);
+      if (volume.content !== 'data' || server.leader) return undefined;
+      const self = { ...volume, isChosen: true, lost, discardsNewer };
+      if (
+        recoveryObstacles(self, relevantPeers(self, peers)).some(({ obstacle }) =>
+          objections.includes(obstacle),
+        )
+      )
+        return undefined;
+      const lastSync = lastSyncOf(gatherFacts(server.id, state.deployment, server.disk).volume.evidence);
+      return { ...server.disk, marker: renderRequest({ ...self, voters: self.roles.voters, lastSync }) };
+    },
+
+    // The command's own check is left out, because startup must not depend on it.
+    resync(state, server, confirmsEnsemble) {
+      const ensemble = confirmsEnsemble ? idOf(servingEnsemble(survey(state, server).peers)?.identity) : '';
+      return server.disk.log && withFile(server.disk, paths.resyncRequest, ensemble);
+    },
+
+    forget({ id, disk, leader }) {
+      const { committed } = disk;
+      const { version } = disk.proposal ?? configurationIn(disk.files[paths.proposalCopy] ?? '');
+      if (leader || committed?.voters.join() !== `${id}` || version <= committed.version) return undefined;
+      return withFile(
+        { ...disk, committed: { ...committed, version }, proposal: undefined },
+        paths.proposalCopy,
+        undefined,
+      );
+    },
+
+    restore({ backup: log, clock }, { id, disk }, replacesEnsemble) {
+      const epoch = epochOf({ ...emptyDisk, log }) + epochsSkippedByRestore;
+      const replaces = replacesEnsemble
+        ? idOf(parseIdentity(parseHistory(disk.files[paths.history])?.ensemble))
+        : undefined;
+      const history = historyOfRestored({ id, zookeeper: null, toolkit: '', time: timeAt(clock) });
+      const restored = {
+        ...emptyDisk,
+        log,
+        epoch,
+        acceptedEpoch: epoch,
+        marker: renderRequest({ replaces }),
+      };
+      return withFile(restored, paths.history, renderHistory(history));
+    },
+
+    withoutIdentity(server) {
+      const { disk, jvm } = server;
+      const history = parseHistory(disk.files[paths.history]);
+      const started = startedInEnvironment(jvm?.environment ?? '');
+      if (!history || !jvm || !started) return server;
+      return {
+        ...server,
+        disk: withFile(disk, paths.history, renderHistory({ ...history, ensemble: undefined })),
+        jvm: {
+          ...jvm,
+          environment: publishedPath({ voters: started.voters, startedAs: started.startedAs }) ?? '',
+        },
+      };
+    },
+  };
+}

@@ -1,0 +1,169 @@
+// One pass through src/startup/pipeline.ts. The product makes every decision and renders every file.
+import { decide } from '../../../src/bootstrap/decide.ts';
+import type { Decision } from '../../../src/bootstrap/decision.ts';
+import { outcomeOf, proposalOf } from '../../../src/bootstrap/outcome.ts';
+import { decideResync } from '../../../src/bootstrap/rules/resync.ts';
+import type { Self } from '../../../src/bootstrap/states.ts';
+import type { StartOutcome } from '../../../src/ensemble/start-outcome.ts';
+import { makePlan } from '../../../src/generate/plan.ts';
+import { renderVolume } from '../../../src/generate/render.ts';
+import { decideAlone } from '../../../src/startup/survey.ts';
+import { historyOfLost, renderHistory } from '../../../src/volume/history.ts';
+import { chooseStep, type WaitProgress } from '../../../src/volume/start.ts';
+import { intern, memoize } from '../model/intern.ts';
+import type { Startup } from '../model/product.ts';
+import { type Deployment, type Disk, emptyDisk, type Server, type State } from '../model/state.ts';
+import { inspect, type Surveyed, survey } from './network.ts';
+import { applyFiles, configurationIn, paths, timeAt, withFile } from './volume.ts';
+
+/** Tests replace these to show that the search finds a disabled guard. */
+export interface Rules {
+  readonly decide: typeof decide;
+  readonly decideResync: typeof decideResync;
+  readonly outcomeOf: typeof outcomeOf;
+}
+
+export const productRules: Rules = { decide, decideResync, outcomeOf };
+
+export function runPipeline(rules: Rules, state: State, server: Server): Startup {
+  const { id, pod = state.deployment, disk, mode } = server;
+  const { facts, ensemble, errors } = inspect(id, pod, disk, mode);
+  const repaired = ensemble && repair(rules, state, server, errors);
+  if (repaired) return repaired;
+  if (!ensemble || errors.length > 0) return refuse(errors.join());
+
+  const surveyed = survey(state, server);
+  const { self } = surveyed;
+  if (facts.mode === 'static' && ensemble.members.length === 1) {
+    const volumeStep = chooseStep(facts.volume, ensemble, undefined);
+    const alone = decideAlone({ ...facts, ...entropy(state) }, { volumeStep }, self);
+    if (alone.kind === 'accept-request' || alone.kind === 'set-aside' || alone.kind === 'switch-mode')
+      return act(rules, state, server, surveyed, alone);
+    const createsIdentity = alone.kind === 'bootstrapped';
+    return { ...exec(id, pod, disk, mode, state.clock + Number(createsIdentity), alone), createsIdentity };
+  }
+  if (self.isChosen) {
+    const disks = write(id, pod, disk, mode, { kind: 'requested' });
+    if (disks.length > 0) return { decision: 'bind the request', disks, mode };
+  } else if (self.content === 'data') {
+    const first = survey(state, server, true);
+    const decision = rules.decide(first.self, first.peers);
+    if (decision.kind === 'start' || decision.kind === 'join')
+      return act(rules, state, server, first, decision);
+  }
+  return act(rules, state, server, surveyed, rules.decide(self, surveyed.peers));
+}
+
+function repair(rules: Rules, state: State, server: Server, errors: readonly string[]): Startup | undefined {
+  const request = server.disk.files[paths.resyncRequest];
+  if (request === undefined && !(server.disk.isCorrupt && errors.length === 1)) return undefined;
+  const { self, peers } = survey(state, server);
+  if (rules.decideResync(self, peers, { ensemble: request || undefined }).kind === 'resync')
+    return setAside(state, self);
+  if (errors.length > 0) return undefined;
+  return {
+    decision: 'drop the resync request',
+    disks: [withFile(server.disk, paths.resyncRequest, undefined)],
+  };
+}
+
+function act(
+  rules: Rules,
+  state: State,
+  server: Server,
+  { self, peers }: Surveyed,
+  decision: Decision,
+): Startup {
+  const { id, pod = state.deployment, disk, mode } = server;
+  const record = (progress: WaitProgress) => write(id, pod, disk, mode, progress);
+  const { kind } = decision;
+  switch (kind) {
+    case 'wait':
+      return { decision: kind, disks: [], mode };
+    case 'switch-mode':
+      return { decision: `switch to ${decision.mode}`, disks: [], mode: decision.mode };
+    case 'set-aside':
+      return setAside(state, self);
+    case 'mark':
+    case 'accept-request': {
+      const { newVolumeId, time } = entropy(state);
+      const proposal = proposalOf(self, newVolumeId, time);
+      const disks = record(
+        kind === 'mark' ? { kind: 'marked', seen: decision.seen, proposal } : { kind: 'requested', proposal },
+      );
+      return {
+        decision: kind,
+        disks,
+        mode: kind === 'mark' ? mode : undefined,
+        createsIdentity: proposal !== self.proposal,
+      };
+    }
+    case 'left-behind':
+      return refuse(kind, record({ kind: 'left', by: decision.id }));
+    case 'refuse-identity':
+      return refuse(
+        kind,
+        decision.isSuperseded
+          ? record({ kind: 'left', by: decision.id, ensemble: decision.identity?.id })
+          : [],
+      );
+    case 'refuse-standalone':
+    case 'refuse-members':
+      return refuse(kind);
+    default:
+      return exec(id, pod, disk, mode, state.clock, rules.outcomeOf(decision, self, peers));
+  }
+}
+
+function entropy({ clock }: State): { readonly newVolumeId: string; readonly time: string } {
+  return { newVolumeId: `e${clock + 1}`, time: timeAt(clock + 1) };
+}
+
+function refuse(error: string, disks: readonly Disk[] = []): Startup {
+  return { decision: error, disks, error };
+}
+
+/** One step, because the product completes an interrupted run before it does anything else. */
+function setAside({ clock }: State, { id, membershipMode }: Self): Startup {
+  const history = historyOfLost(
+    { id, zookeeper: null, toolkit: '', time: timeAt(clock) },
+    membershipMode !== 'static',
+  );
+  return { decision: 'set-aside', disks: [withFile(emptyDisk, paths.history, renderHistory(history))] };
+}
+
+const write = memoize(
+  (id: number, pod: Deployment, disk: Disk, mode: Server['mode'], progress: WaitProgress) => {
+    const { facts, ensemble } = inspect(id, pod, disk, mode);
+    return ensemble ? applyFiles(disk, renderVolume(facts, ensemble, progress).volumeFiles) : [];
+  },
+);
+
+const exec = memoize(
+  (
+    id: number,
+    pod: Deployment,
+    disk: Disk,
+    mode: Server['mode'],
+    clock: number,
+    outcome: StartOutcome,
+  ): Startup => {
+    const { facts } = inspect(id, pod, disk, mode);
+    const { plan, problems } = makePlan({ ...facts, time: timeAt(clock) }, outcome);
+    if (!plan) throw new Error(`no plan: ${JSON.stringify(problems)}`);
+    const removed = plan.removedFiles.map((path) => ({ path, text: '', isRemoved: true as const }));
+    const disks = applyFiles(disk, [...plan.volumeFiles, ...removed]);
+    const generated = (name: string) =>
+      [...plan.files, ...plan.volumeFiles].find(({ path }) => path.endsWith(name))?.text ?? '';
+    const zooCfg = generated('/zoo.cfg');
+    const stored = zooCfg.includes('dynamicConfigFile=') ? (disks.at(-1) ?? disk).committed : undefined;
+    const listed = stored ?? configurationIn(zooCfg);
+    const isStandalone = listed.voters.length === 0;
+    const jvm = intern({
+      mode: isStandalone ? 'standalone' : zooCfg.includes('reconfigEnabled=true') ? 'dynamic' : 'static',
+      configuration: isStandalone ? { ...listed, voters: [id], domain: pod.domain } : listed,
+      environment: /\/zk-bootstrap\/[\w/,=+]+/.exec(generated('/java.env'))?.[0] ?? '',
+    } as const);
+    return { decision: `exec (${outcome.kind})`, disks, jvm };
+  },
+);

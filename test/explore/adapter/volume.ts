@@ -1,0 +1,143 @@
+// Replaces the file system: turns a model volume into the facts that the product gathers, and applies planned files to it.
+import { hostsInLines } from '../../../src/ensemble/roles.ts';
+import type { Facts } from '../../../src/generate/facts.ts';
+import { membersIn, parseConfiguration, versionOfFile } from '../../../src/membership/configuration.ts';
+import {
+  type ConfFolder,
+  proposalCopyPath,
+  proposalPath,
+  zooCfgPath,
+} from '../../../src/membership/stored/conf-folder.ts';
+import { emptyVolume, epochPath, historyPath, markerPath } from '../../../src/volume/contents.ts';
+import type { PlannedFile } from '../../../src/volume/start.ts';
+import { factsOf, hostOf } from '../../support/process/settings.ts';
+import { intern, memoize } from '../model/intern.ts';
+import { type Configuration, type Deployment, type Disk, lastZxid } from '../model/state.ts';
+
+const directory = '/data';
+
+export const paths = {
+  history: historyPath(directory),
+  proposalCopy: proposalCopyPath(directory),
+  resyncRequest: `${directory}/zk-resync`,
+} as const;
+
+export function hostName(id: number, domain: string): string {
+  return `zk-${id - 1}.${domain}`;
+}
+
+export function timeAt(clock: number): string {
+  return new Date(clock * 1000).toISOString();
+}
+
+const podFacts = memoize((id: number, { membership, size, weights, domain }: Deployment): Facts => {
+  const environment = {
+    ZK_DATA_DIR: directory,
+    ZK_DATA_LOG_DIR: directory,
+    ZK_MEMBERSHIP: membership,
+    ...(size === 'standalone'
+      ? { ZK_REPLICAS: '1', ZK_ORDINAL_START: `${id - 1}` }
+      : { ZK_REPLICAS: `${size}` }),
+    ZK_GROUPS: weights?.map((_, index) => index + 1).join(':'),
+    ZK_WEIGHTS: weights?.map((weight, index) => `${index + 1}=${weight}`).join(),
+  };
+  return factsOf(environment, hostOf(hostName(id, domain)), {
+    version: '3.9.4',
+    membershipSetting: membership,
+  });
+});
+
+export function gatherFacts(id: number, pod: Deployment, disk: Disk): Facts {
+  const { log, epoch, syncs, marker, files, isCorrupt } = disk;
+  const volume = {
+    ...emptyVolume,
+    ...(isCorrupt && { tornSnapshots: [`snapshot.${lastZxid(disk).toString(16)}`], isReplayWhole: false }),
+    myId: `${id}\n`,
+    hasSnapshots: log !== undefined,
+    hasTransactionLogs: Boolean(log?.length),
+    marker,
+    history: files[paths.history],
+    evidence: {
+      epoch: epoch === undefined ? null : { value: epoch, writtenMs: syncs * 1000 },
+      newestLog: log?.length ? lastZxid(disk).toString(16) : null,
+      newestSnapshot: log ? '0' : null,
+      logFolderMs: null,
+    },
+  };
+  return { ...podFacts(id, pod), volume, confFolder: confFolderOf(disk) };
+}
+
+/** As in `withLog`, a newer reconfiguration in the log counts as a proposal. */
+function confFolderOf({ committed, proposal, files, log }: Disk): ConfFolder {
+  const logged = log?.findLast(({ reconfiguration }) => reconfiguration)?.reconfiguration;
+  const isUnsettled =
+    logged && committed?.version && logged.version > Math.max(committed.version + 1, proposal?.version ?? 0);
+  return {
+    committed: committed && parseConfiguration(textOf(committed)),
+    proposal: proposal && !isUnsettled ? textOf(proposal) : undefined,
+    copy: isUnsettled ? textOf(logged) : files[paths.proposalCopy],
+    isForgotten: false,
+    files: [],
+  };
+}
+
+export function linesOf({ voters, observers, domain }: Configuration): readonly string[] {
+  const line = (role: string) => (id: number) => `server.${id}=${hostName(id, domain)}:2888:3888:${role}`;
+  return [...voters.map(line('participant')), ...observers.map(line('observer'))];
+}
+
+export function textOf(configuration: Configuration): string {
+  return [...linesOf(configuration), `version=${configuration.version.toString(16)}`].join('\n');
+}
+
+export function configurationIn(text: string, fileVersion?: bigint): Configuration {
+  const { servers, version } = parseConfiguration(text, fileVersion);
+  const idsWith = (wanted: string) =>
+    membersIn(servers).flatMap(({ id, role }) => (role === wanted ? id : []));
+  const domains = new Set(hostsInLines(text.split('\n')).map((host) => host.slice(host.indexOf('.') + 1)));
+  return {
+    version: Number(version),
+    voters: idsWith('participant'),
+    observers: idsWith('observer'),
+    domain: [...domains].join(),
+  };
+}
+
+/** The volume after each file that changes it. A member list takes effect with the zoo.cfg that names it. */
+export function applyFiles(before: Disk, files: readonly PlannedFile[]): readonly Disk[] {
+  const disks: Disk[] = [];
+  let { committed } = before;
+  for (const { path, text, isRemoved } of files) {
+    const disk = disks.at(-1) ?? before;
+    const version = versionOfFile(path.slice(path.lastIndexOf('/') + 1));
+    if (version === undefined) {
+      const next = intern(
+        path === zooCfgPath(directory)
+          ? { ...disk, committed }
+          : withFile(disk, path, isRemoved ? undefined : text),
+      );
+      if (next !== disk) disks.push(next);
+    } else committed = configurationIn(text, version);
+  }
+  return disks;
+}
+
+/** @param text undefined removes the file */
+export function withFile(disk: Disk, path: string, text: string | undefined): Disk {
+  switch (path) {
+    case markerPath(directory):
+      return { ...disk, marker: text };
+    case proposalPath(directory):
+      return { ...disk, proposal: text === undefined ? undefined : configurationIn(text) };
+    case epochPath(directory, 'acceptedEpoch'):
+      return { ...disk, acceptedEpoch: Number(text) };
+    case paths.history:
+    case paths.proposalCopy:
+    case paths.resyncRequest: {
+      const { [path]: _, ...others } = disk.files;
+      return { ...disk, files: text === undefined ? others : { ...disk.files, [path]: text } };
+    }
+    default:
+      throw new Error(`the model does not know the file ${path}`);
+  }
+}

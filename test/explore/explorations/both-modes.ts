@@ -1,0 +1,209 @@
+// Failures and procedures that must be equally safe with static and dynamic membership.
+import {
+  anyOf,
+  backUp,
+  clone,
+  configure,
+  confirmRename,
+  corrupt,
+  dropIdentity,
+  killStartup,
+  lose,
+  recover,
+  rename,
+  restore,
+  resync,
+  scale,
+  start,
+  startAll,
+  stop,
+  stopAll,
+  together,
+  touchMarker,
+} from '../model/actions.ts';
+import type { Exploration } from '../search.ts';
+import { crash, firstOf, install, resyncIfRejected, rollingRestart, serving, settled } from './setup.ts';
+
+export function explorationsIn(membership: 'static' | 'dynamic'): Readonly<Record<string, Exploration>> {
+  const three = serving(membership, 3);
+  const firstLags = [...three, stop(1), settled];
+  const withOldBackup = [...three, backUp, stopAll, startAll, settled];
+  const fault = anyOf(crash, killStartup);
+  const recoverFirst = together(recover()(1), stop(1));
+  const recoveredAlone = [stopAll, start(1), recover({ lost: [2, 3] })(1), stop(1)];
+  const firstDeclaredLost = [...firstLags, lose(2), start(2), recover({ lost: [1] })(3), stop(3)];
+  return {
+    'lost volumes': { setup: three, budgets: [[2, anyOf(crash, lose())]] },
+    'lost volumes during bootstrap': {
+      setup: [install(membership, 3)],
+      budgets: [[1, anyOf(fault, lose())]],
+    },
+    'recover while the peers are only down': {
+      setup: [...firstLags, stopAll],
+      budgets: [
+        [1, crash],
+        [1, anyOf(recover()(), recoverFirst)],
+      ],
+    },
+    'recover, then the peers return before the restart': {
+      setup: [...three, stop(2, 3), recover()(1), startAll, settled],
+      budgets: [[2, crash]],
+      procedure: [],
+    },
+    'recover on any server after lost volumes': {
+      setup: [...firstLags, lose(3)],
+      budgets: [
+        [1, anyOf(stop(), lose())],
+        [2, anyOf(...[1, 2].map((id) => together(recover()(id), stop(id))))],
+      ],
+    },
+    'members that were declared lost return': {
+      setup: [...firstLags, ...recoveredAlone],
+      budgets: [[1, crash]],
+      exceptions: ['stale quorum'],
+    },
+    'a member that was declared lost returns': {
+      setup: [...firstLags, stopAll, lose(2), start(1, 2), recover({ lost: [3] })(1), stop(1)],
+      budgets: [[1, fault]],
+      procedure: [],
+      // If it returns before the recovery is complete, the operator must fence it after all.
+      remedy: firstOf(resyncIfRejected(3), lose(3), recoverFirst),
+    },
+    'a lagging member that was declared lost returns': {
+      setup: firstDeclaredLost,
+      budgets: [[0, anyOf(stop(1), stop(3))]],
+    },
+    'a lagging member that was declared lost returns, with crashes': {
+      setup: firstDeclaredLost,
+      budgets: [[1, crash]],
+      exceptions: ['unfenced member'],
+    },
+    'recover with two survivors of five': {
+      setup: [...serving(membership, 5), stop(1), lose(3, 4, 5), startAll, settled],
+      budgets: [
+        [0, stop()],
+        [
+          1,
+          anyOf(
+            ...[1, 2].map((id) =>
+              together(anyOf(recover()(id), recover({ discardsNewer: true })(id)), stop(id)),
+            ),
+          ),
+        ],
+      ],
+    },
+    'two restores of one backup': {
+      setup: [...withOldBackup, together(lose(1, 2, 3), restore()(1)), startAll, settled],
+      budgets: [
+        [1, crash],
+        [1, anyOf(restore()(), restore({ replacesEnsemble: true })())],
+      ],
+    },
+    'restore on any server': {
+      setup: withOldBackup,
+      budgets: [
+        [1, anyOf(crash, lose())],
+        [1, restore()()],
+      ],
+    },
+    'standalone servers get one list': {
+      setup: [
+        configure({ size: 'standalone' }),
+        scale(3),
+        startAll,
+        stopAll,
+        configure({ membership, size: 3 }),
+      ],
+      budgets: [[2, crash]],
+    },
+    'cloned volumes': {
+      setup: [...three, clone],
+      budgets: [
+        [0, crash],
+        [3, confirmRename()],
+      ],
+    },
+    'two corrupt volumes': {
+      setup: firstLags,
+      budgets: [
+        [0, fault],
+        [2, corrupt()],
+      ],
+    },
+    'corrupt volume with a leftover marker': {
+      setup: [...three, together(stop(1), touchMarker(1), corrupt(1))],
+      budgets: [[1, anyOf(fault, lose())]],
+    },
+    'resync on any server': {
+      setup: three,
+      budgets: [
+        [0, fault],
+        [2, resync()()],
+      ],
+    },
+    'procedure: bootstrap': { setup: [install(membership, 3)], budgets: [[1, fault]], procedure: [] },
+    'procedure: replace a volume': { setup: three, budgets: [[1, fault]], procedure: [lose()] },
+    'procedure: automatic resync': { setup: three, budgets: [[1, fault]], procedure: [corrupt()] },
+    'procedure: recover': { setup: [...three, lose(2, 3)], budgets: [[1, fault]], procedure: [recoverFirst] },
+    'procedure: recover with the marker': {
+      setup: [...three, together(stopAll, lose(2, 3), touchMarker(1))],
+      budgets: [[1, fault]],
+      procedure: [],
+    },
+    'procedure: restore': {
+      setup: [...withOldBackup, together(lose(1, 2, 3), restore()(1))],
+      budgets: [[1, fault]],
+      procedure: [],
+    },
+    'procedure: replace the ensemble with a backup': {
+      setup: [...withOldBackup, restore({ replacesEnsemble: true })(1)],
+      budgets: [[0, fault]],
+      procedure: [],
+      // Also restarts a member again that started while the restored server was down.
+      remedy: stop(2, 3),
+    },
+    'procedure: undo a restore on one lost volume': {
+      setup: [...withOldBackup, lose(1), restore()(1)],
+      budgets: [[1, crash]],
+      procedure: [lose(1)],
+    },
+    'procedure: rename the domain': {
+      setup: [...firstLags, confirmRename(1, 2, 3), rename],
+      budgets: [[1, fault]],
+      procedure: [],
+    },
+    'procedure: upgrade and rollback': {
+      setup: [...three, dropIdentity(1, 2, 3)],
+      budgets: [
+        [0, crash],
+        [1, dropIdentity()],
+      ],
+      procedure: [...rollingRestart(3), lose()],
+    },
+    'procedure: rollback after a recovery': {
+      setup: [...three, lose(2, 3), startAll, recoverFirst, startAll, settled],
+      budgets: [
+        [1, crash],
+        [2, dropIdentity()],
+      ],
+      procedure: [],
+    },
+    'procedure: resync a volume without an identity after a recovery': {
+      setup: [
+        ...three,
+        dropIdentity(1, 2, 3),
+        stop(1),
+        stopAll,
+        lose(2),
+        start(1, 2),
+        recover({ lost: [3] })(1),
+        stop(1),
+        start(1),
+        settled,
+      ],
+      budgets: [[0, crash]],
+      procedure: [],
+      remedy: resyncIfRejected(3),
+    },
+  };
+}

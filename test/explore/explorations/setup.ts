@@ -1,0 +1,52 @@
+// Building blocks that the explorations share.
+import {
+  type Action,
+  anyOf,
+  configure,
+  resync,
+  scale,
+  startAll,
+  stop,
+  stopAll,
+  together,
+} from '../model/actions.ts';
+import { type Deployment, idsUpTo } from '../model/state.ts';
+
+/** Ends a setup with settled servers. */
+export const settled: Action = (state) => [{ name: 'wait', state }];
+
+export const crash = anyOf(stop(), stopAll);
+
+/** A StatefulSet whose pods have not started yet. */
+export function install(membership: Deployment['membership'], size: number): Action {
+  return together(configure({ membership, size }), scale(size));
+}
+
+export function serving(membership: Deployment['membership'], size: number): readonly Action[] {
+  return [install(membership, size), startAll, settled];
+}
+
+export function scaled(replicas: number): readonly Action[] {
+  return [scale(replicas), startAll, settled];
+}
+
+export function rollingRestart(replicas: number): readonly Action[] {
+  return idsUpTo(replicas)
+    .toReversed()
+    .map((id) => stop(id));
+}
+
+export function firstOf(...actions: readonly Action[]): Action {
+  return (state, product) =>
+    actions.map((action) => action(state, product)).find((steps) => steps.length > 0) ?? [];
+}
+
+/** The fix for a server whose configuration version differs from that of the leader that its peers elected. */
+export const resyncUnready: Action = (state, product) =>
+  state.servers.flatMap(({ id, jvm, leader }) => (jvm && !leader ? resync()(id)(state, product) : []));
+
+/** The fix for a server that startup keeps out of the ensemble. */
+export function resyncIfRejected(id: number): Action {
+  return (state, product) =>
+    state.servers[id - 1]?.error ? resync({ confirmsEnsemble: true })(id)(state, product) : [];
+}

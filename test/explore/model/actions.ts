@@ -1,0 +1,202 @@
+// What operators do, and the faults that happen. Explorations combine these into scripts and budgets.
+import { propagate } from './election.ts';
+import type { Step } from './invariants.ts';
+import type { Product, RecoverOptions } from './product.ts';
+import { leadersIn } from './replication.ts';
+import {
+  type Deployment,
+  emptyDisk,
+  idsUpTo,
+  type Server,
+  type State,
+  serverOf,
+  stopped,
+  update,
+  updateDisk,
+  writesOn,
+} from './state.ts';
+
+/** The possible outcomes; none if the action is not possible in this state. */
+export type Action = (state: State, product: Product) => readonly Step[];
+
+type ServerAction = (...ids: readonly number[]) => Action;
+
+function action(name: string, apply: (state: State, product: Product) => State | undefined): Action {
+  return (before, product) => {
+    const state = apply(before, product);
+    return state ? [{ name, state }] : [];
+  };
+}
+
+/** Applies to all the specified servers together; without IDs, to any one server. */
+function onServers(
+  name: string,
+  apply: (state: State, server: Server, product: Product) => State | undefined,
+): ServerAction {
+  const on = (id: number) =>
+    action(`${name} ${id}`, (state, product) => apply(state, serverOf(state, id), product));
+  return (...ids) => (ids.length > 0 ? together(...ids.map(on)) : anyOf(...idsUpTo(5).map(on)));
+}
+
+export function anyOf(...actions: readonly Action[]): Action {
+  return (state, product) => actions.flatMap((one) => one(state, product));
+}
+
+/** Runs the actions with no other step between them. */
+export function together(...actions: readonly Action[]): Action {
+  return actions.reduce(
+    (first, second) => (state, product) =>
+      first(state, product).flatMap((step) =>
+        second(propagate(step.state), product).map((next) => ({
+          ...next,
+          name: `${step.name}, ${next.name}`,
+        })),
+      ),
+  );
+}
+
+export const start = onServers('start', (state, { id, pod }) =>
+  update(state, id, { pod: pod ?? state.deployment }),
+);
+
+export const startAll: Action = (state, product) => start(...idsUpTo(state.replicas))(state, product);
+
+export const stop = onServers('stop', (state, { id, pod }) => pod && update(state, id, stopped));
+
+export const stopAll = action('stop all', (state) => ({
+  ...state,
+  servers: state.servers.map((server) => ({ ...server, ...stopped })),
+}));
+
+/** The startup is killed after any file that it writes. After the last file, this is a JVM that fails to start. */
+export const killStartup: Action = (before, product) =>
+  before.servers.slice(0, before.replicas).flatMap(({ id, jvm, pod = before.deployment }) => {
+    if (jvm) return [];
+    const state = update(before, id, { pod });
+    const { decision, disks, createsIdentity } = product.start(state, serverOf(state, id));
+    return disks.map((disk, index) => ({
+      name: `${id}: ${decision}, killed after file ${index + 1} of ${disks.length}`,
+      state: update({ ...state, clock: state.clock + (createsIdentity ? 1 : 0) }, id, { ...stopped, disk }),
+    }));
+  });
+
+export function configure(changes: Partial<Deployment>): Action {
+  const name = Object.entries(changes).map(([key, value]) => `${key}=${value}`);
+  return action(`set ${name.join(' ')}`, (state) => ({
+    ...state,
+    deployment: { ...state.deployment, ...changes },
+  }));
+}
+
+/** PVCs are retained. */
+export function scale(replicas: number): Action {
+  return action(`scale to ${replicas}`, (state) =>
+    state.replicas === replicas ? undefined : { ...state, replicas },
+  );
+}
+
+/** Changes a static list. The removed servers stop first, and the others get the list when they restart. */
+export function resize(size: number): Action {
+  const stopRemoved = action('stop removed servers', (state) =>
+    state.servers.slice(size).reduce((all, { id }) => update(all, id, stopped), state),
+  );
+  return together(scale(size), configure({ size }), stopRemoved);
+}
+
+export const lose = onServers('lose volume', (state, { id, disk }) =>
+  disk.log || disk.marker !== undefined || Object.keys(disk.files).length > 0
+    ? replaceData(state, id, { disk: emptyDisk })
+    : undefined,
+);
+
+export const moveAside = onServers(
+  'move version-2 aside on',
+  (state, { id, disk }) =>
+    disk.log &&
+    replaceData(state, id, {
+      disk: { ...disk, log: undefined, epoch: undefined, syncs: 0, acceptedEpoch: 0, isCorrupt: false },
+    }),
+);
+
+export const corrupt = onServers('corrupt volume', (state, { id, disk }) =>
+  disk.log?.length && !disk.isCorrupt
+    ? update(state, id, { ...stopped, disk: { ...disk, isCorrupt: true } })
+    : undefined,
+);
+
+/** Creates the marker by hand, on a stopped server that has no data or every write. */
+export const touchMarker = onServers('touch initialize on', (state, server) => {
+  const { id, pod, disk } = server;
+  if (pod || id > state.replicas || disk.marker !== undefined) return undefined;
+  if (!disk.log) return updateDisk(state, id, { marker: '' });
+  if (state.acknowledged & ~writesOn([server])) return undefined;
+  return update(state, id, { disk: { ...disk, marker: '' }, overrides: [] });
+});
+
+/** Creates the marker to confirm new addresses. */
+export const confirmRename = onServers('touch initialize on', (state, { id }) =>
+  updateDisk(state, id, { marker: '' }),
+);
+
+export function recover(options: RecoverOptions = {}): ServerAction {
+  const { lost = [], discardsNewer } = options;
+  const flags = `${lost.length > 0 ? ` --lost ${lost}` : ''}${discardsNewer ? ' --discard-newer' : ''}`;
+  return onServers(`recover${flags} on`, (state, server, product) => {
+    const disk = server.pod && product.recover(state, server, options);
+    return (
+      disk &&
+      update(state, server.id, {
+        disk,
+        overrides: discardsNewer ? idsUpTo(5) : [...lost, ...(server.overrides ?? [])],
+      })
+    );
+  });
+}
+
+export function resync({ confirmsEnsemble = false } = {}): ServerAction {
+  return onServers(`resync${confirmsEnsemble ? ' --ensemble' : ''} on`, (state, server, product) => {
+    const disk = server.pod && product.resync(state, server, confirmsEnsemble);
+    return disk && update(state, server.id, { ...stopped, disk });
+  });
+}
+
+export const forget = onServers('forget on', (state, server, product) => {
+  const disk = server.pod && product.forget(server);
+  return disk && update(state, server.id, { ...stopped, disk });
+});
+
+export const backUp = action('back up', (state) => ({ ...state, backup: leadersIn(state)[0]?.disk.log }));
+
+/** A restore discards the data of retained PVCs, and that of the other replicas only if it replaces the ensemble. */
+export function restore({ replacesEnsemble = false } = {}): ServerAction {
+  return onServers(
+    replacesEnsemble ? 'replace the ensemble from' : 'restore on',
+    (state, server, product) => {
+      if (server.id > state.replicas) return undefined;
+      const overrides = idsUpTo(5).slice(replacesEnsemble ? 0 : state.replicas);
+      return replaceData(state, server.id, {
+        disk: product.restore(state, server, replacesEnsemble),
+        overrides,
+      });
+    },
+  );
+}
+
+export const rename = together(stopAll, configure({ domain: 'new.test' }));
+
+/** Continues with copies of the volumes in another namespace, from which the original servers are reachable. */
+export const clone = together(
+  action('clone the volumes', (state) => ({ ...state, originals: state.servers })),
+  rename,
+);
+
+export const dropIdentity = onServers(
+  'run a release without identities on',
+  (state, server, product) => server.jvm && update(state, server.id, product.withoutIdentity(server)),
+);
+
+/** Writes whose last copy is destroyed are no longer the product's responsibility. */
+function replaceData(before: State, id: number, changes: Partial<Server>): State {
+  const state = update(before, id, { ...stopped, witnessed: 0, overrides: undefined, ...changes });
+  return { ...state, acknowledged: state.acknowledged & writesOn(state.servers) };
+}

@@ -1,0 +1,115 @@
+// ZooKeeper's leader election. It compares epochs, zxids and configuration versions, and ignores ensemble identities.
+import { checkElection, namesOf, type Step } from './invariants.ts';
+import {
+  acknowledgeWrite,
+  adopt,
+  ensembleOf,
+  isQuorumFor,
+  isRunning,
+  leadersIn,
+  type Running,
+  synchronize,
+} from './replication.ts';
+import {
+  epochOf,
+  lastZxid,
+  type State,
+  serverOf,
+  update,
+  updateDisk,
+  writesOn,
+  zxidsPerEpoch,
+} from './state.ts';
+
+/** Any quorum of the servers without a leader can elect one before the others take part. */
+export function elections(state: State): readonly Step[] {
+  const candidates = lookingIn(state)
+    .filter(
+      (server) =>
+        server.disk.log && (lists(server, server) || server.jvm.proposal?.voters.includes(server.id)),
+    )
+    .sort((a, b) => epochOf(b.disk) - epochOf(a.disk) || lastZxid(b.disk) - lastZxid(a.disk) || b.id - a.id);
+  return subsets(candidates).flatMap((quorum) => {
+    const [leader] = quorum;
+    return leader && quorum.every((server) => accepts(server, leader, quorum))
+      ? [elect(state, leader, quorum)]
+      : [];
+  });
+}
+
+/** A server follows an established leader, unless it has accepted a later epoch. */
+export function joins(state: State): readonly Step[] {
+  return leadersIn(state).flatMap((leader) =>
+    lookingIn(state)
+      .filter(
+        (one) =>
+          one.disk.acceptedEpoch <= epochOf(leader.disk) &&
+          accepts(one, leader, ensembleOf(state, leader.id)),
+      )
+      .map(({ id }) => ({ name: `${id} follows ${leader.id}`, ...synchronize(state, id, leader.id) })),
+  );
+}
+
+/** What follows every step immediately: a leader without a quorum resigns, and votes spread newer configurations. */
+export function propagate(before: State): State {
+  let state = before;
+  for (const { id, leader: leaderId } of before.servers) {
+    if (leaderId === undefined) continue;
+    const leader = serverOf(before, leaderId);
+    if (!isRunning(leader) || !lists(leader, leader) || !isQuorumFor(leader, ensembleOf(before, leaderId)))
+      state = update(state, id, { leader: undefined });
+  }
+  for (const server of lookingIn(state))
+    for (const peer of state.servers.filter(isRunning))
+      if (lists(server, peer) || (peer.leader === undefined && lists(peer, server)))
+        state = adopt(state, server.id, peer.jvm.configuration);
+  return state === before ? state : propagate(state);
+}
+
+function elect(before: State, leader: Running, quorum: readonly Running[]): Step {
+  const { mode, configuration, proposal } = leader.jvm;
+  const epoch = Math.max(epochOf(leader.disk), ...quorum.map(({ disk }) => disk.acceptedEpoch)) + 1;
+  let violation = checkElection(before, leader, quorum);
+  let state =
+    mode === 'standalone' ? before : updateDisk(before, leader.id, { epoch, acceptedEpoch: epoch, syncs: 0 });
+  // The leader completes a pending reconfiguration, and gives an unversioned list its first version.
+  state = adopt(
+    state,
+    leader.id,
+    proposal ?? { ...configuration, version: configuration.version || epoch * zxidsPerEpoch },
+  );
+  for (const { id } of quorum) {
+    const synchronized = synchronize(state, id, leader.id);
+    state = synchronized.state;
+    violation ??= synchronized.violation;
+  }
+  if (mode === 'standalone') state = updateDisk(state, leader.id, { syncs: leader.disk.syncs });
+  state = acknowledgeWrite({ ...state, acknowledged: writesOn([leader]) }, leader.id);
+  return { name: `${namesOf(quorum)} elect ${leader.id} and acknowledge a write`, state, violation };
+}
+
+function accepts(server: Running, leader: Running, supporters: readonly Running[]): boolean {
+  if (server.jvm.mode === 'standalone' || leader.jvm.mode === 'standalone') return server.id === leader.id;
+  const { version } = server.jvm.configuration;
+  // A static server drops votes with a newer configuration. A leader rejects a follower with a newer one.
+  const counted = supporters.filter(({ jvm }) => jvm.configuration.version <= version);
+  return (
+    version === leader.jvm.configuration.version && lists(server, leader) && isQuorumFor(server, counted)
+  );
+}
+
+function lists({ jvm: { configuration } }: Running, peer: Running): boolean {
+  return configuration.voters.includes(peer.id) && configuration.domain === peer.pod?.domain;
+}
+
+function lookingIn({ servers }: State): readonly Running[] {
+  return servers.filter(isRunning).filter(({ leader }) => leader === undefined);
+}
+
+/** Larger subsets come first, and each keeps the order of the items. */
+function subsets<T>(items: readonly T[]): readonly (readonly T[])[] {
+  return items.reduce<readonly (readonly T[])[]>(
+    (sets, item) => sets.flatMap((set) => [[...set, item], set]),
+    [[]],
+  );
+}

@@ -1,0 +1,65 @@
+// Gives equal values one shared instance, so that the search can compare and cache them by reference.
+
+type Fields = Record<string, unknown>;
+
+const ids = new Map<unknown, number>();
+const byHash = new Map<number, Fields>();
+const caches: Map<unknown, unknown>[] = [ids, byHash];
+
+/** Frees the memory of a finished search. */
+export function clearCaches(): void {
+  for (const cache of caches) cache.clear();
+}
+
+/** A number that is the same for equal values. */
+export function idOf(value: unknown): number {
+  return ids.get(value) ?? register(intern(value));
+}
+
+function register(value: unknown): number {
+  const id = ids.get(value) ?? ids.size;
+  if (id === ids.size) ids.set(value, id);
+  return id;
+}
+
+/** @param value plain objects, arrays and primitives; the order of properties matters */
+export function intern<T>(value: T): T {
+  if (typeof value !== 'object' || value === null || ids.has(value)) return value;
+  // The casts hold because an instance has the same shape as the value.
+  const fields = value as Fields;
+  const parts = Object.values(fields).map(intern);
+  const names = Object.keys(fields);
+  let hash = parts.length;
+  for (const part of parts)
+    hash = Math.imul(hash ^ (hash >>> 15) ^ (part ? register(part) : 0), 0x9e3779b1) >> 1;
+  for (let known = byHash.get(hash); known; known = byHash.get(++hash))
+    if (Array.isArray(known) === Array.isArray(value) && hasFields(known, names, parts)) return known as T;
+  const instance = (Array.isArray(value) ? parts : { ...value }) as Fields;
+  for (const [index, name] of names.entries())
+    if (instance[name] !== parts[index]) instance[name] = parts[index];
+  byHash.set(hash, instance);
+  register(instance);
+  return instance as T;
+}
+
+function hasFields(known: Fields, names: readonly string[], parts: readonly unknown[]): boolean {
+  const isEqual = (one: readonly unknown[], other: readonly unknown[]) =>
+    one.length === other.length && one.every((item, index) => item === other[index]);
+  return isEqual(Object.values(known), parts) && isEqual(Object.keys(known), names);
+}
+
+/** Caches a pure function by the values of its arguments. */
+export function memoize<Arguments extends readonly unknown[], Result>(
+  compute: (...values: Arguments) => Result,
+): (...values: Arguments) => Result {
+  const cache = new Map<string, { readonly result: Result }>();
+  caches.push(cache);
+  return (...values) => {
+    const key = values.map(idOf).join();
+    const known = cache.get(key);
+    if (known) return known.result;
+    const result = compute(...values);
+    cache.set(key, { result });
+    return result;
+  };
+}

@@ -1,0 +1,52 @@
+// Reconfigurations that the helper requests, completed or interrupted by a crash.
+import { namesOf, type Step } from './invariants.ts';
+import type { Product } from './product.ts';
+import { adopt, append, ensembleOf, isMajority, leadersIn, nextZxid, type Running } from './replication.ts';
+import { type Configuration, type State, serverOf, stopped, update, updateDisk } from './state.ts';
+
+export function reconfigurations(state: State, product: Product): readonly Step[] {
+  return requests(state, product).map(({ ensemble, next }) => ({
+    name: `the voters become ${next.voters}`,
+    state: ensemble.reduce((all, { id }) => adopt(all, id, next), propose(state, ensemble, next)),
+  }));
+}
+
+/** The leader crashes: after it logged the proposal, after all servers did, or after only the leader committed it. */
+export function interruptedReconfigurations(state: State, product: Product): readonly Step[] {
+  return requests(state, product).flatMap(({ leader, ensemble, next }) => {
+    const crash = (when: string, reached: State): Step => ({
+      name: `${leader.id} crashes when the voters ${next.voters} are ${when}`,
+      state: update(reached, leader.id, stopped),
+    });
+    const proposed = propose(state, ensemble, next);
+    return [
+      crash('only in its own log', propose(state, [leader], next)),
+      crash(`logged by ${namesOf(ensemble)}`, proposed),
+      crash('committed only on its own volume', adopt(proposed, leader.id, next)),
+    ];
+  });
+}
+
+function requests(state: State, product: Product) {
+  return leadersIn(state).flatMap((leader) => {
+    const { mode, configuration } = leader.jvm;
+    if (mode !== 'dynamic') return [];
+    const ensemble = ensembleOf(state, leader.id);
+    const voters = product.reconfigure(
+      configuration,
+      state.replicas,
+      ensemble.map(({ id }) => id),
+    );
+    const next = voters && { ...configuration, version: nextZxid(leader), voters, observers: [] };
+    return next && isMajority(next, ensemble) ? [{ leader, ensemble, next }] : [];
+  });
+}
+
+function propose(before: State, servers: readonly Running[], proposal: Configuration): State {
+  return servers.reduce((state, { id }) => {
+    const logged = append(state, id, { zxid: proposal.version, write: 0, reconfiguration: proposal });
+    const { jvm } = serverOf(state, id);
+    if (jvm?.mode !== 'dynamic') return logged;
+    return update(updateDisk(logged, id, { proposal }), id, { jvm: { ...jvm, proposal } });
+  }, before);
+}

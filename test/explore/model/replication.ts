@@ -1,0 +1,109 @@
+// ZooKeeper's replication: quorums, synchronization and writes. Independent of the product, so that it can contradict it.
+import { checkReplica, type Step } from './invariants.ts';
+import {
+  type Configuration,
+  epochOf,
+  type Jvm,
+  lastZxid,
+  type Server,
+  type State,
+  serverOf,
+  type Transaction,
+  update,
+  updateDisk,
+  zxidsPerEpoch,
+} from './state.ts';
+
+export type Running = Server & { readonly jvm: Jvm };
+
+export function isRunning(server: Server): server is Running {
+  return server.jvm !== undefined;
+}
+
+export function leadersIn({ servers }: State): readonly Running[] {
+  return servers.filter(isRunning).filter(({ id, leader }) => leader === id);
+}
+
+/** The leader and the servers that are synchronized with it. */
+export function ensembleOf({ servers }: State, leader: number): readonly Running[] {
+  return servers.filter(isRunning).filter((server) => server.leader === leader);
+}
+
+export function isMajority(
+  { voters }: Configuration,
+  servers: readonly Server[],
+  weights?: readonly number[],
+): boolean {
+  let balance = 0;
+  for (const voter of voters)
+    balance += (weights?.[voter - 1] ?? 1) * (servers.some(({ id }) => id === voter) ? 1 : -1);
+  return balance > 0;
+}
+
+/** Each server counts by its own configuration, and also by a proposed one. */
+export function isQuorumFor({ jvm, pod }: Running, servers: readonly Server[]): boolean {
+  return (
+    isMajority(jvm.configuration, servers, pod?.weights) &&
+    (!jvm.proposal || isMajority(jvm.proposal, servers))
+  );
+}
+
+/** A server with reconfiguration enabled stores and uses any newer configuration. */
+export function adopt(state: State, id: number, configuration: Configuration): State {
+  const { jvm, disk } = serverOf(state, id);
+  if (jvm?.mode !== 'dynamic' || configuration.version <= jvm.configuration.version) return state;
+  const pending = (proposal?: Configuration) =>
+    proposal && proposal.version > configuration.version ? proposal : undefined;
+  return update(state, id, {
+    jvm: { ...jvm, configuration, proposal: pending(jvm.proposal) },
+    disk: { ...disk, committed: configuration, proposal: pending(disk.proposal) },
+  });
+}
+
+/** The leader compares only zxids: the follower keeps its log up to the last zxid that they seem to share. */
+export function synchronize(before: State, id: number, leaderId: number): Omit<Step, 'name'> {
+  const leader = serverOf(before, leaderId);
+  const { disk } = serverOf(before, id);
+  const { log = [], epoch } = leader.disk;
+  const shared = log.findLast(({ zxid }) => zxid <= lastZxid(disk))?.zxid ?? 0;
+  const kept = disk.log?.filter(({ zxid }) => zxid <= shared) ?? [];
+  const sent = log.filter(({ zxid }) => zxid > shared);
+  let state = updateDisk(before, id, {
+    log: [...kept, ...sent],
+    epoch,
+    acceptedEpoch: leader.disk.acceptedEpoch,
+    syncs: disk.epoch === epoch ? disk.syncs + 1 : 1,
+  });
+  const replayed = shared === 0 ? [] : sent.map(({ reconfiguration }) => reconfiguration);
+  for (const configuration of [...replayed, leader.jvm?.configuration])
+    if (configuration) state = adopt(state, id, configuration);
+  const follower = serverOf(state, id);
+  const { jvm } = follower;
+  // The leader's configuration overwrites a proposal that was never committed.
+  if (jvm?.proposal)
+    state = update(state, id, {
+      jvm: { ...jvm, proposal: undefined },
+      disk: { ...follower.disk, proposal: jvm.configuration },
+    });
+  return {
+    state: update(state, id, { leader: leaderId, witnessed: 0, overrides: undefined }),
+    violation: checkReplica(follower, leader),
+  };
+}
+
+/** Leaves a gap, because a transaction of the model stands for many. */
+export function nextZxid({ disk, jvm }: Server): number {
+  return Math.max(lastZxid(disk), jvm?.mode === 'standalone' ? 0 : epochOf(disk) * zxidsPerEpoch) + 16;
+}
+
+export function append(state: State, id: number, transaction: Transaction): State {
+  return updateDisk(state, id, { log: [...(serverOf(state, id).disk.log ?? []), transaction] });
+}
+
+export function acknowledgeWrite(state: State, leader: number): State {
+  const write = state.nextWrite;
+  if (write > 2 ** 30) throw new Error('too many writes for the model; lower the budgets');
+  const transaction = { zxid: nextZxid(serverOf(state, leader)), write };
+  const logged = ensembleOf(state, leader).reduce((all, { id }) => append(all, id, transaction), state);
+  return { ...logged, acknowledged: state.acknowledged | write, nextWrite: write * 2 };
+}
