@@ -107,6 +107,8 @@ export function volumeFiles(
     before: volume.evidence,
   };
   const file = (history: History) => ({ path: historyPath(dataDir), text: renderHistory(history) });
+  // A dynamic ensemble with a bootstrap size of 1 records its mark like any other.
+  const isStandalone = step === 'mark' && progress?.kind !== 'marked';
   const isFirstStart = state.content !== 'data' && step !== 'none' && progress?.kind !== 'joined';
   const history = nextHistory(state, originOf(volume, isFirstStart, progress), volumeId, started);
   if (progress?.kind === 'left')
@@ -117,7 +119,7 @@ export function volumeFiles(
   return [
     ...(isFirstStart
       ? [
-          ...markFiles(step === 'mark' ? undefined : progress, volume, voters, settings, state),
+          ...markFiles(isStandalone ? undefined : progress, volume, voters, settings, state),
           ...epochJump(state, identity, volume, dataDir),
         ]
       : state.content === 'data'
