@@ -2,7 +2,7 @@
 import { relevantPeers, servingEnsemble } from '../../../src/bootstrap/rules/identity.ts';
 import { recoveryObstacles } from '../../../src/bootstrap/rules/recovery.ts';
 import type { Obstacle } from '../../../src/bootstrap/states.ts';
-import { idOf, parseIdentity } from '../../../src/ensemble/lineage.ts';
+import { epochGap, idOf, parseIdentity } from '../../../src/ensemble/lineage.ts';
 import { publishedPath, startedInEnvironment } from '../../../src/ensemble/started-as.ts';
 import { parseConfiguration } from '../../../src/membership/configuration.ts';
 import { plan } from '../../../src/membership/reconfig/plan.ts';
@@ -11,14 +11,13 @@ import { historyOfRestored, parseHistory, renderHistory } from '../../../src/vol
 import { renderRequest } from '../../../src/volume/marker.ts';
 import { memoize } from '../model/intern.ts';
 import type { Product } from '../model/product.ts';
-import { emptyDisk, epochOf } from '../model/state.ts';
+import { emptyDisk } from '../model/state.ts';
 import { desiredMembers, survey } from './network.ts';
 import { productRules, type Rules, runPipeline } from './startup.ts';
 import { configurationIn, gatherFacts, paths, textOf, timeAt, withFile } from './volume.ts';
 
 /** `zk-member recover` fails for these, and leaves the other obstacles to startup. */
 const objections: readonly Obstacle[] = ['serves-without-choice', 'may-be-newer', 'has-newer-data'];
-const epochsSkippedByRestore = 65_536;
 
 export function createProduct(overrides: Partial<Rules> = {}): Product {
   const rules = { ...productRules, ...overrides };
@@ -76,7 +75,8 @@ export function createProduct(overrides: Partial<Rules> = {}): Product {
     },
 
     restore({ backup: log, clock }, { id, disk }, replacesEnsemble) {
-      const epoch = epochOf({ ...emptyDisk, log }) + epochsSkippedByRestore;
+      // zk-restore derives the epoch from the time, so it exceeds those of all earlier ensembles.
+      const epoch = (clock + 1) * epochGap;
       const replaces = replacesEnsemble
         ? idOf(parseIdentity(parseHistory(disk.files[paths.history])?.ensemble))
         : undefined;

@@ -41,9 +41,10 @@ function runStartup(before: State, product: Product, server: Server): readonly S
   // A server that keeps waiting need not record what it sees, unless it has data and a peer is serving without it.
   const isWitness = (peer: Server) =>
     jvm || error ? peer.pod && !peer.error : server.disk.log && peer.leader;
-  const witnessed =
-    server.witnessed |
-    (writesOn(before.servers.filter(isWitness)) & before.acknowledged & ~writesOn([server]));
+  // A sole voter's bootstrap is final, even if it restarts before its first write.
+  const hasBootstrapped = server.disk.log?.length === 0 && server.disk.committed?.voters.length === 1;
+  const witnesses = hasBootstrapped ? [] : before.servers.filter(isWitness);
+  const witnessed = server.witnessed | (writesOn(witnesses) & before.acknowledged & ~writesOn([server]));
   const disk = disks.at(-1) ?? server.disk;
   if (
     !jvm &&
