@@ -6,7 +6,6 @@ import { hostInAddress } from './ensemble/server-lines.ts';
 import type { Facts } from './generate/facts.ts';
 import { gather } from './generate/gather.ts';
 import type { Plan } from './generate/render.ts';
-import { writeStartFlags } from './membership/reconfig/secrets.ts';
 import { zooCfgPath } from './membership/stored/conf-folder.ts';
 import { OperationalError, status } from './problem.ts';
 import { redact } from './redact.ts';
@@ -71,7 +70,7 @@ async function main(argv: readonly string[]): Promise<number> {
     if (end !== status.done) return end ?? status.bug;
     facts = gather(line.flags, process.env, true);
   }
-  const { plan, mode, lockFile = '' } = await prepareServer(name, facts);
+  const { plan, mode, lockFile = '' } = await prepareServer(name, facts, flags);
   await leaveSignalsToKernel();
   logStart(plan, facts);
   const { zkServer = 'zkServer.sh' } = facts.installation;
@@ -82,7 +81,6 @@ async function main(argv: readonly string[]): Promise<number> {
     ...plan.environment,
   });
   const helper = mode === 'dynamic' ? [programOf('zk-member'), 'join', ...flags, ';'] : [];
-  if (mode === 'dynamic') writeStartFlags(facts.settings, flags);
   const beside = [...renewal(values, flags), ...helper];
   const { confDir, dataDir, logFormat } = values;
   const zooCfg = mode === 'static' ? '' : zooCfgPath(dataDir);

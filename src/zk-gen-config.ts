@@ -140,7 +140,7 @@ async function generate(facts: Facts, waits: boolean): Promise<number> {
     );
   const { plan, lockFile } = waits
     ? await prepareServer(name, facts)
-    : { plan: new Workspace(name, false).configure(facts), lockFile: undefined };
+    : { plan: new Workspace(name, { locks: false }).configure(facts), lockFile: undefined };
   const { ownFile, volumeStep } = plan;
   if (!waits) writeFiles(name, filesWithoutWait(volumeStep, facts.volume, facts.settings));
   logProblems(name, [

@@ -13,6 +13,7 @@ const statuses: Readonly<Partial<Record<ProblemId, number>>> = {
   'java-not-found': status.unavailable,
   'java-too-old': status.unavailable,
   'file-unreadable': status.files,
+  'volume-full': status.files,
   'volume-unreadable': status.files,
 };
 

@@ -6,20 +6,29 @@ import type { PlannedFile } from '../volume/start.ts';
 import type { Facts } from './facts.ts';
 import type { Plan } from './render.ts';
 
-export function writeConfiguration(program: string, plan: Plan, facts: Facts): void {
-  writeFiles(program, plan.files);
-  writeStores(program, facts);
+export function writeConfiguration(
+  program: string,
+  plan: Plan,
+  facts: Facts,
+  { logsUnchanged = true } = {},
+): void {
+  const { confDir } = facts.settings.values;
+  writeFiles(program, plan.files, { logsUnchanged });
+  const stores = renderStores(confDir, facts.certificates);
+  if (stores.length > 0) makeStoreFolder(confDir);
+  for (const store of stores) {
+    const done = writeStore(store);
+    if (logsUnchanged || done !== 'unchanged') logInfo(program, `${store.path}: ${done}`);
+  }
 }
 
-function writeStores(program: string, { certificates, settings: { values } }: Facts): void {
-  const stores = renderStores(values.confDir, certificates);
-  if (stores.length > 0) makeStoreFolder(values.confDir);
-  for (const store of stores) logInfo(program, `${store.path}: ${writeStore(store)}`);
-}
-
-export function writeFiles(program: string, files: readonly PlannedFile[]): void {
+export function writeFiles(
+  program: string,
+  files: readonly PlannedFile[],
+  { logsUnchanged = true } = {},
+): void {
   for (const { path, text, isRemoved, isRenewed, mode } of files) {
     const done = isRemoved ? removeFile(path) : writeFile(path, text, { isDurable: !isRenewed, mode });
-    logInfo(program, `${path}: ${done}`);
+    if (logsUnchanged || done !== 'unchanged') logInfo(program, `${path}: ${done}`);
   }
 }

@@ -12,6 +12,7 @@ import { local } from './local.ts';
 import { membership } from './membership.ts';
 import type { ProblemPage } from './page.ts';
 import { probe } from './probe.ts';
+import { repair } from './repair.ts';
 import { settings } from './settings.ts';
 import { startup } from './startup.ts';
 import { system } from './system.ts';
@@ -21,6 +22,7 @@ import { volume } from './volume.ts';
 /** The pages by area, in the order of docs/problems.md. */
 export const problemAreas = {
   Volumes: volume,
+  'Corrupt and full volumes': repair,
   'Server identity': ensemble,
   'Bootstrap and peer checks': bootstrap,
   'Dynamic membership': membership,

@@ -1,26 +1,32 @@
 // With ZK_HOLD_ON_VOLUME_ERROR, keeps the container alive and not ready while its volume is refused, so that the operator
 // can run the printed fix in it.
 import type { Listener } from '../bootstrap/transport/listener.ts';
-import { findEnsemble } from '../ensemble/ensemble.ts';
+import { type Ensemble, findEnsemble } from '../ensemble/ensemble.ts';
 import type { Facts } from '../generate/facts.ts';
+import { refresh } from '../generate/gather.ts';
 import { hasConfigurationErrors, volumeErrors } from '../generate/plan.ts';
-import { describeProblem, OperationalError } from '../problem.ts';
+import { describeProblem, errorCode, OperationalError } from '../problem.ts';
 import type { ProblemId } from '../problems/index.ts';
 import { logInfo, logProblems } from '../system/log.ts';
 import { deadlineAfter, poll } from '../system/poll.ts';
 import { readResyncRequest } from '../volume/set-aside.ts';
+import { corruption } from './repair.ts';
 import { effectsOf, listenAddress } from './survey.ts';
 import type { Workspace } from './workspace.ts';
 
-/** Refusals of a volume that come from its peers rather than from the volume rules. */
-const byPeers: readonly ProblemId[] = [
+/** Refusals of a volume that come from the repair stage or the peers rather than from the volume rules. */
+const otherRefusals: readonly ProblemId[] = [
+  ...corruption,
+  'record-exceeds-maxbuffer',
+  'volume-full',
+  'volume-unreadable',
   'ensemble-identity-mismatch',
   'peer-ran-alone',
   'standalone-volume-in-ensemble',
   'volume-changed-while-waiting',
 ];
-/** Only a new container resolves these: it completes the restore, or is the one that has the lock. */
-const needRestart: readonly ProblemId[] = ['restore-not-finished', 'volume-in-use'];
+/** Only a new container resolves these: it completes the restore, or has other settings. */
+const needRestart: readonly ProblemId[] = ['restore-not-finished', 'snapshot-trust-not-needed'];
 
 const retryMs = 5_000;
 const repeatMs = 60_000;
@@ -40,10 +46,11 @@ export class Hold {
   /** Returns when it is time to try again. @throws the error, unless it is a refusal of the volume */
   async waitOrThrow(error: unknown, facts: Facts): Promise<void> {
     const ensemble = findEnsemble(facts.host, facts.settings);
-    if (!this.#isEnabled || !(error instanceof OperationalError) || !('members' in ensemble)) throw error;
-    const hasAny = (ids: readonly ProblemId[]) => error.problems.some(({ id }) => ids.includes(id));
-    const isVolumeError = hasAny([...byPeers, ...volumeErrors(facts, ensemble).map(({ id }) => id)]);
-    if (!isVolumeError || hasAny(needRestart) || hasConfigurationErrors(facts, ensemble)) throw error;
+    const mayHold = this.#isEnabled && error instanceof OperationalError && 'members' in ensemble;
+    if (!mayHold || !isVolumeRefusal(error, facts, ensemble)) {
+      await this.release();
+      throw error;
+    }
 
     const { values } = facts.settings;
     this.#workspace.open(facts);
@@ -52,11 +59,9 @@ export class Hold {
     this.#listener ??= await listen(values.clientPort, listenAddress(facts), () => undefined, {
       reason: () => this.#reason,
     });
-    const hadRequest = readResyncRequest(values) !== undefined;
-    await poll(() => !hadRequest && readResyncRequest(values), {
-      deadlineMs: deadlineAfter(retryMs),
-      intervalMs: 250,
-    });
+    const request = () => JSON.stringify(readResyncRequest(values));
+    const before = request();
+    await poll(() => request() !== before, { deadlineMs: deadlineAfter(retryMs), intervalMs: 250 });
   }
 
   /** Frees the client port. */
@@ -68,8 +73,10 @@ export class Hold {
   #report({ problems }: OperationalError): void {
     const { program } = this.#workspace;
     const reason = problems.map((problem) => describeProblem(program, problem)).join('');
-    if (reason === this.#reason && performance.now() < this.#repeatAtMs) return;
+    // Sizes in a message can change with every attempt.
+    const isSame = reason.replace(/\d/g, '') === this.#reason.replace(/\d/g, '');
     this.#reason = reason;
+    if (isSame && performance.now() < this.#repeatAtMs) return;
     this.#repeatAtMs = deadlineAfter(repeatMs);
     logProblems(program, problems);
     logInfo(
@@ -77,4 +84,18 @@ export class Hold {
       'startup is on hold: run the fix in this container, and startup continues automatically',
     );
   }
+}
+
+function isVolumeRefusal({ problems, cause }: OperationalError, facts: Facts, ensemble: Ensemble): boolean {
+  const hasAny = (ids: readonly ProblemId[]) => problems.some(({ id }) => ids.includes(id));
+  if (hasAny(needRestart) || hasConfigurationErrors(facts, ensemble)) return false;
+  // A quota does not always show in the free space.
+  const { dataDir, dataLogDir } = facts.settings.values;
+  if (['ENOSPC', 'EDQUOT'].includes(errorCode(cause)))
+    return problems.some(({ subject }) =>
+      [dataDir, dataLogDir].some((path) => subject.startsWith(`${path}/`)),
+    );
+  // The volume may have changed during the survey.
+  const byRules = [facts, refresh(facts)].flatMap((each) => volumeErrors(each, ensemble));
+  return hasAny([...otherRefusals, ...byRules.map(({ id }) => id)]);
 }

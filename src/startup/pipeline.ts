@@ -24,9 +24,16 @@ interface Again {
   readonly mode?: MembershipMode;
 }
 
-/** @throws {OperationalError} when the server must not start */
-export async function prepareServer(program: string, gathered: Facts): Promise<Prepared> {
-  const workspace = new Workspace(program);
+/**
+ * @param flags recorded for the commands that are run in this container
+ * @throws {OperationalError} when the server must not start
+ */
+export async function prepareServer(
+  program: string,
+  gathered: Facts,
+  flags?: readonly string[],
+): Promise<Prepared> {
+  const workspace = new Workspace(program, { flags });
   const hold = new Hold(workspace, gathered);
   // 1. Read the volume.
   for (let facts = gathered; ; ) {
@@ -34,7 +41,10 @@ export async function prepareServer(program: string, gathered: Facts): Promise<P
       await hold.waitOrThrow(error, facts);
       return {};
     });
-    if ('plan' in result) return result;
+    if ('plan' in result) {
+      await hold.release();
+      return result;
+    }
     facts = reread(facts, result.mode);
   }
 }
@@ -50,8 +60,7 @@ async function runStages(workspace: Workspace, hold: Hold, facts: Facts): Promis
   const survey = resolveMembers(facts, plan.ensemble);
 
   // 4. Survey the peers and decide.
-  await hold.release();
-  const decision = await surveyAndDecide(program, facts, plan, survey);
+  const decision = await surveyAndDecide(program, facts, plan, survey, () => hold.release());
 
   // 5. Write.
   if (decision === undefined) return {};

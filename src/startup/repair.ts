@@ -1,151 +1,170 @@
-// The repair stage: resyncs a volume from its peers, on request or because ZooKeeper cannot load it.
-import { existsSync, readdirSync, statfsSync, statSync } from 'node:fs';
-import { decideResync, type ResyncDecision, type ResyncRequest } from '../bootstrap/rules/resync.ts';
-import { versionOf } from '../config/situation.ts';
+// The repair stage: frees space, diagnoses the data files, and resyncs a volume on request or because it is corrupt.
+// It takes one step at a time, after which the pipeline reads the volume again.
+import type { ResyncRequest } from '../bootstrap/rules/resync.ts';
+import { recordLimit } from '../config/record-limit.ts';
+import { situationOf } from '../config/situation.ts';
 import { type Ensemble, findEnsemble } from '../ensemble/ensemble.ts';
 import type { Facts } from '../generate/facts.ts';
 import { hasConfigurationErrors, volumeErrors } from '../generate/plan.ts';
-import { OperationalError, type Problem, status } from '../problem.ts';
+import { errorsOf, refusalStatus } from '../generate/refuse.ts';
+import { errorCode, OperationalError, type Problem } from '../problem.ts';
 import type { ProblemId } from '../problems/index.ts';
-import { logInfo } from '../system/log.ts';
-import { deadlineAfter, poll } from '../system/poll.ts';
+import { removeFile } from '../system/files.ts';
+import { logInfo, logProblems } from '../system/log.ts';
+import { diagnose } from '../volume/repair/diagnose.ts';
+import { findEmptyLog, setEmptyLogAside } from '../volume/repair/empty-log.ts';
+import { findFullVolume, purgeableFiles, snapshotShortfall, volumeFull } from '../volume/repair/space.ts';
+import { unreadableProblems } from '../volume/rules/files.ts';
 import {
   isSetAsidePending,
   readResyncRequest,
   removeResyncRequest,
-  setAsideCopies,
   setDataAside,
 } from '../volume/set-aside.ts';
-import { isAtLeast } from '../zookeeper/version.ts';
-import { surveyNow } from './survey.ts';
+import { stateOf } from '../volume/state.ts';
+import type { DataFile } from '../zookeeper/data/data-set.ts';
+import { openDataSet } from '../zookeeper/data/files.ts';
+import { checkResync, runsStandalone } from './resync.ts';
 import type { Workspace } from './workspace.ts';
 
-/** Damage to the data itself. A volume that is misconfigured or wrongly mounted is never resynced automatically. */
-const corruption: readonly ProblemId[] = ['snapshot-torn', 'snapshots-missing', 'transaction-logs-older'];
+/** Damage to the data itself. A volume that is misconfigured or wrongly mounted is never changed automatically. */
+export const corruption: readonly ProblemId[] = [
+  'accepted-epoch-stale',
+  'current-epoch-stale',
+  'epoch-file-corrupt',
+  'snapshot-corrupt',
+  'snapshot-torn',
+  'snapshots-missing',
+  'transaction-log-corrupt',
+  'transaction-log-gap',
+  'transaction-logs-older',
+];
 
-/** The peers elect a new leader if this server was the last one. */
-const electionMs = 15_000;
+type Step =
+  | { readonly kind: 'purge'; readonly files: readonly DataFile[] }
+  | { readonly kind: 'finish-resync' }
+  | { readonly kind: 'set-log-aside'; readonly log: DataFile }
+  | {
+      readonly kind: 'resync';
+      readonly problems: readonly Problem[];
+      readonly request: ResyncRequest | undefined;
+    }
+  | { readonly kind: 'report'; readonly problems: readonly Problem[] };
 
 /**
- * @returns whether the volume has changed
- * @throws {OperationalError} 78 when the volume needs a resync that is not safe
+ * @returns whether the volume must be read again
+ * @throws {OperationalError} when the server cannot run on the volume and no repair is safe
  */
 export async function repairVolume(workspace: Workspace, facts: Facts): Promise<boolean> {
-  const { values } = facts.settings;
   const ensemble = findEnsemble(facts.host, facts.settings);
-  if (!('members' in ensemble) || facts.unreadable.length > 0) return false;
-  const errors = volumeErrors(facts, ensemble);
-  const isPending = isSetAsidePending(values);
-  const request = readResyncRequest(values);
-  const isAutomatic =
-    values.autoResync && errors.length > 0 && errors.every(({ id }) => corruption.includes(id));
-  if (!(isPending || request || isAutomatic) || hasConfigurationErrors(facts, ensemble)) return false;
-
+  if (!('members' in ensemble) || facts.volume.awaitsRestore) return false;
+  const step = nextStepOrError(facts, ensemble);
+  if (step === undefined || hasConfigurationErrors(facts, ensemble)) return false;
+  if (workspace.isOpen) return runStep(workspace, facts, ensemble, step);
+  // Until the volume is locked, another server may be writing to it.
   workspace.open(facts);
-  const refusal = isPending ? undefined : await checkResync(facts, ensemble, request);
-  if (refusal === undefined) {
-    const damage = errors.map(({ id, message }) => `${message} (${id})`).join('; ');
-    const reason = isPending
-      ? 'completing an interrupted resync'
-      : request
-        ? 'zk-member resync requested it'
-        : damage;
-    setDataAside(workspace.program, facts, ensemble.myId, reason);
-    return true;
+  return true;
+}
+
+function nextStepOrError(facts: Facts, ensemble: Ensemble): Step | undefined {
+  try {
+    return nextStep(facts, ensemble);
+  } catch (error) {
+    if (!(error instanceof Error && 'code' in error)) throw error;
+    if (facts.unreadable.length > 0) return undefined;
+    const path = 'path' in error ? String(error.path) : `${facts.settings.values.dataLogDir}/version-2`;
+    return {
+      kind: 'report',
+      problems: unreadableProblems([{ path, code: errorCode(error) }], process.getuid?.()),
+    };
   }
-  if (errors.length > 0) throw new OperationalError(status.configuration, [...errors, refusal]);
-  // The volume is usable, and the ensemble may need its vote.
-  removeResyncRequest(values);
-  logInfo(workspace.program, `dropping the resync request: ${refusal.message}`);
-  return false;
 }
 
-/** Why the volume must not be resynced now. Without a request, the resync is automatic. */
-async function checkResync(
-  facts: Facts,
-  ensemble: Ensemble,
-  request?: ResyncRequest,
-): Promise<Problem | undefined> {
-  const local = localObstacle(facts, ensemble, request);
-  if (local || request?.force) return local;
-  let refusal: Problem | undefined;
-  const isSettled = async () => {
-    const { self, peers } = await surveyNow(facts, ensemble);
-    const decision = decideResync(self, peers, request ?? {});
-    refusal = peerObstacle(facts, decision);
-    return decision.kind !== 'electing';
-  };
-  await poll(isSettled, { deadlineMs: deadlineAfter(electionMs), intervalMs: 500 });
-  return refusal;
+/** Only reads. Errors of the volume rules that need no step are left to the validation, which reports them. */
+function nextStep(facts: Facts, ensemble: Ensemble): Step | undefined {
+  const { settings, volume } = facts;
+  const { values } = settings;
+  const errors = volumeErrors(facts, ensemble);
+  const full = findFullVolume(values, facts.account?.uid === 0);
+  if (
+    values.purgeInterval > 0 &&
+    errors.every(isCorruption) &&
+    (full || snapshotShortfall(values.dataDir) > 0)
+  ) {
+    const files = purgeableFiles(openDataSet(values.dataDir, values.dataLogDir), values.snapRetainCount);
+    if (files.length > 0) return { kind: 'purge', files };
+  }
+  if (full) return { kind: 'report', problems: [...errors, volumeFull(full, settings)] };
+  if (isSetAsidePending(values)) return { kind: 'finish-resync' };
+  const request = readResyncRequest(values);
+  if (request?.force) return { kind: 'resync', problems: errors, request };
+
+  const log = errors.length === 0 && findEmptyLog(values, volume);
+  if (log) return { kind: 'set-log-aside', log };
+  const damage = errors.length === 0 ? diagnoseVolume(facts, ensemble) : [];
+  const problems = [...errors, ...damage];
+  if (request || (values.autoResync && problems.length > 0 && problems.every(isCorruption)))
+    return { kind: 'resync', problems, request };
+  return damage.length > 0 ? { kind: 'report', problems } : undefined;
 }
 
-export function peerObstacle(facts: Facts, decision: ResyncDecision): Problem | undefined {
-  if (decision.kind === 'resync') return undefined;
-  return resyncRefused(
-    facts,
-    decision.reason,
-    decision.kind === 'other-data'
-      ? `to give up the writes that only this volume has, run: zk-member resync --ensemble=${decision.ensemble}`
-      : 'start the other members; if a majority of the volumes is corrupt or lost, run zk-member resync --force on the corrupt ones and zk-member recover on the newest intact one, which gives up the writes that it lacks',
-  );
+function diagnoseVolume(facts: Facts, ensemble: Ensemble): readonly Problem[] {
+  const { settings, volume } = facts;
+  return diagnose({
+    ...settings.values,
+    volume,
+    state: stateOf(volume, ensemble),
+    isStandalone: runsStandalone(facts, ensemble),
+    recordLimit: recordLimit(situationOf(facts)),
+  });
 }
 
-export function localObstacle(
-  facts: Facts,
-  ensemble: Ensemble,
-  request?: ResyncRequest,
-): Problem | undefined {
-  if (request?.force) return undefined;
+async function runStep(workspace: Workspace, facts: Facts, ensemble: Ensemble, step: Step): Promise<boolean> {
+  const { program } = workspace;
   const { values } = facts.settings;
-  const version = versionOf(facts);
-  if (facts.mode === 'static' && ensemble.members.length < 2)
-    return resyncRefused(
-      facts,
-      'a standalone server has no peer to copy from',
-      'restore a backup with zk-restore',
-    );
-  if (version !== undefined && !isAtLeast(version, '3.6.0'))
-    return resyncRefused(
-      facts,
-      `ZooKeeper ${version} lets an empty volume vote`,
-      'verify with zk-ok --all that all other members are serving, then run: zk-member resync --force',
-    );
-  const copies = request ? [] : setAsideCopies(values);
-  if (copies.length > 0)
-    return resyncRefused(
-      facts,
-      `data was already set aside in ${copies.join(' and ')}, so the storage may be failing`,
-      'check the storage, then run: zk-member resync; archive and remove the set-aside data to re-enable automatic resync',
-    );
-  const missing = missingBytes(values.dataDir);
-  return missing > 0
-    ? resyncRefused(
-        facts,
-        `a new snapshot needs ${Math.ceil(missing / 1024 ** 2)} MiB more than is free`,
-        'expand the volume, or replace it with an empty one while all other members are serving',
-      )
-    : undefined;
+  switch (step.kind) {
+    case 'purge':
+      for (const { path } of step.files) removeFile(path);
+      logInfo(
+        program,
+        `the volume is low on space: purged ${step.files.length} old snapshots and transaction logs`,
+      );
+      return true;
+    case 'finish-resync':
+      setDataAside(program, facts, ensemble.myId, 'completing an interrupted resync');
+      return true;
+    case 'set-log-aside':
+      logProblems(program, [setEmptyLogAside(values, facts.volume, step.log, facts.time)]);
+      return true;
+    case 'report':
+      report(workspace, step.problems);
+      return false;
+    case 'resync': {
+      const { problems, request } = step;
+      const refusal = await checkResync(facts, ensemble, request);
+      if (refusal === undefined) {
+        const damage = problems.map(({ id, message }) => `[${id}] ${message}`).join('; ');
+        setDataAside(program, facts, ensemble.myId, request ? 'zk-member resync requested it' : damage);
+        return true;
+      }
+      report(workspace, problems, refusal);
+      if (request) {
+        // The volume is usable, and the ensemble may need its vote.
+        removeResyncRequest(values);
+        logInfo(program, `dropping the resync request: ${refusal.message}`);
+      }
+      return false;
+    }
+  }
 }
 
-/** The set-aside data keeps its space, and the leader sends a snapshot about as large as the largest one here. */
-function missingBytes(dataDir: string): number {
-  const directory = `${dataDir}/version-2`;
-  if (!existsSync(directory)) return 0;
-  const snapshots = readdirSync(directory).filter((name) => name.startsWith('snapshot.'));
-  const sizes = snapshots.map(
-    (name) => statSync(`${directory}/${name}`, { throwIfNoEntry: false })?.size ?? 0,
-  );
-  const { bavail, bsize } = statfsSync(dataDir);
-  return Math.max(0, ...sizes) - bavail * bsize;
+/** Logs warnings. @throws {OperationalError} the errors, if there are any, and why no resync repairs them */
+function report(workspace: Workspace, problems: readonly Problem[], refusal?: Problem): void {
+  const errors = errorsOf({ problems });
+  if (errors.length > 0) throw new OperationalError(refusalStatus(errors), errors.concat(refusal ?? []));
+  workspace.logOnce(problems);
 }
 
-function resyncRefused({ settings }: Facts, reason: string, fix: string): Problem {
-  const subject = settings.values.dataDir;
-  return {
-    id: 'resync-refused',
-    severity: 'error',
-    subject,
-    message: `${subject} cannot be resynced: ${reason}`,
-    fix,
-  };
+function isCorruption({ id }: Problem): boolean {
+  return corruption.includes(id);
 }

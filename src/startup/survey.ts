@@ -24,6 +24,7 @@ export async function surveyAndDecide(
   facts: Facts,
   plan: Plan,
   survey: Survey,
+  freeClientPort: () => Promise<void>,
 ): Promise<StartOutcome | RestartDecision | undefined> {
   if (facts.mode === 'static' && plan.volumeStep !== 'ask') return decideAlone(facts, plan, survey.self);
   const { tryToStart, waitToStart } = await import('../bootstrap/wait.ts');
@@ -47,6 +48,7 @@ export async function surveyAndDecide(
     outdated,
   );
   try {
+    await freeClientPort();
     return await waitToStart(server, effects);
   } catch (error) {
     if (signal.aborted && error === signal.reason) return undefined;

@@ -4,23 +4,36 @@ import { makePlan } from '../generate/plan.ts';
 import { planOrRefuse, startNotes } from '../generate/refuse.ts';
 import { baseFolders, type Plan } from '../generate/render.ts';
 import { writeConfiguration } from '../generate/write.ts';
+import { writeStartFlags } from '../membership/reconfig/secrets.ts';
 import type { Problem } from '../problem.ts';
 import { dropPrivileges } from '../system/accounts.ts';
 import { makeFolder } from '../system/folders.ts';
 import { logProblems } from '../system/log.ts';
 import { lockVolume } from '../volume/lock.ts';
 
+interface Options {
+  /** False for zk-gen-config without --wait, which may run while the server does. */
+  readonly locks?: boolean;
+  readonly flags?: readonly string[] | undefined;
+}
+
 export class Workspace {
   readonly program: string;
   lockFile: string | undefined;
   readonly #locks: boolean;
   readonly #printed = new Set<string>();
+  readonly #flags: readonly string[] | undefined;
   #isOpen = false;
+  #isConfigured = false;
 
-  /** @param locks false for zk-gen-config without --wait, which may run while the server does */
-  constructor(program: string, locks = true) {
+  constructor(program: string, { locks = true, flags }: Options = {}) {
     this.program = program;
     this.#locks = locks;
+    this.#flags = flags;
+  }
+
+  get isOpen(): boolean {
+    return this.#isOpen;
   }
 
   /**
@@ -29,7 +42,11 @@ export class Workspace {
    */
   open(facts: Facts, directories = baseFolders(facts)): void {
     for (const directory of directories) makeFolder(directory, this.#isOpen ? undefined : facts.account);
-    if (this.#isOpen) return;
+    if (!this.#isOpen) this.#acquire(facts);
+    if (this.#flags) writeStartFlags(facts.settings, this.#flags);
+  }
+
+  #acquire(facts: Facts): void {
     this.#isOpen = true;
     if (facts.account) dropPrivileges(facts.account);
     if (!this.#locks) return;
@@ -47,7 +64,8 @@ export class Workspace {
     const plan = planOrRefuse(this.program, result, facts.settings, (warnings) => this.logOnce(warnings));
     this.logOnce(startNotes(result));
     this.open(facts, plan.folders);
-    writeConfiguration(this.program, plan, facts);
+    writeConfiguration(this.program, plan, facts, { logsUnchanged: !this.#isConfigured });
+    this.#isConfigured = true;
     return plan;
   }
 

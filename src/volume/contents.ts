@@ -1,5 +1,11 @@
 // What a volume holds, as values, and the paths of the files on it that the toolkit writes or looks for.
+import { maxZxid } from '../zookeeper/data/zxid.ts';
 import { bareEvidence, type Evidence } from './evidence.ts';
+
+export interface Directories {
+  readonly dataDir: string;
+  readonly dataLogDir: string;
+}
 
 /** What is on a volume. */
 export interface Volume {
@@ -71,6 +77,12 @@ export function hasData(volume: Volume): boolean {
 
 export function hasUsableData({ hasSnapshots, hasTransactionLogs }: Volume): boolean {
   return hasSnapshots || hasTransactionLogs;
+}
+
+/** The highest zxid in the name of a snapshot or transaction log, corrupt or not. */
+export function newestFileZxid({ evidence, tornSnapshots }: Volume): bigint {
+  const zxids = [evidence.newestLog, evidence.newestSnapshot, tornSnapshots[0]?.split('.')[1]];
+  return maxZxid(...zxids.map((digits) => BigInt(`0x${digits ?? 0}`)));
 }
 
 /** A line of myid as it is printed: one that is no number may be a secret, when volumes were mixed up. */

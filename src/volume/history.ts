@@ -143,14 +143,15 @@ export function renderHistory(history: History): string {
 }
 
 /** The last start after which the server served, judged from what is on the volume now; null when none is known. */
-export function lastServed({ started, served }: History, now: Evidence): RecordedStart | null {
-  const { before, ...start } = started;
-  return hasServed(start.members.length === 0, before, now) ? start : served;
+export function lastServed(history: History, now: Evidence): RecordedStart | null {
+  const { before: _, ...start } = history.started;
+  return hasServedSinceStart(history, now) ? start : history.served;
 }
 
 /** An ensemble begins an epoch, and a member writes the file again when it joins one; a standalone server has none. */
-function hasServed(isStandalone: boolean, before: Evidence, now: Evidence): boolean {
-  if (isStandalone) return now.newestLog !== before.newestLog || now.newestSnapshot !== before.newestSnapshot;
+export function hasServedSinceStart({ started: { members, before } }: History, now: Evidence): boolean {
+  if (members.length === 0)
+    return now.newestLog !== before.newestLog || now.newestSnapshot !== before.newestSnapshot;
   if (now.epoch === null || now.epoch.value < 1) return false;
   return now.epoch.value !== before.epoch?.value || now.epoch.writtenMs !== before.epoch.writtenMs;
 }

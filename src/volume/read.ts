@@ -114,7 +114,7 @@ function contentOf(directory: string): readonly DataFile[] {
 }
 
 function epochOf(text: string | undefined, writtenMs: number | null): Evidence['epoch'] {
-  return text === undefined || writtenMs === null ? null : { value: Number(text), writtenMs };
+  return text === undefined || writtenMs === null ? null : { value: Number(text) || 0, writtenMs };
 }
 
 /** The SASL users in the ACLs of the newest valid snapshot. `readVolume` reports files that cannot be read. */

@@ -1,17 +1,12 @@
 // Sets a volume's data aside, so that the server rejoins as one that has lost its data. Nothing is deleted. An intent file
 // is written first and removed last, so that the next startup completes an interrupted run before it does anything else.
 import { existsSync, readdirSync, renameSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { basename, dirname } from 'node:path';
 import type { MembershipMode } from '../ensemble/started-as.ts';
 import { attemptWrite, readText, removeFile, syncFolder, writeFile } from '../system/files.ts';
 import { logInfo } from '../system/log.ts';
-import { historyPath, markerPath } from './contents.ts';
+import { type Directories, historyPath, markerPath } from './contents.ts';
 import { historyOfLost, renderHistory } from './history.ts';
-
-interface Directories {
-  readonly dataDir: string;
-  readonly dataLogDir: string;
-}
 
 interface Server {
   readonly settings: { readonly values: Directories };
@@ -33,25 +28,33 @@ export function setDataAside(program: string, server: Server, id: number, reason
   const { settings, mode, toolkit, time } = server;
   const { dataDir, dataLogDir } = settings.values;
   const intent = intentPath(settings.values);
-  if (!existsSync(intent)) writeFile(intent, `${time.replace(/[-:.]/g, '')}\n`);
+  if (!existsSync(intent)) writeFile(intent, `${stampOf(time)}\n`);
   const stamp = readText(intent).trim();
   // A leftover marker would let the empty volume vote.
   removeFile(markerPath(dataLogDir));
   removeResyncRequest(settings.values);
-  for (const directory of new Set([dataDir, dataLogDir]))
-    move(`${directory}/version-2`, `${directory}/version-2${suffix}${stamp}`);
+  for (const directory of new Set([dataDir, dataLogDir])) moveAside(`${directory}/version-2`, stamp);
   // The metadata goes with the data that it describes.
-  for (const path of [`${dataDir}/membership`, historyPath(dataDir)]) move(path, `${path}${suffix}${stamp}`);
+  for (const path of [`${dataDir}/membership`, historyPath(dataDir)]) moveAside(path, stamp);
   const history = historyOfLost({ id, zookeeper: null, toolkit, time }, mode !== 'static');
   writeFile(historyPath(dataDir), renderHistory(history));
   removeFile(intent);
   logInfo(program, `data set aside in ${setAsideCopies(settings.values).join(', ')}: ${reason}`);
 }
 
-function move(from: string, to: string): void {
-  if (!existsSync(from) || existsSync(to)) return;
-  attemptWrite(from, () => renameSync(from, to));
-  syncFolder(dirname(from));
+export function stampOf(time: string): string {
+  return time.replace(/[-:.]/g, '');
+}
+
+/** Does nothing if the move is already done. @returns the new path */
+export function moveAside(path: string, stamp: string, directory = dirname(path)): string {
+  const target = `${directory}/${basename(path)}${suffix}${stamp}`;
+  if (existsSync(path) && !existsSync(target))
+    attemptWrite(path, () => {
+      renameSync(path, target);
+      syncFolder(dirname(path));
+    });
+  return target;
 }
 
 /** The directories that hold set-aside snapshots and transaction logs. */

@@ -16,6 +16,7 @@ import { generateProblems } from './problems/generate.ts';
 import { localProblems } from './problems/local.ts';
 import { membershipProblems } from './problems/membership.ts';
 import { probeProblems } from './problems/probe.ts';
+import { repairProblems } from './problems/repair.ts';
 import { settingsProblems } from './problems/settings.ts';
 import { startupProblems } from './problems/startup.ts';
 import { systemProblems } from './problems/system.ts';
@@ -29,6 +30,7 @@ const cases: readonly ProblemCase[] = [
   ...ensembleProblems,
   ...configProblems,
   ...volumeProblems,
+  ...repairProblems,
   ...bootstrapProblems,
   ...membershipProblems,
   ...generateProblems,

@@ -18,13 +18,13 @@ backup
 membership  client-addresses configuration problems kubernetes/stateful-set-size reconfig/failures reconfig/plan stored/check stored/conf-folder stored/lines stored/mode stored/start stored/static-lines
 
 config      *
-volume      contents evidence history marker other-folders rules start state
+volume      contents evidence history marker other-folders repair/problems rules start state
 bootstrap   decide decision outcome rules states transport/hello
 
 dialects    *
 tls         certificate flaws judge paths usages
 
-zookeeper   class-archive key-values known-keys last-write properties requirements server-reply tls-support version
+zookeeper   class-archive data/zxid key-values known-keys last-write properties requirements server-reply tls-support version
 
 ensemble    *
 

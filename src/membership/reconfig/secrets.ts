@@ -47,7 +47,14 @@ const flagsPath = (settings: OfServer) => `${secretsFolder(settings)}/flags`;
 
 /** The flags with which the server was started: a preStop hook, or a command in its container, has its variables alone. */
 export function writeStartFlags(settings: OfServer, flags: readonly string[]): void {
-  writeFile(flagsPath(settings), JSON.stringify(flags), { isDurable: false, mode: 0o600 });
+  const path = flagsPath(settings);
+  if (flags.length === 0 && !existsSync(path)) return;
+  try {
+    makeFolder(secretsFolder(settings), undefined);
+    writeFile(path, JSON.stringify(flags), { isDurable: false, mode: 0o600 });
+  } catch {
+    // The directory of a user-supplied zoo.cfg may be read-only. The commands then need the flags again.
+  }
 }
 
 export function readStartFlags(settings: OfServer): readonly string[] {

@@ -1,11 +1,9 @@
 // zk-member resync: records a request to set this volume's data aside. The next startup checks again and does it.
-import { decideResync } from '../../bootstrap/rules/resync.ts';
 import { OperationalError, status } from '../../problem.ts';
 import { logInfo } from '../../system/log.ts';
-import { hasData } from '../../volume/contents.ts';
-import { removeResyncRequest, writeResyncRequest } from '../../volume/set-aside.ts';
-import { localObstacle, peerObstacle } from '../repair.ts';
-import { surveyNow } from '../survey.ts';
+import { readResyncRequest, removeResyncRequest, writeResyncRequest } from '../../volume/set-aside.ts';
+import { stateOf } from '../../volume/state.ts';
+import { checkResyncRequest } from '../resync.ts';
 import { becomeServerUser, type RequestCommand, restartAdvice } from './request.ts';
 
 export const resync: RequestCommand = {
@@ -31,21 +29,18 @@ export const resync: RequestCommand = {
     const { values } = facts.settings;
     const log = (text: string) => logInfo(own.program, text);
     if (options.has('cancel')) {
-      removeResyncRequest(values);
-      log('no resync is requested any more');
+      becomeServerUser(facts);
+      const isRequested = readResyncRequest(values) !== undefined;
+      if (isRequested) removeResyncRequest(values);
+      log(isRequested ? 'resync request withdrawn' : 'no resync is requested');
       return status.done;
     }
-    if (!hasData(facts.volume) && facts.volume.history === undefined) {
+    if (stateOf(facts.volume).content === 'empty' && !facts.volume.history && facts.unreadable.length === 0) {
       log(`${values.dataDir} is empty; the server copies the data when the ensemble is serving`);
       return status.done;
     }
     const request = { ensemble: options.get('ensemble'), force: options.has('force') };
-    const { self, peers } = await surveyNow(facts, ensemble, network);
-    const decision = decideResync(self, peers, request);
-    // If this server is the leader, the others elect a new one when it restarts.
-    const refusal =
-      localObstacle(facts, ensemble, request) ??
-      (decision.kind === 'electing' ? undefined : peerObstacle(facts, decision));
+    const refusal = await checkResyncRequest(facts, ensemble, request, network);
     if (refusal) throw new OperationalError(status.configuration, refusal);
     becomeServerUser(facts);
     writeResyncRequest(values, request);

@@ -1,12 +1,13 @@
-// The files of ZooKeeper on a volume: with them the server would not start, or without acknowledged writes.
+// Rules for ZooKeeper's data files: missing or misplaced ones stop the server, or silently lose acknowledged writes.
 import type { Problem } from '../../problem.ts';
-import { type Settings, spelling } from '../../settings/resolve.ts';
+import { spelling } from '../../settings/resolve.ts';
 import { removal } from '../../settings/row.ts';
 import { table } from '../../settings/table.ts';
 import { isAtLeast } from '../../zookeeper/version.ts';
 import type { Unreadable } from '../contents.ts';
+import { corruptionFix } from '../repair/problems.ts';
 import { replaysFromBeginning } from '../state.ts';
-import type { VolumeFacts } from './rule.ts';
+import { isStandalone, type VolumeFacts } from './rule.ts';
 
 /**
  * The problems of a volume that could not be read as a whole.
@@ -20,10 +21,10 @@ export function unreadableProblems(
     id: 'volume-unreadable',
     severity: 'error',
     subject: path,
-    message: `${path} cannot be read (${code}); what cannot be read must not count as empty`,
+    message: `${path} cannot be read (${code}), and must not be treated as empty`,
     fix:
       code === 'EACCES'
-        ? `make ${path} readable for ${uid === undefined ? 'this user' : `uid ${uid}`}: fsGroup in the securityContext of the pod, or chown`
+        ? `make ${path} readable for ${uid === undefined ? 'this user' : `uid ${uid}`}: set fsGroup in the pod's securityContext, or use chown`
         : `check the volume and what is mounted at ${path}`,
   }));
 }
@@ -36,8 +37,8 @@ export function checkRestore({ volume, settings }: VolumeFacts): Problem | undef
     id: 'restore-not-finished',
     severity: 'error',
     subject,
-    message: `${subject} has a backup that is not in service yet`,
-    fix: 'start the server again with zk-entrypoint, which finishes the restore, or run zk-restore',
+    message: `${subject} has a pending restore`,
+    fix: 'restart the server with zk-entrypoint, which completes the restore, or run zk-restore',
   };
 }
 
@@ -53,12 +54,12 @@ export function checkMisplaced({ volume, settings }: VolumeFacts): Problem | und
     severity: 'error',
     subject,
     message: `${subject} has ${volume.misplaced}, but ZooKeeper looks for them in ${there}/version-2: it would not start, or start without them`,
-    fix: `set ${table.dataLogDir.env}=${dataDir} if this volume has kept both in one folder; otherwise move ${isLogs ? 'log.*' : 'snapshot.*'} to ${there}/version-2`,
+    fix: `set ${table.dataLogDir.env}=${dataDir} if this volume keeps both in one directory; otherwise move ${isLogs ? 'log.*' : 'snapshot.*'} to ${there}/version-2`,
   };
 }
 
 /** A server whose transaction logs are lost starts from its last snapshot, without the writes since then. */
-export function checkTransactionLogs({ volume, settings }: VolumeFacts): Problem | undefined {
+export function checkTransactionLogs({ volume, ensemble, settings }: VolumeFacts): Problem | undefined {
   if (!volume.lacksLogFolder || volume.misplaced) return undefined;
   const { dataDir, dataLogDir } = settings.values;
   const subject = `${dataLogDir}/version-2`;
@@ -67,7 +68,7 @@ export function checkTransactionLogs({ volume, settings }: VolumeFacts): Problem
     severity: 'error',
     subject,
     message: `${subject} does not exist, but ${dataDir}/version-2 has snapshots; the server would silently lose the writes that it has acknowledged since its last snapshot`,
-    fix: `attach the volume that has the transaction logs, or set ${table.dataLogDir.env} to their folder; if they are lost and the other servers serve, move ${dataDir}/version-2 away, and the server copies the data from them; creating ${subject} accepts the loss of every write since the last snapshot`,
+    fix: `attach the volume that has the transaction logs, or set ${table.dataLogDir.env} to their directory; if they are lost, ${corruptionFix(isStandalone(ensemble, settings))}; creating ${subject} accepts the loss of every write since the last snapshot`,
   };
 }
 
@@ -84,7 +85,7 @@ export function checkSnapshotTrust({ volume, settings }: VolumeFacts): Problem |
 }
 
 /** The server passes over a snapshot that is damaged, and replays its logs from the one before. */
-export function checkTornSnapshot({ volume, settings }: VolumeFacts): Problem | undefined {
+export function checkTornSnapshot({ volume, ensemble, settings }: VolumeFacts): Problem | undefined {
   if (!volume.hasSnapshots || volume.isReplayWhole !== false) return undefined;
   const { dataDir } = settings.values;
   const subject = `${dataDir}/version-2`;
@@ -92,18 +93,18 @@ export function checkTornSnapshot({ volume, settings }: VolumeFacts): Problem | 
     id: 'snapshot-torn',
     severity: 'error',
     subject,
-    message: `${subject} has ${volume.tornSnapshots.join(' and ')}, which is damaged, and the transaction logs do not lead there from the snapshot before it; the server would silently start without the writes between`,
-    fix: `restore the volume; or, if the other servers serve, move ${versionFolders(settings)} away, and the server copies the data from them`,
+    message: `${subject} has a corrupt snapshot (${volume.tornSnapshots.join(', ')}), and the transaction logs do not cover the writes since the previous one; the server would silently start without them`,
+    fix: corruptionFix(isStandalone(ensemble, settings)),
   };
 }
 
 /** Transaction logs without a whole snapshot. */
-export function checkOrphanedLogs({ volume, settings, version }: VolumeFacts): Problem | undefined {
+export function checkOrphanedLogs({ volume, ensemble, settings, version }: VolumeFacts): Problem | undefined {
   if (volume.hasSnapshots || !volume.hasTransactionLogs || settings.values.snapshotTrustEmpty)
     return undefined;
   const subject = `${settings.values.dataDir}/version-2`;
   const torn = volume.tornSnapshots.join(' and ');
-  const lacks = torn === '' ? 'has no snapshot' : `has no whole snapshot, because ${torn} is damaged`;
+  const lacks = torn === '' ? 'has no snapshot' : `has no valid snapshot (corrupt: ${torn})`;
   // Before 3.5.3 the server starts from logs alone; from 3.5.6 on only when the configuration allows it.
   const isStrict = version !== undefined && isAtLeast(version, '3.5.3');
   const mayAllow = version === undefined || isAtLeast(version, '3.5.6');
@@ -112,7 +113,7 @@ export function checkOrphanedLogs({ volume, settings, version }: VolumeFacts): P
       id: 'snapshot-not-rebuilt',
       severity: 'error',
       subject,
-      message: `${subject} ${lacks}, and ZooKeeper ${version} cannot start from transaction logs alone, although these have all data`,
+      message: `${subject} ${lacks}, and ZooKeeper ${version} cannot start from transaction logs alone, although they are complete`,
       fix: 'use ZooKeeper 3.5.6 or newer, which builds the data from them',
     };
   }
@@ -130,11 +131,7 @@ export function checkOrphanedLogs({ volume, settings, version }: VolumeFacts): P
     id: 'snapshots-missing',
     severity: 'error',
     subject,
-    message: `${subject} ${lacks}, and the transaction logs do not begin with the first transaction, or have a gap; the server would lose what they lack`,
-    fix: `restore the snapshots; or, if the other servers serve, move ${versionFolders(settings)} away, and the server copies the data from them${mayAllow ? `; ${table.snapshotTrustEmpty.env}=true for one start accepts the loss` : ''}`,
+    message: `${subject} ${lacks}, and the transaction logs are incomplete; ZooKeeper would lose writes, or fail with "No snapshot found, but there are log entries"`,
+    fix: `${corruptionFix(isStandalone(ensemble, settings))}${mayAllow ? `; ${table.snapshotTrustEmpty.env}=true for one start accepts the loss` : ''}`,
   };
-}
-
-function versionFolders({ values: { dataDir, dataLogDir } }: Settings): string {
-  return [...new Set([`${dataDir}/version-2`, `${dataLogDir}/version-2`])].join(' and ');
 }

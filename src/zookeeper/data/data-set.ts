@@ -40,3 +40,9 @@ export function* validSnapshots(data: DataSet): Generator<Snapshot> {
     if (scan.isValid) yield { ...file, ...scan };
   }
 }
+
+/** The logs that the server opens after it has loaded the snapshot with this zxid. */
+export function logsFrom(logs: readonly DataFile[], snapshotZxid: bigint): readonly DataFile[] {
+  const first = logs.findLastIndex(({ zxid }) => zxid <= snapshotZxid);
+  return logs.slice(Math.max(0, first));
+}

@@ -48,7 +48,8 @@ export type Depth = 'quick' | 'full';
 /** @param endOffset the file offset after the record */
 export type VisitTransaction = (transaction: Transaction, endOffset: number) => void;
 
-const fileHeader = Buffer.concat([Buffer.from('ZKLG\0\0\0\x02')], 16);
+export const logHeaderBytes = 16;
+const fileHeader = Buffer.concat([Buffer.from('ZKLG\0\0\0\x02')], logHeaderBytes);
 /** The checksum and the length, before the transaction. */
 const prefixBytes = 12;
 const endOfRecord = 0x42;

@@ -1,6 +1,13 @@
 // Which state would the server load from a set of data files, and is anything missing? Follows FileTxnSnapLog.restore:
 // the newest valid snapshot, then the logs from there on.
-import { type DataFile, type DataSet, type Log, type Snapshot, validSnapshots } from './data-set.ts';
+import {
+  type DataFile,
+  type DataSet,
+  type Log,
+  logsFrom,
+  type Snapshot,
+  validSnapshots,
+} from './data-set.ts';
 import type { LogFault, Run } from './log.ts';
 import type { SnapshotScan } from './snapshot.ts';
 import { counterOf, epochOf, zxidOf, zxidText } from './zxid.ts';
@@ -42,11 +49,7 @@ export function replayFrom(
   recordLimit = Number.POSITIVE_INFINITY,
 ): DataState {
   const start = snapshot?.zxid ?? 0n;
-  const firstLog = Math.max(
-    0,
-    data.logs.findLastIndex(({ zxid }) => zxid <= start),
-  );
-  const logs = data.logs.slice(firstLog).map((file) => ({ ...file, ...data.readLog(file) }));
+  const logs = logsFrom(data.logs, start).map((file) => ({ ...file, ...data.readLog(file) }));
   const skipped = data.snapshots
     .filter(({ zxid }) => !snapshot || zxid > start)
     .map((file) => ({ ...file, ...data.readSnapshot(file) }));

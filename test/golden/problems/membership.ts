@@ -16,7 +16,7 @@ import {
   waitingForMembers,
 } from '../../../src/membership/problems.ts';
 import { checkMembers } from '../../../src/membership/stored/check.ts';
-import { peerObstacle } from '../../../src/startup/repair.ts';
+import { peerObstacle } from '../../../src/startup/resync.ts';
 import { factsOf, hostOf, settingsOf } from '../../support/process/settings.ts';
 import type { ProblemCase } from './case.ts';
 

@@ -82,7 +82,7 @@ export async function fakeMember({
   return Object.assign(server, { changes });
 }
 
-function srvrReply(zxid: bigint): string {
+export function srvrReply(zxid: bigint): string {
   return [
     'Zookeeper version: 3.9.5-0, built on 2026-01-01 00:00 UTC',
     'Latency min/avg/max: 0/0.0/0',

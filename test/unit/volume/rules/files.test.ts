@@ -74,9 +74,9 @@ it.each([
     const volume = { ...data, hasSnapshots: false, tornSnapshots: torn };
     const [problem] = check({ ZK_REPLICAS: '1' }, volume, version).problems;
     expect(problem?.fix.includes('ZK_SNAPSHOT_TRUST_EMPTY=true')).toBe(hasSetting);
-    expect(problem?.fix).toContain(`move ${dataDir}/version-2 and ${logDir}/version-2 away`);
+    expect(problem?.fix).toContain('zk-restore');
     expect(problem?.message).toContain(
-      torn.length === 0 ? 'has no snapshot,' : 'because snapshot.9 is damaged',
+      torn.length === 0 ? 'has no snapshot,' : 'corrupt: snapshot.9',
     );
   },
 );

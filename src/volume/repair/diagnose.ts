@@ -1,0 +1,93 @@
+// Finds out whether ZooKeeper can load a volume. Cheap checks only raise a suspicion; the full scan decides. Files that a
+// running server is writing can look corrupt, so the result is valid only under the volume's lock.
+import { closeSync, constants, openSync, readSync, statSync } from 'node:fs';
+import type { Problem } from '../../problem.ts';
+import { type DataFile, type DataSet, logsFrom, validSnapshots } from '../../zookeeper/data/data-set.ts';
+import { openDataSet } from '../../zookeeper/data/files.ts';
+import { logHeaderBytes, logScanner } from '../../zookeeper/data/log.ts';
+import { type DataState, loadState } from '../../zookeeper/data/state.ts';
+import { type Directories, newestFileZxid, type Volume } from '../contents.ts';
+import { hasServedSinceStart } from '../history.ts';
+import type { VolumeState } from '../state.ts';
+import { checkEpochs, readEpoch } from './epochs.ts';
+import { corruptionFix, corruptLogs, loadFailure, logGap, oversizedRecord } from './problems.ts';
+
+export interface DiagnosedServer extends Directories {
+  readonly volume: Volume;
+  readonly state: VolumeState;
+  readonly isStandalone: boolean;
+  readonly recordLimit: number;
+}
+
+/** @throws the file system's error */
+export function diagnose(server: DiagnosedServer): readonly Problem[] {
+  const { dataDir, dataLogDir, state, isStandalone, recordLimit } = server;
+  if (state.content === 'empty') return [];
+  const data = openDataSet(dataDir, dataLogDir);
+  if (hasReachedServing(server, data) && !isSuspect(server, data)) return [];
+
+  const loaded = loadState(data, recordLimit);
+  const hasData = loaded.snapshot !== undefined || loaded.last.zxid > 0n;
+  const fix = corruptionFix(isStandalone);
+  return [
+    corruptSnapshot(loaded, fix),
+    ...corruptLogs(loaded, fix),
+    oversizedRecord(loaded),
+    isStandalone ? undefined : checkEpochs(dataDir, hasData ? BigInt.asIntN(64, loaded.last.zxid) : -1n),
+    logGap(loaded, fix),
+  ].filter((problem) => problem !== undefined);
+}
+
+function hasReachedServing(
+  { volume, state: { history }, isStandalone }: DiagnosedServer,
+  data: DataSet,
+): boolean {
+  if (history === undefined) return false;
+  if (hasServedSinceStart(history, volume.evidence)) return true;
+  // An idle standalone server creates no file, but it rewrites its snapshot after loading the data.
+  const snapshot = isStandalone ? data.snapshots.at(-1) : undefined;
+  return snapshot !== undefined && statSync(snapshot.path).mtimeMs > Date.parse(history.started.time);
+}
+
+function isSuspect({ dataDir, volume, isStandalone, recordLimit }: DiagnosedServer, data: DataSet): boolean {
+  const [snapshot] = validSnapshots(data);
+  if (!snapshot || snapshot.largestRecordBytes > recordLimit) return true;
+  if (!logsFrom(data.logs, snapshot.zxid).every(hasValidHeader)) return true;
+  if (isStandalone) return false;
+  // A log can span epochs, so its name does not show that currentEpoch is up to date.
+  const isSyncComplete = readEpoch(dataDir, 'currentEpoch') === readEpoch(dataDir, 'acceptedEpoch');
+  return !isSyncComplete || checkEpochs(dataDir, newestFileZxid(volume)) !== undefined;
+}
+
+function hasValidHeader({ path }: DataFile): boolean {
+  const scanner = logScanner('quick');
+  scanner.write(readAt(path, 0, logHeaderBytes));
+  return scanner.end().fault === undefined;
+}
+
+/** The server ignores a truncated snapshot, but fails if some look complete and none of them loads. */
+function corruptSnapshot({ snapshot, damage }: DataState, fix: string): Problem | undefined {
+  if (snapshot) return undefined;
+  const found = damage.findLast(({ kind, file }) => kind === 'corrupt-snapshot' && looksComplete(file));
+  const error = 'Not able to find valid snapshots';
+  return found && loadFailure('snapshot-corrupt', found.file.path, found.description, error, fix);
+}
+
+/** SnapStream.isValidSnapshot: the magic number of a compressed file, otherwise the end marker. */
+function looksComplete({ path }: DataFile): boolean {
+  const has = (offset: number, text: string) => readAt(path, offset, text.length).toString('latin1') === text;
+  if (path.endsWith('.gz')) return has(0, '\x1f\x8b');
+  if (path.endsWith('.snappy')) return has(0, '\x82SNAPPY\0');
+  const { size } = statSync(path);
+  return size >= 10 && has(size - 5, '\0\0\0\x01/');
+}
+
+function readAt(path: string, offset: number, length: number): Buffer {
+  const file = openSync(path, constants.O_RDONLY | constants.O_NONBLOCK);
+  try {
+    const bytes = Buffer.alloc(length);
+    return bytes.subarray(0, readSync(file, bytes, 0, length, offset));
+  } finally {
+    closeSync(file);
+  }
+}

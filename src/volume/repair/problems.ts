@@ -1,0 +1,67 @@
+// Turns damage in the data files into problems. Each quotes ZooKeeper's own error, which is what operators search for.
+import type { Problem } from '../../problem.ts';
+import { table } from '../../settings/table.ts';
+import type { Damage, DataState } from '../../zookeeper/data/state.ts';
+
+export const resyncFix = 'copy the data from the other members: zk-member resync';
+
+export function corruptionFix(isStandalone: boolean): string {
+  return isStandalone ? 'restore a backup: zk-restore --replace FILE' : resyncFix;
+}
+
+export function loadFailure(
+  id: Problem['id'],
+  path: string,
+  description: string,
+  serverError: string,
+  fix: string,
+): Problem {
+  const message = `${path} ${description}; ZooKeeper would fail with "Unable to load database on disk" ("${serverError}")`;
+  return { id, severity: 'error', subject: path, message, fix };
+}
+
+/** A `bad-record` is not listed: its checksum is valid, so it may be a transaction type that only the server supports. */
+const logErrors: Readonly<Partial<Record<Damage['kind'], string>>> = {
+  'truncated-header': 'java.io.EOFException',
+  'zero-filled': 'has invalid magic number 0 != 1514884167',
+  'bad-magic': 'has invalid magic number',
+  crc: 'CRC check failed',
+  'bad-length': 'Unreasonable length',
+};
+
+export function corruptLogs({ damage }: DataState, fix: string): readonly Problem[] {
+  return damage.flatMap(({ kind, file, description }) => {
+    const error = logErrors[kind];
+    return error ? loadFailure('transaction-log-corrupt', file.path, description, error, fix) : [];
+  });
+}
+
+export function oversizedRecord({ damage, largestRecordBytes }: DataState): Problem | undefined {
+  const found = damage.find(({ kind }) => kind === 'oversized-record');
+  if (!found) return undefined;
+  const fix = `add -Djute.maxbuffer=${largestRecordBytes} or more to ${table.jvmFlags.env} on every server; the data is not corrupt`;
+  return loadFailure(
+    'record-exceeds-maxbuffer',
+    found.file.path,
+    found.description,
+    'Unreasonable length',
+    fix,
+  );
+}
+
+/** Only if transactions follow the gap. A power failure can cut off the tail, which leaves a consistent tree. */
+export function logGap(
+  { snapshot, damage, last, completeZxid }: DataState,
+  fix: string,
+): Problem | undefined {
+  const gap = damage.find(({ kind }) => kind === 'gap');
+  if (!gap || !snapshot || completeZxid === last.zxid || damage.some(({ stopsServer }) => stopsServer))
+    return undefined;
+  return {
+    id: 'transaction-log-gap',
+    severity: 'warning',
+    subject: gap.file.path,
+    message: `${gap.file.path} ${gap.description}; the data on this server may be incomplete`,
+    fix,
+  };
+}

@@ -1,0 +1,47 @@
+import { emptyVolume } from '../../../src/volume/contents.ts';
+import { findEmptyLog, setEmptyLogAside } from '../../../src/volume/repair/empty-log.ts';
+import { volumeFull } from '../../../src/volume/repair/space.ts';
+import { allCorruptions } from '../../support/process/damage.ts';
+import { flipped } from '../../support/process/data-set.ts';
+import { diagnosisAfter, volumeWithData, withFiles } from '../../support/process/diagnosis.ts';
+import { temporaryFolder } from '../../support/process/run.ts';
+import { settingsOf } from '../../support/process/settings.ts';
+import { snapshotOf } from '../../support/process/snapshot.ts';
+import { logOf } from '../../support/process/transaction-log.ts';
+import type { ProblemCase } from './case.ts';
+
+const standalone = (id: ProblemCase['id'], files: Parameters<typeof withFiles>[0]): ProblemCase => ({
+  id,
+  problems: () => diagnosisAfter(withFiles(files), { isStandalone: true }),
+});
+
+export const repairProblems: readonly ProblemCase[] = [
+  ...allCorruptions.map(([, { id, apply }]) => ({ id, problems: () => diagnosisAfter(apply) })),
+  standalone('transaction-log-gap', { 'log.20000000c': logOf(0x20000000cn) }),
+  standalone('record-exceeds-maxbuffer', { 'snapshot.200000006': snapshotOf('x'.repeat(5000)) }),
+  standalone('snapshot-corrupt', {
+    'snapshot.200000001': null,
+    'snapshot.200000006': flipped(snapshotOf('x'), 60),
+  }),
+  {
+    id: 'transaction-log-empty',
+    problems() {
+      using directories = volumeWithData();
+      withFiles({ 'log.20000000a': '' })(directories);
+      const log = findEmptyLog(directories, emptyVolume);
+      return log ? [setEmptyLogAside(directories, emptyVolume, log, '2026-01-01T00:00:00.000Z')] : [];
+    },
+  },
+  {
+    id: 'volume-full',
+    problems() {
+      using folder = temporaryFolder();
+      const { path } = folder;
+      const directories = { ZK_DATA_DIR: path, ZK_DATA_LOG_DIR: path, ZK_LOG_DIR: path };
+      const space = { directory: path, usedBytes: 2 ** 30, freeBytes: 0, hasInodes: true };
+      return [{}, { ZK_PURGE_INTERVAL: '0' }, { ZK_SNAP_RETAIN_COUNT: '9' }].map((given) =>
+        volumeFull(space, settingsOf({ ...directories, ...given })),
+      );
+    },
+  },
+];

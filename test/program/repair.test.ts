@@ -1,0 +1,343 @@
+// Repair, resync and hold in the built commands, with fake peers and a zkServer.sh that only prints a line.
+import { execFileSync } from 'node:child_process';
+import {
+  appendFileSync,
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
+import { dirname } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { execa } from 'execa';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { type Directories, markerPath } from '../../src/volume/contents.ts';
+import { readVolume } from '../../src/volume/read.ts';
+import { setAsideCopies } from '../../src/volume/set-aside.ts';
+import { stateOf } from '../../src/volume/state.ts';
+import { notServing } from '../../src/zookeeper/server-reply.ts';
+import { corruptions, setAside, writeEpoch } from '../support/process/damage.ts';
+import { settingsOf, writeData } from '../support/process/data-folders.ts';
+import { volumeWithData, withFiles } from '../support/process/diagnosis.ts';
+import { srvrReply } from '../support/process/fake-member.ts';
+import { closedPort, fakeServer } from '../support/process/fake-server.ts';
+import { until } from '../support/process/poll.ts';
+import { printedIds, program, run, withNodeFlags } from '../support/process/run.ts';
+import { snapshotOf } from '../support/process/snapshot.ts';
+import { logOf } from '../support/process/transaction-log.ts';
+
+type Environment = Readonly<Record<string, string | undefined>>;
+
+const auto = { ZK_AUTO_RESYNC: 'true' };
+const hold = { ZK_HOLD_ON_VOLUME_ERROR: 'true' };
+const standalone = { ZK_SERVERS: undefined, ZK_REPLICAS: '1' };
+const started = { status: 0, stdout: 'started' };
+const zeroLog = corruptions['a zero-filled log'].apply;
+const faultInjection = fileURLToPath(new URL('../support/process/fault-injection.ts', import.meta.url));
+
+/** Server 1 of three, with data. A test changes `peers` to change their replies. */
+async function member() {
+  const volume = volumeWithData();
+  onTestFinished(() => volume[Symbol.dispose]());
+  const peers = { modes: ['leader', 'follower'], zxid: 0x200000020n, queries: 0 };
+  const ports = [await closedPort()];
+  const lines = () => ports.map((port, at) => `server.${at + 1}=127.0.0.1:${2888 + at}:${3888 + at};${port}`);
+  const reply = (word: string, mode?: string) => {
+    if (word === 'zkbf') peers.queries += 1;
+    if (mode === undefined) return `${notServing}zk-entrypoint: error[volume-full]: on hold`;
+    if (word === 'srvr') return srvrReply(peers.zxid).replace('leader', mode);
+    return word === 'conf' ? `${lines().join('\n')}\nversion=0` : '';
+  };
+  for (const at of [0, 1]) {
+    const peer = await fakeServer((socket) =>
+      socket.once('data', (chunk) => socket.end(reply(chunk.toString('latin1', 0, 4), peers.modes[at]))),
+    );
+    onTestFinished(async () => peer[Symbol.asyncDispose]());
+    ports.push(peer.port);
+  }
+  const home = `${volume.path}/zookeeper`;
+  for (const name of ['bin', 'lib']) mkdirSync(`${home}/${name}`, { recursive: true });
+  writeFileSync(`${home}/lib/zookeeper-3.9.4.jar`, '');
+  writeFileSync(`${home}/bin/zkServer.sh`, '#!/bin/sh\necho started\n', { mode: 0o755 });
+  const environment = {
+    ...settingsOf(volume),
+    PATH: process.env.PATH,
+    ZK_HOME: home,
+    ZK_CONF_DIR: `${volume.path}/conf`,
+    ZK_LOG_DIR: `${volume.path}/logs`,
+    ZK_CLASS_ARCHIVE: 'off',
+    ZK_MY_ID: '1',
+    ZK_SERVERS: lines().join(' '),
+    ZK_CLIENT_PORT: String(ports[0]),
+    ZK_CLIENT_PORT_ADDRESS: '127.0.0.1',
+  };
+  const command = (name: string, args: readonly string[], given: Environment = {}) =>
+    run(name, args, { ...environment, ...given });
+  return {
+    ...volume,
+    peers,
+    environment,
+    command,
+    start: (given: Environment = {}) => command('zk-entrypoint', [], given),
+    async startHeld(given: Environment = {}, args: readonly string[] = []) {
+      const env = { ...environment, ...hold, ...given };
+      const child = execa(program('zk-entrypoint'), args, { env, extendEnv: false, reject: false });
+      onTestFinished(async () => void (child.kill() && (await child)));
+      let log = '';
+      child.stderr.on('data', (chunk) => {
+        log += chunk;
+      });
+      await until(
+        () => `the hold; log:\n${log}`,
+        async () => log.includes('on hold') && (await command('zk-ok', [])).status === 0,
+        30_000,
+      );
+      return { child, log: () => log };
+    },
+  };
+}
+
+const errorsIn = (log: string) => [...log.matchAll(/error\[([\w-]+)\]/g)].map(([, id]) => id);
+const filesIn = (directory: string) =>
+  readdirSync(directory).map((name) => [name, readFileSync(`${directory}/${name}`, 'hex')]);
+const dataOf = ({ dataDir, dataLogDir }: Directories) =>
+  [dataDir, dataLogDir].map((directory) => filesIn(`${directory}/version-2`));
+
+describe('diagnosis', () => {
+  it('scans the records only after a startup that did not serve, and only at startup', async () => {
+    const server = await member();
+    await server.start();
+    writeEpoch('currentEpoch', '2')(server);
+    corruptions['a CRC error'].apply(server);
+    expect(await server.start()).toMatchObject(started);
+    const { status, stderr } = await server.start();
+    expect([status, errorsIn(stderr)]).toEqual([78, ['transaction-log-corrupt']]);
+    expect(setAside(server)).toEqual([]);
+    expect(await server.command('zk-gen-config', [])).toMatchObject({ status: 0 });
+  });
+
+  it('does not scan after a standalone server has served without a write', async () => {
+    const server = await member();
+    withFiles({ currentEpoch: null, acceptedEpoch: null })(server);
+    await server.start(standalone);
+    withFiles({ 'snapshot.200000006': snapshotOf('new') })(server);
+    corruptions['a CRC error'].apply(server);
+    expect(await server.start(standalone)).toMatchObject(started);
+    expect(await server.start(standalone)).toMatchObject({ status: 78 });
+  });
+
+  it('starts with a warning if a gap cannot be resynced', async () => {
+    const server = await member();
+    withFiles({ 'log.20000000c': logOf(0x20000000cn) })(server);
+    server.peers.modes = [];
+    expect(await server.start(auto)).toMatchObject({
+      ...started,
+      stderr: expect.stringContaining('warning[transaction-log-gap]'),
+    });
+  });
+});
+
+describe('a last log without a transaction', () => {
+  it.each([0, 8, 16])('of %i bytes is set aside, even if a failed startup has recorded it', async (size) => {
+    const server = await member();
+    const before = dataOf(server);
+    withFiles({ 'log.20000000a': Buffer.concat([logOf()], 99) })(server);
+    await server.start();
+    withFiles({ 'log.20000000a': logOf().subarray(0, size) })(server);
+    const outcome = await server.start();
+    expect(outcome, outcome.stderr).toMatchObject(started);
+    expect(printedIds(outcome.stderr)).toContain('transaction-log-empty');
+    expect(setAside(server)).toEqual([expect.stringContaining('/log/log.20000000a.aside-')]);
+    expect(dataOf(server)).toEqual(before);
+  });
+
+  it('is corrupt if the server has loaded it before', async () => {
+    const server = await member();
+    await server.start();
+    withFiles({ currentEpoch: '2', 'log.200000005': '' })(server);
+    expect(errorsIn((await server.start()).stderr)).toEqual(['transaction-log-corrupt']);
+  });
+});
+
+describe('automatic resync', () => {
+  type Member = Awaited<ReturnType<typeof member>>;
+  it.each<[string, Environment, (server: Member) => unknown]>([
+    ['a standalone server', standalone, withFiles({ currentEpoch: null, acceptedEpoch: null })],
+    ['lets an empty volume vote', { ZK_VERSION: '3.5.10' }, () => {}],
+    ['no quorum', {}, ({ peers }) => peers.modes.pop()],
+    ['newer transactions', {}, withFiles({ 'log.200000030': Buffer.alloc(99) })],
+    ['already set aside', {}, ({ dataDir }) => mkdirSync(`${dataDir}/version-2.aside-1`)],
+    [
+      'jute.maxbuffer',
+      { ZK_JVM_FLAGS: '-Djute.maxbuffer=1024' },
+      withFiles({ 'snapshot.200000006': snapshotOf('x'.repeat(3000)) }),
+    ],
+    ['myid-differs', {}, ({ dataDir }) => writeFileSync(`${dataDir}/myid`, '2')],
+    ['ZK_TICK_TIME', { ZK_TICK_TIME: 'fast' }, () => {}],
+  ])('moves nothing and reports: %s', async (reason, environment, prepare) => {
+    const server = await member();
+    prepare(server);
+    zeroLog(server);
+    const before = dataOf(server);
+    const outcome = await server.start({ ...auto, ...environment });
+    expect(outcome).toMatchObject({ status: 78, stderr: expect.stringContaining(reason) });
+    expect(dataOf(server)).toEqual(before);
+  });
+
+  it('is repeated once if the server was killed at the end of its sync', async () => {
+    const server = await member();
+    zeroLog(server);
+    await server.start(auto);
+    for (const status of [0, 78]) {
+      withFiles({ 'snapshot.200000020': snapshotOf(), currentEpoch: '-1', acceptedEpoch: '2' })(server);
+      const outcome = await server.start(auto);
+      expect(outcome.status, outcome.stderr).toBe(status);
+    }
+  });
+
+  it('survives a kill at every step', { timeout: 300_000 }, async () => {
+    const server = await member();
+    await server.start();
+    zeroLog(server);
+    writeFileSync(markerPath(server.dataLogDir), '');
+    const before = dataOf(server);
+    const folder = `${server.path}/copy`;
+    const copy = { dataDir: `${folder}/data`, dataLogDir: `${folder}/log` };
+    const environment = { ...server.environment, ...settingsOf(copy), ...auto };
+    const faulty = withNodeFlags('zk-entrypoint', '--import', faultInjection);
+    let killAt = 0;
+    for (let isDone = false; !isDone; ) {
+      killAt += 1;
+      rmSync(folder, { recursive: true, force: true });
+      mkdirSync(folder);
+      execFileSync('cp', ['-a', server.dataDir, server.dataLogDir, folder]);
+      const FAULTS = JSON.stringify({ folder, killAt });
+      const killed = await run('zk-entrypoint', [], { ...environment, FAULTS }, faulty);
+      expect(killed.signal, killed.stderr).toBe('SIGKILL');
+      isDone = killed.stderr.includes('data set aside');
+      const hasMoved = setAside(copy).length > 0;
+      expect(hasMoved && existsSync(markerPath(copy.dataLogDir)), `marker at ${killAt}`).toBe(false);
+
+      const outcome = await server.start({ ...environment, ZK_AUTO_RESYNC: String(!hasMoved) });
+      expect(outcome, `${killAt}: ${outcome.stderr}`).toMatchObject(started);
+      expect(setAsideCopies(copy).map(filesIn)).toEqual(before);
+      const { volume } = readVolume(copy.dataDir, copy.dataLogDir);
+      expect([stateOf(volume).content, volume.marker]).toEqual(['lost', undefined]);
+    }
+    expect(killAt).toBeGreaterThan(20);
+  });
+});
+
+describe('zk-member resync', () => {
+  it('needs a quorum, both now and at startup, and can be withdrawn', async () => {
+    const server = await member();
+    const resync = async (...flags: string[]) =>
+      (await server.command('zk-member', ['resync', ...flags])).status;
+    expect(await resync()).toBe(0);
+    server.peers.modes = [];
+    expect((await server.start()).stderr).toContain('dropping the resync request');
+    expect([await resync(), await resync('--force'), await resync('--cancel')]).toEqual([78, 0, 0]);
+    expect(await server.start()).toMatchObject(started);
+    expect(setAside(server)).toEqual([]);
+  });
+});
+
+describe('the hold', () => {
+  it('is alive and not ready, and the printed command ends it for a server configured by flags', async () => {
+    const server = await member();
+    zeroLog(server);
+    const unset = { ZK_SERVERS: undefined, ZK_DATA_DIR: undefined };
+    const flags = ['--server-list', server.environment.ZK_SERVERS, '--data-dir', server.dataDir];
+    const { child } = await server.startHeld(unset, flags);
+    const probe = await server.command('zk-ok', ['--ready']);
+    expect(probe.status).toBe(1);
+    expect(probe.stdout + probe.stderr).toMatch(/transaction-log-corrupt.*zk-member resync/s);
+    expect(errorsIn((await server.start({ ...auto, ...hold })).stderr)).toEqual(['volume-in-use']);
+    expect(await server.command('zk-member', ['resync'], unset)).toMatchObject({ status: 0 });
+    expect(await child).toMatchObject({ exitCode: 0, stdout: 'started' });
+    expect(setAsideCopies(server).map(dirname)).toEqual([server.dataDir, server.dataLogDir]);
+  });
+
+  it('retries without logging or reading the data again, until a quorum is back', async () => {
+    const server = await member();
+    const logBytes = 8 * 1024 ** 2;
+    withFiles({ 'log.20000000a': Buffer.concat([logOf(0x20000000an)], logBytes), currentEpoch: '1' })(server);
+    const modes = server.peers.modes.splice(0);
+    const { child, log } = await server.startHeld(auto);
+    const bytesRead = () => Number(/rchar: (\d+)/.exec(readFileSync(`/proc/${child.pid}/io`, 'utf8'))?.[1]);
+    const before = { log: log(), bytes: bytesRead(), queries: server.peers.queries };
+    expect(before.bytes).toBeGreaterThan(logBytes);
+    await until('a retry', () => server.peers.queries > before.queries);
+    expect(await server.command('zk-ok', [])).toMatchObject({ status: 0 });
+    expect(bytesRead() - before.bytes).toBeLessThan(logBytes);
+    expect(log()).toBe(before.log);
+    server.peers.modes = modes;
+    expect(await child).toMatchObject({ exitCode: 0, stdout: 'started' });
+  });
+
+  it('is as quiet when the peers cause the refusal, and ends on SIGTERM', async () => {
+    const server = await member();
+    withFiles({ currentEpoch: null, acceptedEpoch: null })(server);
+    server.peers.modes = ['standalone', 'standalone'];
+    const { child, log } = await server.startHeld();
+    const before = { log: log(), queries: server.peers.queries };
+    await until('a retry', () => server.peers.queries > before.queries + 2);
+    await until('liveness', async () => (await server.command('zk-ok', [])).status === 0);
+    expect(log()).toBe(before.log);
+    child.kill();
+    expect(await child).toMatchObject({ exitCode: 143 });
+  });
+
+  it.each([{ ZK_TICK_TIME: 'fast' }, { ZK_SNAPSHOT_TRUST_EMPTY: 'true' }])(
+    'does not apply to %j',
+    async (wrong) => {
+      const server = await member();
+      writeFileSync(`${server.dataDir}/myid`, '2');
+      expect(await server.start({ ...hold, ...wrong })).toMatchObject({ status: 78 });
+    },
+  );
+});
+
+describe.skipIf(process.getuid?.() !== 0)('a full volume, which only root can mount', () => {
+  async function fullMember(ballast: string, files: Parameters<typeof withFiles>[0] = {}) {
+    const server = await member();
+    execFileSync('mount', ['-t', 'tmpfs', '-o', 'size=1m', 'none', server.dataDir]);
+    onTestFinished(() => void execFileSync('umount', ['--lazy', server.dataDir]));
+    writeData(server);
+    withFiles(files)(server);
+    expect(() => appendFileSync(`${server.dataDir}/${ballast}`, Buffer.alloc(2 ** 20))).toThrow('ENOSPC');
+    return server;
+  }
+
+  it('is purged only if purging is enabled', async () => {
+    const newer = { 'snapshot.200000007': snapshotOf(), 'snapshot.200000008': snapshotOf() };
+    const server = await fullMember('version-2/snapshot.200000001', newer);
+    const names = () => dataOf(server).flatMap((files) => files.map(([name]) => name));
+    const before = names();
+    expect(await server.start({ ZK_PURGE_INTERVAL: '0' })).toMatchObject({
+      status: 74,
+      stderr: expect.stringMatching(/volume-full.*used: snapshots 10\d\d\.0 KiB.*ZK_PURGE_INTERVAL=1/s),
+    });
+    expect(names()).toEqual(before);
+    expect(await server.start()).toMatchObject(started);
+    expect(before.filter((name) => !names().includes(name))).toEqual(['snapshot.200000001', 'log.200000002']);
+  });
+
+  it('is held until the file that fills it is removed', async () => {
+    const server = await fullMember('heap.hprof');
+    const { child, log } = await server.startHeld();
+    expect(log()).toContain(`used: ${server.dataDir}/heap.hprof`);
+    rmSync(`${server.dataDir}/heap.hprof`);
+    expect(await child).toMatchObject({ exitCode: 0, stdout: 'started' });
+  });
+
+  it('is not resynced without space for another snapshot', async () => {
+    const server = await fullMember('ballast', { 'snapshot.200000006': snapshotOf('x'.repeat(600_000)) });
+    rmSync(`${server.dataDir}/ballast`);
+    zeroLog(server);
+    expect((await server.start(auto)).stderr).toMatch(/resync-refused.*more than is free/);
+    expect(setAside(server)).toEqual([]);
+  });
+});

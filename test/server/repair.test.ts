@@ -1,0 +1,155 @@
+// Corrupt volumes on real servers, under a writer.
+import { rmSync, writeFileSync } from 'node:fs';
+import { expect, it, onTestFinished } from 'vitest';
+import { readLastWrite } from '../../src/volume/last-write.ts';
+import { create, read, Writer } from '../support/client/clients.ts';
+import { readTree } from '../support/client/tree.ts';
+import { allCorruptions, corruptions, lastLog, setAside } from '../support/process/damage.ts';
+import { writeData } from '../support/process/data-folders.ts';
+import { until } from '../support/process/poll.ts';
+import { run } from '../support/process/run.ts';
+import { type Pod, Pods } from '../support/server/pods.ts';
+
+const settings = { ZK_AUTO_RESYNC: 'true', ZK_TICK_TIME: '500', ZK_INIT_LIMIT: '40', ZK_SYNC_LIMIT: '20' };
+const lastLogged = ({ dataLogDir }: Pod) => readLastWrite(dataLogDir, null)?.zxid;
+
+function writeHalfHeader(pod: Pod): void {
+  const next = BigInt(`0x${lastLogged(pod)}`) + 1n;
+  writeFileSync(`${pod.dataLogDir}/version-2/log.${next.toString(16)}`, 'ZKLG\0\0\0\x02');
+}
+
+async function killWhileLogging(pod: Pod): Promise<void> {
+  const before = lastLogged(pod);
+  await until(`${pod.name} to log a write`, () => lastLogged(pod) !== before);
+  await pod.kill();
+}
+
+async function member(pod: Pod, ...args: readonly string[]): Promise<void> {
+  const { status, stderr } = await run('zk-member', args, pod.environment());
+  expect(status, stderr).toBe(0);
+}
+
+async function expectSameTrees(pods: Pods, writer: Writer): Promise<void> {
+  for (const { address } of pods.all) expect(await writer.missingOn(address)).toEqual([]);
+  const [first, ...others] = await Promise.all(pods.all.map(({ address }) => readTree(address)));
+  expect(others).toEqual([first, first]);
+}
+
+it.each(['static', 'dynamic'])(
+  '%s: one corrupt member heals, and two wait for the operator',
+  { timeout: 600_000 },
+  async (mode) => {
+    await using pods = await Pods.make(3, {
+      ...settings,
+      ZK_MEMBERSHIP: mode,
+      ZK_HOLD_ON_VOLUME_ERROR: 'true',
+    });
+    for (const pod of pods.all) pod.start();
+    const leader = (await pods.untilAllServe()).indexOf('leader');
+    const writer = new Writer(
+      pods.all.map(({ address }) => address),
+      '/writes',
+      50,
+    );
+    writer.start();
+    onTestFinished(() => writer.stop());
+    await writer.untilWritten(5);
+
+    for (const [index, [name, { id, serverError, isHidden, apply }]] of allCorruptions.entries()) {
+      const pod = pods.pod(((leader + index) % 3) + 1);
+      await killWhileLogging(pod);
+      apply(pod);
+      if (isHidden) {
+        pod.start();
+        expect(await pod.untilEnded(), pod.output).toBe(1);
+        expect(pod.output).toContain(serverError);
+      }
+      pod.start();
+      await pods.untilAllServe();
+      expect(pod.output, name).toMatch(new RegExp(`data set aside in .*${id}`));
+      expect((await run('zk-member', ['status'], pod.environment())).stdout).toContain('version-2.aside-');
+      for (const path of setAside(pod)) rmSync(path, { recursive: true });
+    }
+    const [intact, ...corrupt] = pods.all as [Pod, Pod, Pod];
+    await killWhileLogging(intact);
+    writeHalfHeader(intact);
+    intact.start();
+    await pods.untilAllServe();
+    expect(setAside(intact)).toEqual([expect.stringMatching(/log\.\w+\.aside-/)]);
+    await writer.untilWritten(5);
+    await writer.stop();
+    await expectSameTrees(pods, writer);
+
+    await Promise.all(corrupt.map((pod) => pod.kill()));
+    for (const pod of corrupt) {
+      corruptions['a zero-filled log'].apply(pod);
+      pod.start();
+    }
+    for (const pod of corrupt) {
+      await pod.untilPrinted(/resync-refused.*zk-member resync --force.*zk-member recover.*on hold/s);
+      expect(setAside(pod)).toEqual([]);
+    }
+    for (const pod of corrupt) {
+      await member(pod, 'resync', '--force');
+      await pod.untilPrinted(/data set aside.*note\[waiting/s);
+    }
+    await until('the loss of the quorum', async () => (await intact.mode()) === undefined);
+    await member(intact, 'recover');
+    await intact.stop();
+    intact.start();
+    await pods.untilAllServe();
+    await expectSameTrees(pods, writer);
+  },
+);
+
+it('a standalone server starts with the printed jute.maxbuffer, and is never resynced', async () => {
+  await using pods = await Pods.make(1, settings);
+  const pod = pods.pod(1);
+  const withFlag = (flag = '') => ({ ZK_JVM_FLAGS: `${pod.environment().ZK_JVM_FLAGS} ${flag}` });
+  const large = 'x'.repeat(9000);
+  pod.start();
+  await pod.untilServing();
+  await create(pod.address, '/large', large);
+  await pod.kill();
+  for (const status of [1, 78]) {
+    pod.start(withFlag('-Djute.maxbuffer=4096'));
+    expect(await pod.untilEnded(), pod.output).toBe(status);
+    expect(pod.output).toContain('Unreasonable length');
+  }
+  const fixed = withFlag(/fix: add (\S+)/.exec(pod.output)?.[1] ?? 'no fix');
+  writeHalfHeader(pod);
+  pod.start(fixed);
+  await pod.untilServing();
+  expect(await read(pod.address, '/large')).toBe(large);
+  await pod.kill();
+
+  const before = setAside(pod);
+  corruptions['a zero-filled log'].apply(pod);
+  pod.start();
+  expect(await pod.untilEnded()).toBe(78);
+  expect(pod.output).toMatch(/transaction-log-corrupt.*zk-restore/s);
+  expect(setAside(pod)).toEqual(before);
+
+  // The last resort in docs/repair.md.
+  for (const path of [lastLog(pod), `${pod.dataDir}/zk-bootstrap.json`]) rmSync(path);
+  pod.start();
+  await pod.untilServing();
+  expect(await read(pod.address, '/large')).toBe(large);
+});
+
+it.each(allCorruptions.filter(([, { isHidden }]) => !isHidden))(
+  'ZooKeeper fails on %s with the quoted error',
+  async (_name, { apply, serverError }) => {
+    await using pods = await Pods.make(3);
+    const pod = pods.pod(1);
+    writeData(pod);
+    apply(pod);
+    const environment = pod.environment({ ZOOCFGDIR: `${pod.folder}/conf` });
+    await run('zk-gen-config', [], environment);
+    const server = await run('', ['start-foreground'], environment, [
+      `${environment.ZK_HOME}/bin/zkServer.sh`,
+    ]);
+    expect(server.status).toBe(1);
+    expect(server.stdout + server.stderr).toContain(serverError);
+  },
+);

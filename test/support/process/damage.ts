@@ -1,0 +1,67 @@
+// The ways in which volumes get corrupted, with the expected diagnosis and ZooKeeper's own error.
+import { closeSync, openSync, readdirSync, statSync, truncateSync, writeFileSync, writeSync } from 'node:fs';
+import type { ProblemId } from '../../../src/problems/index.ts';
+import { type Directories, type EpochFile, epochPath } from '../../../src/volume/contents.ts';
+import { listDataFiles } from '../../../src/zookeeper/data/files.ts';
+
+interface Corruption {
+  readonly id: ProblemId;
+  readonly serverError: string;
+  /** Only the full scan finds it. */
+  readonly isHidden?: true;
+  apply(directories: Directories): void;
+}
+
+export const writeEpoch = (file: EpochFile, text: string) => (directories: Directories) =>
+  writeFileSync(epochPath(directories.dataDir, file), text);
+
+export function lastLog({ dataLogDir }: Directories): string {
+  return listDataFiles(dataLogDir, 'log').at(-1)?.path ?? 'no log';
+}
+
+export function overwrite(path: string, offset: number, text: string): void {
+  const file = openSync(path, 'r+');
+  writeSync(file, text, offset);
+  closeSync(file);
+}
+
+export const corruptions = {
+  'a stale currentEpoch': {
+    id: 'current-epoch-stale',
+    serverError: 'The current epoch, 0, is older than the last zxid',
+    apply: writeEpoch('currentEpoch', '0'),
+  },
+  'an empty currentEpoch': {
+    id: 'epoch-file-corrupt',
+    serverError: 'Found null in',
+    apply: writeEpoch('currentEpoch', ''),
+  },
+  'a low acceptedEpoch': {
+    id: 'accepted-epoch-stale',
+    serverError: 'The accepted epoch, 0 is less than the current epoch',
+    apply: writeEpoch('acceptedEpoch', '0'),
+  },
+  'a zero-filled log': {
+    id: 'transaction-log-corrupt',
+    serverError: 'has invalid magic number 0 != 1514884167',
+    apply(directories) {
+      const path = lastLog(directories);
+      for (const size of [0, statSync(path).size]) truncateSync(path, size);
+    },
+  },
+  'a CRC error': {
+    id: 'transaction-log-corrupt',
+    serverError: 'CRC check failed',
+    isHidden: true,
+    apply: (directories) => overwrite(lastLog(directories), 30, 'rot'),
+  },
+} as const satisfies Record<string, Corruption>;
+
+export const allCorruptions = Object.entries<Corruption>(corruptions);
+
+/** Everything that was set aside, as paths. */
+export function setAside({ dataDir, dataLogDir }: Directories): readonly string[] {
+  return [dataDir, dataLogDir].flatMap((directory) =>
+    readdirSync(directory).flatMap((name) => (name.includes('.aside-') ? `${directory}/${name}` : [])),
+  );
+}

@@ -1,0 +1,37 @@
+// Diagnoses the volume of data-folders.ts after a change to it.
+import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import type { Directories } from '../../../src/volume/contents.ts';
+import { readVolume } from '../../../src/volume/read.ts';
+import { type DiagnosedServer, diagnose } from '../../../src/volume/repair/diagnose.ts';
+import { stateOf } from '../../../src/volume/state.ts';
+import { writeData } from './data-folders.ts';
+import { temporaryFolder } from './run.ts';
+
+export type Change = (directories: Directories) => void;
+
+/** Writes files to version-2; null removes one. */
+export function withFiles(files: Readonly<Record<string, string | Buffer | null>>): Change {
+  return ({ dataDir, dataLogDir }) => {
+    for (const [name, content] of Object.entries(files)) {
+      const directory = `${name.startsWith('log.') ? dataLogDir : dataDir}/version-2`;
+      mkdirSync(directory, { recursive: true });
+      if (content === null) rmSync(`${directory}/${name}`);
+      else writeFileSync(`${directory}/${name}`, content);
+    }
+  };
+}
+
+export function volumeWithData() {
+  const folder = temporaryFolder();
+  const directories = { ...folder, dataDir: `${folder.path}/data`, dataLogDir: `${folder.path}/log` };
+  writeData(directories);
+  return directories;
+}
+
+export function diagnosisAfter(change: Change, server: Partial<DiagnosedServer> = {}) {
+  using directories = volumeWithData();
+  change(directories);
+  const { volume } = readVolume(directories.dataDir, directories.dataLogDir);
+  const state = stateOf(volume);
+  return diagnose({ ...directories, volume, state, isStandalone: false, recordLimit: 1000, ...server });
+}

@@ -1,0 +1,104 @@
+import { writeFileSync } from 'node:fs';
+import { gzipSync } from 'node:zlib';
+import { describe, expect, it } from 'vitest';
+import { historyPath } from '../../../../src/volume/contents.ts';
+import { allCorruptions } from '../../../support/process/damage.ts';
+import { flipped } from '../../../support/process/data-set.ts';
+import { type Change, diagnosisAfter, withFiles } from '../../../support/process/diagnosis.ts';
+import { snapshotOf } from '../../../support/process/snapshot.ts';
+import { logOf, operations } from '../../../support/process/transaction-log.ts';
+import { historyOf, servers } from '../../../support/process/volume.ts';
+
+type Files = Parameters<typeof withFiles>[0];
+
+const idsAfter = (...args: Parameters<typeof diagnosisAfter>) => diagnosisAfter(...args).map(({ id }) => id);
+const afterServing =
+  (change: Change): Change =>
+  (directories) => {
+    writeFileSync(historyPath(directories.dataDir), historyOf(servers(3)));
+    change(directories);
+  };
+const next = logOf(0x20000000an, 0x20000000bn, 0x20000000cn);
+const intoEpoch3 = { 'log.20000000a': logOf(0x20000000an, 0x300000001n), acceptedEpoch: '3' };
+const noData = {
+  'snapshot.200000001': null,
+  'snapshot.200000006': null,
+  'log.200000002': null,
+  'log.200000005': null,
+};
+
+describe.each(allCorruptions)('%s', (_name, { id, serverError, isHidden, apply }) => {
+  it("is reported with the file and ZooKeeper's error", () => {
+    expect(diagnosisAfter(apply)).toMatchObject([
+      { id, subject: expect.stringContaining('/version-2/'), message: expect.stringContaining(serverError) },
+    ]);
+  });
+
+  it(`is ${isHidden ? 'not searched for' : 'found'} after a startup that served`, () => {
+    expect(idsAfter(afterServing(apply))).toEqual(isHidden ? [] : [id]);
+  });
+});
+
+it.each<[string, Files, string]>([
+  ['a kill before currentEpoch was written', intoEpoch3, 'current-epoch-stale'],
+  ['an empty currentEpoch.tmp', { ...intoEpoch3, 'currentEpoch.tmp': '' }, 'current-epoch-stale'],
+  ['a zero-filled acceptedEpoch', { acceptedEpoch: '\0' }, 'epoch-file-corrupt'],
+  ['an epoch with a space', { currentEpoch: '2 ' }, 'epoch-file-corrupt'],
+  ['a missing acceptedEpoch', { currentEpoch: '3', acceptedEpoch: null }, 'accepted-epoch-stale'],
+  [
+    'half a header before the last log',
+    { 'log.200000005': 'ZKLG', 'log.20000000a': next },
+    'transaction-log-corrupt',
+  ],
+  ['a large znode', { 'snapshot.200000006': snapshotOf('x'.repeat(1001)) }, 'record-exceeds-maxbuffer'],
+  [
+    'a flipped bit in the only snapshot',
+    { ...noData, 'snapshot.200000007': flipped(snapshotOf('x'), 60) },
+    'snapshot-corrupt',
+  ],
+  [
+    'a truncated compressed snapshot',
+    { ...noData, 'snapshot.200000007.gz': gzipSync(snapshotOf()).subarray(0, 20) },
+    'snapshot-corrupt',
+  ],
+])('the cheap checks lead to %s', (_name, files, id) => {
+  expect(idsAfter(afterServing(withFiles(files)))).toEqual([id]);
+});
+
+it.each<[string, Files]>([
+  ['no damage', {}],
+  ['a partial last record', { 'log.20000000a': next.subarray(0, -9) }],
+  ['a partial last record before zeros', { 'log.20000000a': Buffer.concat([next.subarray(0, -9)], 4096) }],
+  ['unsynced pages that were written out of order', { 'log.20000000a': Buffer.from(next).fill(0, 16, 40) }],
+  ['an empty log after an unsynced tail', { 'log.20000000c': Buffer.concat([logOf()], 4096) }],
+  ['a corrupt log that the server does not open', { 'log.200000002': Buffer.alloc(99) }],
+  ['a truncated newest snapshot', { 'snapshot.200000008': 'ZKSN' }],
+  ['an unknown transaction type', { 'log.20000000a': logOf({ zxid: 0x20000000an, type: 99, fields: [] }) }],
+  ['the epochs of a restore', { currentEpoch: '220000000\n', acceptedEpoch: '220000000\n' }],
+  ['the epochs of a recovery', { acceptedEpoch: '65538' }],
+  ['no epoch files', { currentEpoch: null, acceptedEpoch: null }],
+  ['an interrupted update of currentEpoch', { ...intoEpoch3, 'currentEpoch.tmp': '3' }],
+  ['the same in ZooKeeper 3.4', { ...intoEpoch3, updatingEpoch: '' }],
+  ['an interrupted first sync', { ...noData, 'snapshot.200000009': 'ZKSN', currentEpoch: '-1' }],
+  ['a snapshot sync', { 'snapshot.200000020': snapshotOf(), 'log.200000021': logOf(0x200000021n) }],
+])('the full scan accepts %s', (_name, files) => {
+  expect(idsAfter(withFiles(files))).toEqual([]);
+});
+
+it('ignores the epoch files of a standalone server', () => {
+  expect(idsAfter(withFiles({ currentEpoch: '' }), { isStandalone: true })).toEqual([]);
+});
+
+it('only warns about a gap', () => {
+  expect(diagnosisAfter(withFiles({ 'log.20000000c': logOf(0x20000000cn) }))).toMatchObject([
+    { id: 'transaction-log-gap', severity: 'warning' },
+  ]);
+});
+
+it('names a jute.maxbuffer that is large enough', () => {
+  const record = { zxid: 0x20000000an, ...operations.create('/large', 'x'.repeat(5000)) };
+  const change = withFiles({ 'log.20000000a': logOf(record) });
+  const recordLimit = Number(/-Djute\.maxbuffer=(\d+)/.exec(diagnosisAfter(change)[0]?.fix ?? '')?.[1]);
+  expect(recordLimit).toBeGreaterThan(5000);
+  expect(idsAfter(change, { recordLimit })).toEqual([]);
+});

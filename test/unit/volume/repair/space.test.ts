@@ -1,0 +1,21 @@
+import { expect, it } from 'vitest';
+import { purgeableFiles } from '../../../../src/volume/repair/space.ts';
+import { dataSetOf, flipped } from '../../../support/process/data-set.ts';
+import { snapshotOf } from '../../../support/process/snapshot.ts';
+import { logOf } from '../../../support/process/transaction-log.ts';
+
+it.each<[string, number, number[], string[]]>([
+  ['keeps the log that spans the oldest retained snapshot', 3, [], ['snapshot.10', 'snapshot.20', 'log.11']],
+  ['retains at least three snapshots', 1, [], ['snapshot.10', 'snapshot.20', 'log.11']],
+  ['retains as many as configured', 5, [], []],
+  ['does not count a corrupt snapshot', 3, [50], ['snapshot.10']],
+  ['keeps the only valid snapshot and its logs', 3, [20, 30, 40, 50], []],
+  ['removes nothing without a valid snapshot', 3, [10, 20, 30, 40, 50], []],
+])('a purge %s', (_name, retainCount, corrupt, purged) => {
+  const files = [10, 20, 30, 40, 50].flatMap((zxid) => [
+    [`snapshot.${zxid}`, corrupt.includes(zxid) ? flipped(snapshotOf('x'), 60) : snapshotOf('x')],
+    [`log.${zxid + 1}`, logOf()],
+  ]);
+  const data = dataSetOf(Object.fromEntries(files));
+  expect(purgeableFiles(data, retainCount).map(({ name }) => name)).toEqual(purged);
+});
