@@ -154,6 +154,18 @@ groups:
             Every write waits for it on a majority of the servers.
           runbook_url: docs/troubleshooting.md#slow-fsync
 
+      # ZooKeeper does not export initLimit. The threshold is half of the default, 10 ticks of 2 s.
+      - alert: ZooKeeperSlowSnapshots
+        expr: increase(snapshottime_sum[6h]) / increase(snapshottime_count[6h]) / 1000 > 10
+        labels:
+          severity: warning
+        annotations:
+          summary: Snapshots on {{ or $labels.pod $labels.instance }} are slow
+          description: >-
+            A snapshot takes {{ printf "%.0f" $value }} s on average.
+            If that exceeds initLimit, a new leader cannot form a quorum.
+          runbook_url: docs/troubleshooting.md#slow-snapshots
+
       # The process usually ends soon after such an error, so a single scrape that has it is kept for a quarter of an hour.
       - alert: ZooKeeperUnrecoverableError
         expr: |

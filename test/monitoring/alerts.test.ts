@@ -79,6 +79,13 @@ const membersCases = [
   { title: 'replicas of another StatefulSet', series: [replicas(5, 'db')], minutes: 20, firing: {} },
 ];
 
+/** One snapshot every ten minutes. The recorded ensembles are too small for slow ones. */
+const snapshotCases = [
+  { durationMs: 9_000, count: 1, firing: {} },
+  { durationMs: 0, count: 0, firing: {} },
+  { durationMs: 11_000, count: 1, firing: { SlowSnapshots: 1 } },
+];
+
 const firingCounts = (firing: Readonly<Record<string, number>>) =>
   Object.entries(firing).map(([alert, value]) => ({ labels: `{alertname="ZooKeeper${alert}"}`, value }));
 
@@ -191,6 +198,19 @@ test('the metrics of the StatefulSet raise the alert of the members', () =>
     })),
   ));
 
+test('slow snapshots raise an alert', () =>
+  testRules(
+    snapshotCases.map(({ durationMs, count, firing }) => ({
+      interval: '10m',
+      input_series: [
+        { series: 'snapshottime_sum{pod="zk-0"}', values: `0+${durationMs}x6` },
+        { series: 'snapshottime_count{pod="zk-0"}', values: `0+${count}x6` },
+      ],
+      promql_expr_test: [countTest(60, firing)],
+    })),
+    '5m',
+  ));
+
 test('another program, down, with a full heap and many open files, raises no alert', () => {
   const labels = 'job="other",instance="other:8080"';
   const old = `${labels},pool="Tenured Gen"`;
@@ -212,7 +232,9 @@ test('another program, down, with a full heap and many open files, raises no ale
 });
 
 test('every alert fires in one of these cases', () => {
-  const fired = [...cases, ...volumeCases, ...membersCases].flatMap(({ firing }) => Object.keys(firing));
+  const fired = [...cases, ...volumeCases, ...membersCases, ...snapshotCases].flatMap(({ firing }) =>
+    Object.keys(firing),
+  );
   expect([...new Set(fired)].map((alert) => `ZooKeeper${alert}`).sort()).toEqual(
     rules.map(({ alert }) => alert).sort(),
   );
