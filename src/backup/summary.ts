@@ -1,4 +1,5 @@
 // The summary of a backup, for people and for programs. Pure.
+import { sizeText } from '../system/size.ts';
 import type { DataState } from '../zookeeper/data/state.ts';
 import { zxidText } from '../zookeeper/data/zxid.ts';
 import type { Manifest } from './archive/manifest.ts';
@@ -25,12 +26,6 @@ export function summaryText({ host, id, snapshot, last }: Manifest, bytes: numbe
   const from = snapshot ?? 'the first transaction';
   const made = last.time === null ? '' : ` of ${last.time}`;
   return `${sizeText(bytes)} of ${server}, from ${from} to zxid ${last.zxid}${made}`;
-}
-
-export function sizeText(bytes: number): string {
-  const units = ['bytes', 'KiB', 'MiB', 'GiB', 'TiB'];
-  const unit = Math.min(Math.floor(Math.log2(Math.max(1, bytes)) / 10), units.length - 1);
-  return `${unit === 0 ? bytes : (bytes / 1024 ** unit).toFixed(1)} ${units[unit]}`;
 }
 
 export function ageText(ms: number): string {

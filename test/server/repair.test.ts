@@ -13,6 +13,12 @@ import { type Pod, Pods } from '../support/server/pods.ts';
 const settings = { ZK_AUTO_RESYNC: 'true', ZK_TICK_TIME: '500', ZK_INIT_LIMIT: '40', ZK_SYNC_LIMIT: '20' };
 const lastLogged = ({ dataLogDir }: Pod) => readLastWrite(dataLogDir, null)?.zxid;
 
+/** The modes share the cases, unless the full matrix is requested. */
+function corruptionsFor(mode: string): typeof allCorruptions {
+  if (process.env.ZK_TEST_RELEASES === 'all') return allCorruptions;
+  return allCorruptions.filter((_, index) => index % 2 === (mode === 'static' ? 0 : 1));
+}
+
 function writeHalfHeader(pod: Pod): void {
   const next = BigInt(`0x${lastLogged(pod)}`) + 1n;
   writeFileSync(`${pod.dataLogDir}/version-2/log.${next.toString(16)}`, 'ZKLG\0\0\0\x02');
@@ -55,7 +61,7 @@ it.each(['static', 'dynamic'])(
     onTestFinished(() => writer.stop());
     await writer.untilWritten(5);
 
-    for (const [index, [name, { id, serverError, isHidden, apply }]] of allCorruptions.entries()) {
+    for (const [index, [name, { id, serverError, isHidden, apply }]] of corruptionsFor(mode).entries()) {
       const pod = pods.pod(((leader + index) % 3) + 1);
       await killWhileLogging(pod);
       apply(pod);

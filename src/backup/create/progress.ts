@@ -1,7 +1,7 @@
 // How far a program has come: on a terminal a line that is written over again, in a log of JSON an entry now and then.
 import { logFormat, logInfo } from '../../system/log.ts';
+import { sizeText } from '../../system/size.ts';
 import { writeStderr } from '../../system/streams.ts';
-import { sizeText } from '../summary.ts';
 import type { Write } from './write.ts';
 
 const lineEveryMs = 200;

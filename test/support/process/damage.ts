@@ -19,7 +19,7 @@ export function lastLog({ dataLogDir }: Directories): string {
   return listDataFiles(dataLogDir, 'log').at(-1)?.path ?? 'no log';
 }
 
-export function overwrite(path: string, offset: number, text: string): void {
+function overwrite(path: string, offset: number, text: string): void {
   const file = openSync(path, 'r+');
   writeSync(file, text, offset);
   closeSync(file);
