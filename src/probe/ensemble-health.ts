@@ -2,10 +2,11 @@
 
 import { distinctEnsembles } from '../ensemble/lineage.ts';
 import { failuresUntilStop, groupsOf, majorityOf } from '../ensemble/quorum.ts';
-import { isVoter, type MemberState, modeOf, nameOf, transactionOf } from './member-state.ts';
+import { isVoter, type MemberState, modeOf, monitored, nameOf, transactionOf } from './member-state.ts';
 
 /**
- * ok: every voter serves. degraded: a leader serves with a quorum, and a voter does not.
+ * ok: every voter serves, or is running where it cannot be queried.
+ * degraded: a leader serves with a quorum, and a voter does not.
  * down: no quorum serves, or the servers are not one ensemble.
  */
 export type EnsembleCondition = 'ok' | 'degraded' | 'down';
@@ -61,6 +62,10 @@ export function judgeEnsemble(states: readonly MemberState[], hasGroups: boolean
   if (rivals.length > 1)
     return conclude('down', `${namesOf(rivals)} lead at once: these servers are not one ensemble`);
 
+  const partial = judgePartly(voters, leader);
+  if (partial)
+    return { ...conclude(partial.condition, partial.text), leader: partial.leader, serving: partial.serving };
+
   const need = `a quorum needs ${needed} of ${hasGroups ? `${groups} groups` : voters.length}`;
   const details = [
     ...voters.flatMap((state) => explainUseless(state, leader)),
@@ -78,6 +83,27 @@ export function judgeEnsemble(states: readonly MemberState[], hasGroups: boolean
   if (serving.length === voters.length) return conclude('ok', `${count}, ${nameOf(leader)} leads${details}`);
   const more = failures === 1 ? 'one more failure stops' : `${failures} more failures stop`;
   return conclude('degraded', `${count}: ${more} writes${details}`);
+}
+
+/** For an ensemble with voters that are running but cannot be queried. Undefined without such voters or without a quorum. */
+function judgePartly(voters: readonly MemberState[], queriedLeader: MemberState | undefined) {
+  const unqueried = voters.filter(({ presence }) => presence !== undefined);
+  const leader = queriedLeader ?? unqueried.find(({ presence }) => presence === 'leader');
+  if (!leader || unqueried.length === 0) return undefined;
+  const confirmed = voters.filter(
+    (state) => state === leader || (modeOf(state) === 'follower' && state.synced.reason !== 'not-synced'),
+  );
+  const running = [...new Set([...confirmed, ...unqueried])];
+  const membersOf = (states: readonly MemberState[]) => states.map(({ member }) => member);
+  if (failuresUntilStop(membersOf(voters), membersOf(running)) === 0) return undefined;
+  const followers = monitored(leader, 'zk_synced_followers');
+  const count = Math.min(running.length, (followers ?? Infinity) + 1);
+  return {
+    condition: count === voters.length ? 'ok' : 'degraded',
+    text: `${count} of ${voters.length} ${followers === undefined ? 'are running' : 'serve'}, ${nameOf(leader)} leads; not queried (client port unknown): ${namesOf(unqueried)}`,
+    leader,
+    serving: followers === undefined ? confirmed.length : count,
+  } as const;
 }
 
 /** The leader of the newest epoch; none when a voter has seen a newer one. */

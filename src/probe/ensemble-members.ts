@@ -2,7 +2,8 @@
 
 import { addressText } from '../ensemble/server-lines.ts';
 import { type Problem, quote } from '../problem.ts';
-import { serverIdOf } from '../settings/server-line.ts';
+import { type ClientEndpoint, parseServerLine, serverIdOf } from '../settings/server-line.ts';
+import type { QuorumAddress } from '../zookeeper/quorum-ports.ts';
 import { portOf } from './client-port.ts';
 import type { Target } from './targets.ts';
 
@@ -14,6 +15,8 @@ export interface EnsembleMember {
   readonly target: Target;
   /** Unknown for a host of the command line until it replies. */
   readonly role: 'participant' | 'observer' | undefined;
+  /** Set if the target's port is only assumed to equal this server's. `isShared`: another member has the same host. */
+  readonly assumed?: { readonly quorum: QuorumAddress; readonly isShared: boolean };
   readonly group: number;
   readonly weight: number;
 }
@@ -44,6 +47,7 @@ export function membersFromConfiguration(
   configuration: ReadonlyMap<string, string>,
   isTls: boolean,
   ownId: number | undefined,
+  listedPorts: ReadonlyMap<number, number> = new Map(),
 ): ProbedEnsemble | readonly Problem[] {
   const common = commonPort(configuration, isTls || isPlainPortAlone(configuration));
   const ownAddress = specificAddress(
@@ -51,11 +55,12 @@ export function membersFromConfiguration(
   );
   const problems: Problem[] = [];
   const members: EnsembleMember[] = [];
+  const hosts = [...configuration.values()].map((value) => parseServerLine(value.trim())?.host);
   const keys = new Map<string, string>();
   for (const [key, value] of configuration) {
-    const id = Number(serverIdOf(key));
-    if (Number.isNaN(id)) continue;
-    const line = readServerLine(value);
+    const id = serverIdOf(key);
+    if (id === undefined) continue;
+    const line = readServerLine(value, id === ownId ? undefined : listedPorts.get(id));
     if (!line) {
       problems.push(invalidServerLine(key, value));
       continue;
@@ -68,7 +73,8 @@ export function membersFromConfiguration(
     const port = own ? { port: own.port, isTls: isTls || own === secure } : common;
     const place = addressText({ host: address ?? host, port: port.port });
     const other = keys.get(place);
-    if (other !== undefined) problems.push(sharedAddress(key, other, place));
+    // Where this server is known, its reply and the other members' quorum ports are enough.
+    if (other !== undefined && (own || ownId === undefined)) problems.push(sharedAddress(key, other, place));
     keys.set(place, key);
     const target = {
       host: address ?? (id === ownId ? ownAddress : host),
@@ -77,7 +83,17 @@ export function membersFromConfiguration(
       isTls: port.isTls,
       certificateName: host,
     };
-    members.push({ id, name: host, target, role, group: 0, weight: 1 });
+    const isAssumed = !own && ownId !== undefined && id !== ownId;
+    const isShared = hosts.indexOf(host) !== hosts.lastIndexOf(host);
+    members.push({
+      id,
+      name: host,
+      target,
+      role,
+      group: 0,
+      weight: 1,
+      ...(isAssumed && { assumed: { quorum: line, isShared } }),
+    });
   }
   if (problems.length > 0) return problems;
   if (members.length > 0) return withGroups(withNames(members), configuration);
@@ -85,37 +101,14 @@ export function membersFromConfiguration(
   return membersFromTargets([{ host: ownAddress, port, isDefaultPort: false, isTls: isSecure }]);
 }
 
-/** HOST:PORT:PORT[:ROLE][|further addresses], before the ports for clients. */
-const serverPattern = /^(?:\[([^\]]+)\]|([^\s:;|[\]]+)):\d+:\d+(:observer)?(?:[:|].*)?$/i;
-
-/** [ADDRESS:]PORT */
-const clientPattern = /^(?:(?:\[([^\]]+)\]|([^:]+)):)?(\d{1,5})$/;
-
-interface ClientAddress {
-  readonly address: string | undefined;
-  readonly port: number;
-}
-
-/** SERVER[;PLAIN][;SECURE], of which PLAIN may be empty: the port with TLS is there from ZooKeeper 3.10 on. */
-function readServerLine(text: string) {
-  const [server = '', plain = '', secure = '', ...rest] = text.trim().split(';');
-  const [, bracketed, bare, observer] = serverPattern.exec(server) ?? [];
-  const host = bracketed ?? bare;
-  const ports = [plain, secure].map(readClientAddress);
-  if (host === undefined || rest.length > 0 || ports.includes('invalid')) return undefined;
-  const [plainAddress, secureAddress] = ports as (ClientAddress | undefined)[];
-  return {
-    host,
-    role: observer ? ('observer' as const) : ('participant' as const),
-    plain: plainAddress,
-    secure: secureAddress,
-  };
-}
-
-function readClientAddress(text: string): ClientAddress | undefined | 'invalid' {
-  if (text === '') return undefined;
-  const [, bracketed, bare, port] = clientPattern.exec(text) ?? [];
-  return port === undefined ? 'invalid' : { address: specificAddress(bracketed ?? bare), port: Number(port) };
+/** Wildcard client addresses become undefined. */
+function readServerLine(text: string, listedPort: number | undefined) {
+  const line = parseServerLine(text.trim());
+  if (!line) return undefined;
+  const specific = (endpoint: ClientEndpoint | undefined) =>
+    endpoint && { ...endpoint, address: specificAddress(endpoint.address) };
+  const listed = listedPort === undefined ? undefined : { address: undefined, port: listedPort };
+  return { ...line, plain: specific(line.client) ?? listed, secure: specific(line.secureClient) };
 }
 
 /** Whether the plain port is for each server's own host, beside a port with TLS for everybody. */
@@ -125,7 +118,7 @@ function isPlainPortAlone(configuration: ReadonlyMap<string, string>): boolean {
 }
 
 /** The same in the line of a server, as dynamic membership has it. */
-function isForItself({ host, plain }: { readonly host: string; readonly plain: ClientAddress | undefined }) {
+function isForItself({ host, plain }: { readonly host: string; readonly plain: ClientEndpoint | undefined }) {
   return isLoopback(plain?.address) && !isLoopback(host);
 }
 
@@ -156,7 +149,11 @@ function withNames(members: readonly EnsembleMember[]): readonly EnsembleMember[
   const names = [labels, hosts].find((each) => new Set(each).size === each.length);
   return members.map((member, index) => ({
     ...member,
-    name: names?.[index] ?? addressText({ host: hosts[index] ?? '', port: member.target.port }),
+    name:
+      names?.[index] ??
+      (member.assumed
+        ? `server.${member.id}`
+        : addressText({ host: hosts[index] ?? '', port: member.target.port })),
   }));
 }
 

@@ -24,6 +24,7 @@ import {
   judgeSynced,
 } from './ensemble-health.ts';
 import { type EnsembleMember, membersFromConfiguration, type ProbedEnsemble } from './ensemble-members.ts';
+import { listedClientPorts, verifyAssumedPort } from './ensemble-ports.ts';
 import { changeLines, ensembleReport, ensembleTable, type Poll, rateText } from './ensemble-view.ts';
 import { type MemberState, missingMetrics } from './member-state.ts';
 import { now, pause } from './process.ts';
@@ -63,7 +64,12 @@ export function readEnsemble(
     const ownId = readOwnId(configuration.get('dataDir'));
     // With dynamic membership the server lines are in a separate file.
     file = configuration.get('dynamicConfigFile') ?? file;
-    return membersFromConfiguration(withDynamicEntries(configuration, readEntries(file)), isTls, ownId);
+    return membersFromConfiguration(
+      withDynamicEntries(configuration, readEntries(file)),
+      isTls,
+      ownId,
+      listedClientPorts(environment),
+    );
   } catch (error) {
     return [
       {
@@ -124,7 +130,7 @@ export async function probeEnsemble(question: EnsembleQuestion): Promise<number>
   for (let attempts = 1; ; attempts += 1) {
     const deadline = (attempts === 1 ? start : now()) + timeoutMs;
     const { members, hasGroups } = findEnsemble();
-    const states = await Promise.all(members.map((member) => askMember(question, member, deadline)));
+    const states = await askMembers(question, { members, hasGroups }, deadline);
     const health = judgeEnsemble(states, hasGroups);
     // A question to the API server, so not at every look.
     if (attempts % 10 === 1) wanted = await question.wanted();
@@ -141,6 +147,20 @@ export async function probeEnsemble(question: EnsembleQuestion): Promise<number>
     }
     await pause(isWatching ? 1000 : 200);
   }
+}
+
+async function askMembers(
+  question: EnsembleQuestion,
+  { members, hasGroups }: ProbedEnsemble,
+  deadline: number,
+): Promise<readonly MemberState[]> {
+  const states = await Promise.all(members.map((member) => askMember(question, member, deadline)));
+  const isConclusive =
+    judgeEnsemble(states, hasGroups).condition === 'ok' && !members.some(({ assumed }) => assumed?.isShared);
+  if (isConclusive) return states;
+  const askConf = async ({ member }: MemberState) =>
+    (await question.ask(member.target, 'conf', deadline)).reply;
+  return Promise.all(states.map((state) => verifyAssumedPort(state, () => askConf(state))));
 }
 
 async function askMember(
@@ -167,11 +187,11 @@ async function askMember(
 
 function answerOf(
   { isSynced, isStrict }: EnsembleQuestion,
-  { condition, text }: EnsembleHealth,
+  { condition, text, serving, voters }: EnsembleHealth,
   states: readonly MemberState[],
 ): Conclusion {
   if (isSynced) return judgeSynced(states);
-  return { isHealthy: condition === 'ok' || (condition === 'degraded' && !isStrict), text };
+  return { isHealthy: condition !== 'down' && (!isStrict || serving >= voters), text };
 }
 
 interface PollResult extends Conclusion {

@@ -1,6 +1,7 @@
 // What one server of an ensemble replied to srvr and mntr, and what follows from it. Pure.
 import type { EnsembleIdentity } from '../ensemble/lineage.ts';
 import type { Problem } from '../problem.ts';
+import type { QuorumPresence } from '../zookeeper/quorum-ports.ts';
 import { readTransactionId, type ServerCounters, type TransactionId } from '../zookeeper/server-reply.ts';
 import type { EnsembleMember } from './ensemble-members.ts';
 import type { Verdict } from './verdict.ts';
@@ -15,6 +16,8 @@ export interface MemberState {
   readonly ready: Verdict;
   /** On mntr: whether it is in sync; the same as `ready` for a server that does not serve. */
   readonly synced: Verdict;
+  /** Set for a server that is running but cannot be queried, because its client port is unknown. */
+  readonly presence?: QuorumPresence | undefined;
   readonly counters: ServerCounters | undefined;
   /** The values of mntr; undefined where it replied with none. */
   readonly monitor: ReadonlyMap<string, string> | undefined;

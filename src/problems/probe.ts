@@ -32,6 +32,13 @@ const reasons = {
       'Another process is listening on the port, the command is not whitelisted, or the TLS handshake or session check failed. The message shows which.',
     fix: 'Add a missing command to 4lw.commands.whitelist (ZK_4LW_COMMANDS_WHITELIST). If TLS failed, check --ca, --cert and --server-name. Otherwise check which program listens on the port: ss -ltnp.',
   },
+  'port-unknown': {
+    severity: 'reason',
+    title: 'The member is running, but its client port is unknown',
+    meaning:
+      "zk-ok --all found its election port open, but the member does not reply on this server's client port number.",
+    fix: 'List the servers with zk-ok --host HOST:PORT,HOST:PORT, or add ;CLIENT_PORT to each entry of ZK_SERVERS.',
+  },
   'not-serving': {
     severity: 'reason',
     title: 'The server is running but is not part of a quorum',

@@ -112,3 +112,9 @@ export function readMonitor(text: string): ReadonlyMap<string, string> | undefin
       }),
   );
 }
+
+/** From a reply to `conf`. */
+export function readServerId(text: string): number | undefined {
+  const id = /^serverId=(\d+)$/m.exec(text)?.[1];
+  return id === undefined ? undefined : Number(id);
+}

@@ -1,8 +1,10 @@
 // Provokes the problems of the probes, and the reasons that zk-ok gives.
+
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { readEnsemble } from '../../../src/probe/ensemble.ts';
 import { membersFromConfiguration } from '../../../src/probe/ensemble-members.ts';
+import { judgePresence } from '../../../src/probe/ensemble-ports.ts';
 import { missingMetrics } from '../../../src/probe/member-state.ts';
 import { readTls } from '../../../src/probe/tls.ts';
 import { judge, type Level } from '../../../src/probe/verdict.ts';
@@ -61,6 +63,10 @@ const lines = (...cases: readonly (readonly [Level, Reply])[]) =>
   cases.map(([level, reply]) => judge({ host: 'zk-0', port: 2181, level }, reply).text);
 
 export const probeReasons: readonly ReasonCase[] = [
+  {
+    id: 'port-unknown',
+    texts: () => [judgePresence({ host: 'zk-1', serverPort: 2888, electionPort: 3888 }, 'leader').text],
+  },
   { id: 'refused', texts: () => lines(['alive', { kind: 'refused' }]) },
   {
     id: 'timeout',

@@ -255,3 +255,18 @@ it.each([
   }));
   expect(judgeEnsemble(states, false).condition).toBe(condition);
 });
+
+it.each([
+  ['follower - -', [undefined, 'leader', 'running'], 'ok', 2],
+  ['follower - -', [undefined, 'leader', undefined], 'degraded', 2],
+  ['leader!zk_synced_followers=2 - -', [undefined, 'running', 'running'], 'ok', 3],
+  ['leader!zk_synced_followers=1 - -', [undefined, 'running', 'running'], 'degraded', 2],
+  ['- - -', [undefined, 'running', 'running'], 'down', 0],
+  ['- - -', [undefined, 'leader', undefined], 'down', 0],
+] as const)(
+  '%s with unknown client ports and the quorum ports %j is %s',
+  (words, found, condition, serving) => {
+    const states = memberStates(words).map((state, index) => ({ ...state, presence: found[index] }));
+    expect(judgeEnsemble(states, false)).toMatchObject({ condition, serving });
+  },
+);

@@ -159,16 +159,26 @@ describe('the members of zoo.cfg', () => {
   );
 });
 
-it.each([
-  ['on one host', 'server.1=127.0.0.1:1:2\nserver.2=127.0.0.1:3:4\nserver.3=127.0.0.1:5:6;2182\n', undefined],
-  [
-    'of which one runs here',
-    'clientPortAddress=127.0.0.1\nserver.1=10.0.0.1:1:2\nserver.2=10.0.0.1:3:4\n',
-    1,
-  ],
-])('members %s cannot share the port of one', (_what, text, ownId) => {
-  const ensemble = membersFromConfiguration(new Map(readProperties(text)), false, ownId);
-  expect(ensemble).toMatchObject([{ id: 'member-address-shared', subject: 'server.2' }]);
+describe('members on one host without client ports', () => {
+  const configuration = new Map(readProperties('server.1=10.0.0.1:1:2\nserver.2=10.0.0.1:3:4\n'));
+
+  it('are rejected if none of them runs here', () => {
+    expect(membersFromConfiguration(configuration, false, undefined)).toMatchObject([
+      { id: 'member-address-shared', subject: 'server.2' },
+    ]);
+  });
+
+  it('are checked on their quorum ports if one runs here', () => {
+    expect(membersFromConfiguration(configuration, false, 1)).toMatchObject({
+      members: [{ id: 1 }, { name: 'server.2', assumed: { isShared: true, quorum: { electionPort: 4 } } }],
+    });
+  });
+
+  it('are queried on the ports of the member list', () => {
+    expect(membersFromConfiguration(configuration, false, 1, new Map([[2, 2182]]))).toMatchObject({
+      members: [{ target: { port: 2181 } }, { target: { port: 2182 } }],
+    });
+  });
 });
 
 it('hosts of the command line are members whose roles are unknown', () => {
