@@ -19,6 +19,8 @@ x-server: &server
   environment:
     ZK_REPLICAS: ${ZK_REPLICAS:-3}
     ZK_MEMBERSHIP: ${ZK_MEMBERSHIP:-static}
+    # A server with corrupt data sets it aside and resyncs, if a quorum is serving without it.
+    ZK_AUTO_RESYNC: ${ZK_AUTO_RESYNC:-true}
   # A container whose configuration is refused restarts, too; `docker compose logs` shows the reason.
   restart: unless-stopped
   mem_limit: ${MEMORY_LIMIT:-1g}

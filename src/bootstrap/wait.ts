@@ -27,7 +27,8 @@ const firstNoteAfterMs = 2_000;
 const noteEveryMs = 10_000;
 
 /** A server and the peers that it queries. */
-export interface Survey extends Pick<ExchangingServer, 'others' | 'members' | 'last' | 'clientPort'> {
+export interface Survey
+  extends Pick<ExchangingServer, 'others' | 'members' | 'last' | 'clientPort' | 'listedAs'> {
   readonly self: Self;
   /** Printed with the reasons for waiting. */
   readonly notes: readonly Problem[];

@@ -29,7 +29,15 @@ export async function verifyAssumedPort(
   const presence = await inspectQuorumPorts(assumed.quorum, ask);
   if (presence === undefined && !isOtherServer) return state;
   const verdict = judgePresence(assumed.quorum, presence);
-  return { ...state, presence, ready: verdict, synced: verdict, counters: undefined, monitor: undefined };
+  return {
+    ...state,
+    presence,
+    identity: undefined,
+    ready: verdict,
+    synced: verdict,
+    counters: undefined,
+    monitor: undefined,
+  };
 }
 
 export function judgePresence(

@@ -46,7 +46,7 @@ export const dialects = {
     title: 'The JAAS file requires a Kafka login module that is not installed',
     meaning: "The Confluent image includes Kafka's jars. This image includes only ZooKeeper's.",
     without: 'the server exits with "No LoginModule found".',
-    fix: 'Replace the class name with org.apache.zookeeper.server.auth.DigestLoginModule in the section that the message names. Keep the options. Clients need no change, because ZooKeeper uses DIGEST-MD5 with either module.',
+    fix: 'Replace the class name with org.apache.zookeeper.server.auth.DigestLoginModule in the section that the message names. Keep the options. If ZooKeeper then rejects DIGEST-MD5 in FIPS mode, add fips-mode=false to ZK_EXTRA_CONFIG.',
   },
   'variable-misleads-server': {
     severity: 'error',

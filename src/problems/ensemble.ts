@@ -84,4 +84,18 @@ export const ensemble = {
     without: "the server uses another member's ID and ports, which disrupts leader election.",
     fix: 'Unset ZK_MY_ID to use the ID from the list, or correct the list on every server.',
   },
+  'listening-on-all-addresses': {
+    severity: 'note',
+    title: 'The quorum and election ports listen on all addresses',
+    meaning:
+      "This server's host in the member list is not a local address, or did not resolve within 10 seconds. This is normal on Docker Swarm, behind NAT, and with one Kubernetes Service per pod.",
+    fix: 'Set ZK_QUORUM_LISTEN_ON_ALL_IPS=true to skip the check, or false to forbid this. If the host should be local, check the server ID and the member list.',
+  },
+  'own-address-not-local': {
+    severity: 'warning',
+    title: 'The server cannot bind to its host in the member list',
+    meaning:
+      'The host is not a local address, or did not resolve within 30 seconds. ZK_QUORUM_LISTEN_ON_ALL_IPS=false, ZK_CLIENT_PORT_ADDRESS or a user-supplied zoo.cfg prevents the fallback to all addresses, so ZooKeeper usually exits with code 14.',
+    fix: 'Correct the member list or the DNS record. If all network interfaces are trusted, set ZK_QUORUM_LISTEN_ON_ALL_IPS=true, or quorumListenOnAllIPs=true in your zoo.cfg.',
+  },
 } as const satisfies ProblemPages;

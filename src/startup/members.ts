@@ -67,7 +67,10 @@ export function resolveMembers(facts: Facts, ensemble: Ensemble, desired?: Wante
     ]),
   };
   const notes = isDynamic && desired ? notesOf(facts, self, desired, others) : [];
-  return { self, others, members, last, clientPort: facts.settings.values.clientPort, notes };
+  const { clientPort, members: list } = facts.settings.values;
+  // Replicas share one client port, and a versioned member list can only be read on a client port.
+  const listedAs = facts.mode === 'static' ? list?.find(({ id }) => id === myId) : undefined;
+  return { self, others, members, last, clientPort, listedAs, notes };
 }
 
 /** The committed member list on the volume, and a newer one that was proposed. */

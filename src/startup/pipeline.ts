@@ -6,6 +6,7 @@ import type { Plan } from '../generate/render.ts';
 import { setDataAside } from '../volume/set-aside.ts';
 import { Hold } from './hold.ts';
 import { resolveMembers } from './members.ts';
+import { withBindableAddress } from './own-address.ts';
 import { repairVolume } from './repair.ts';
 import { surveyAndDecide } from './survey.ts';
 import { checkPeers } from './tls.ts';
@@ -74,7 +75,8 @@ async function runStages(workspace: Workspace, hold: Hold, facts: Facts): Promis
       setDataAside(program, facts, plan.ensemble.myId, 'the ensemble is being replaced with a backup');
       return {};
     default: {
-      const written = writeOutcome(program, facts, plan, decision);
+      const bindable = await withBindableAddress(program, facts, plan.ensemble);
+      const written = writeOutcome(program, bindable, plan, decision);
       await checkPeers(program, written, facts);
       return { plan: written, mode: facts.mode, lockFile: workspace.lockFile };
     }

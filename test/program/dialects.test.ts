@@ -103,9 +103,7 @@ describe('a zoo.cfg of somebody else', () => {
     const { status, stderr } = await run('zk-gen-config', [], environment);
     expect(status).toBe(78);
     expect(printedIds(stderr)).toContain('data-in-other-folder');
-    expect(stderr).toMatch(
-      /\/data\/data contains ZooKeeper data, but \S+\/data \(dataDir in \S+zoo\.cfg/,
-    );
+    expect(stderr).toMatch(/\/data\/data contains ZooKeeper data, but \S+\/data \(dataDir in \S+zoo\.cfg/);
   });
 
   it('is not overwritten where the members are given as settings', async () => {

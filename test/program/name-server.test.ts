@@ -41,7 +41,7 @@ it.each([
   );
   expect(output).toContain('waiting for server 2 (zk-1.zk): ');
   expect(output).toContain(reason);
-  expect(output).toContain('fix: check the name server');
+  expect(output).toContain('fix: check DNS');
   child.kill('SIGTERM');
   expect((await child).exitCode).toBe(143);
 });

@@ -6,7 +6,7 @@ import { problemEntry } from '../../system/log.ts';
 import { strangerNote } from '../problems.ts';
 import type { Candidate, PeerState, PeerStates, Self } from '../states.ts';
 import { type Hello, helloOf, type MemberLists, parseHello } from './hello.ts';
-import type { listen } from './listener.ts';
+import type { Listener, listen } from './listener.ts';
 import { askPeer, type Network, type PeerAddress } from './peer.ts';
 
 const askEveryMs = 500;
@@ -25,6 +25,8 @@ export interface ExchangingServer extends MemberLists {
   readonly others: readonly Member[];
   /** Own client port, and that of members whose entry names none. */
   readonly clientPort: number;
+  /** This server's entry in an explicit static list, whose members may use client ports that the list omits. */
+  readonly listedAs?: Member | undefined;
   readonly address: string | undefined;
   /** @throws {OperationalError} when the volume has another content than at the start */
   verify(): void;
@@ -81,7 +83,9 @@ export async function openExchange(
   };
   const answer = (line: string): string | undefined => {
     const other = parseHello(line);
-    if (!other || other.id === self.id) return undefined;
+    if (!other) return undefined;
+    // On a shared host, a peer's assumed client port is this server's own. The ID in the reply reveals that.
+    if (other.id === self.id) return `${JSON.stringify(helloOf(server, self))}\n`;
     const waker = wakers.get(other.id);
     // A dynamic ensemble may have members that this server has not heard of.
     if (!waker && self.membershipMode !== 'dynamic') {
@@ -114,6 +118,7 @@ export async function openExchange(
   };
 
   const listener = await listen(server.clientPort, server.address, answer);
+  const quorumListener = listenOnQuorumPort(server, (port, address) => listen(port, address, answer));
   // Ends only with the exchange, or with a bug.
   const asking = Promise.all(others.map(keepAsking));
   // Reported by nextAnswer(), which is not called after a decision.
@@ -143,16 +148,33 @@ export async function openExchange(
     },
     async close() {
       isOver = true;
-      await listener.close();
+      await Promise.all([listener.close(), quorumListener.then((open) => open?.close())]);
     },
   };
 }
 
+/** For peers that do not know this server's client port. A failure is not fatal, because most peers do not need it. */
+async function listenOnQuorumPort(
+  { listedAs, address }: ExchangingServer,
+  open: (port: number, address: string | undefined) => Promise<Listener>,
+): Promise<Listener | undefined> {
+  if (listedAs === undefined || listedAs.clientPort !== undefined) return undefined;
+  // The listed host cannot be bound if it is a Service address.
+  return open(listedAs.serverPort, listedAs.host)
+    .catch(() => open(listedAs.serverPort, address))
+    .catch(() => undefined);
+}
+
 export function addressOf(
-  { id, host, clientPort }: Member,
-  server: Pick<ExchangingServer, 'clientPort'>,
+  { id, host, clientPort, serverPort, electionPort }: Member,
+  server: Pick<ExchangingServer, 'clientPort' | 'listedAs' | 'others'>,
 ): PeerAddress {
-  return { id, host, port: clientPort ?? server.clientPort };
+  const address = { id, host, port: clientPort ?? server.clientPort };
+  if (clientPort !== undefined || server.listedAs === undefined) return address;
+  const sharesHost = [server.listedAs, ...server.others].some(
+    (other) => other.id !== id && other.host === host,
+  );
+  return { ...address, fallback: { serverPort, electionPort, sharesHost } };
 }
 
 /** A promise that is replaced by a new one each time it is settled. */

@@ -5,12 +5,14 @@ import type { LookupFunction } from 'node:net';
 import { rolesInLines } from '../../ensemble/roles.ts';
 import type { ReportedConfiguration } from '../../ensemble/start-outcome.ts';
 import { startedInEnvironment } from '../../ensemble/started-as.ts';
-import { serverValues, versionInLines } from '../../settings/server-line.ts';
+import { parseServerLine, serverValues, versionInLines } from '../../settings/server-line.ts';
 import { ask as askServer } from '../../zookeeper/four-letter.ts';
+import { inspectQuorumPorts } from '../../zookeeper/quorum-ports.ts';
 import {
   type Reply,
   readHoldReason,
   readMode,
+  readServerId,
   readTransactionId,
   readZxid,
 } from '../../zookeeper/server-reply.ts';
@@ -28,6 +30,22 @@ export interface PeerAddress {
   readonly id: number;
   readonly host: string;
   readonly port: number;
+  /** Set if the client port is only assumed to equal this server's: the ports that the member list does name. */
+  readonly fallback?: Fallback;
+}
+
+interface Fallback {
+  readonly serverPort: number;
+  readonly electionPort: number;
+  /** Another member has the same host, and may be the one on the assumed port. */
+  readonly sharesHost: boolean;
+}
+
+/** A reply from a server with an unexpected ID. */
+interface OtherServer {
+  readonly kind: 'other-server';
+  readonly id: number;
+  readonly electionPort?: number | undefined;
 }
 
 /** How names are looked up and questions are put. */
@@ -40,7 +58,7 @@ export const systemNetwork: Network = { lookup: lookUpPods(lookUpName), ask: ask
 
 /** Sends the hello and finds out what the peer is; ends within half a minute. */
 export async function askPeer(
-  { id, host, port }: PeerAddress,
+  { id, host, port, fallback }: PeerAddress,
   hello: Hello,
   network = systemNetwork,
 ): Promise<PeerState> {
@@ -49,21 +67,60 @@ export async function askPeer(
   if (found.kind === 'timeout')
     return absent('name-server-fails', 'name lookup timed out: the name server does not answer');
   const lookup = always(found.addresses);
-  const put = (word: string) => network.ask({ host, port, word, connectWithinMs, timeoutMs, lookup });
-  const reply = await put(`${helloWord}${JSON.stringify(hello)}\n`);
-  if (reply.kind === 'answer') {
-    const other = parseHello(reply.text);
-    if (other?.id === id) return { kind: 'waits', peer: candidateIn(other) };
-    if (other) return absent('other-process', `${host}:${port} is server ${other.id}`);
-  }
+  const putOn =
+    (target: number): Put =>
+    (word) =>
+      network.ask({ host, port: target, word, connectWithinMs, timeoutMs, lookup });
+  const greeting = `${helloWord}${JSON.stringify(hello)}\n`;
+  const reply = await putOn(port)(greeting);
   // A server closes the connection at a word that it does not have.
-  if (reply.kind === 'closed' || reply.kind === 'answer') return judgeServer(put, id);
-  return absentByReply(reply);
+  const isServer = reply.kind === 'closed' || reply.kind === 'answer';
+  const first =
+    readGreeting(reply, id) ?? (isServer ? await judgeServer(putOn(port), id) : absentByReply(reply));
+  const state =
+    first.kind === 'other-server' ? absent('other-process', `${host}:${port} is server ${first.id}`) : first;
+  if (!fallback || !mayUseOtherPort(first, fallback)) return state;
+
+  const second = await putOn(fallback.serverPort)(greeting);
+  const waiting = readGreeting(second, id);
+  if (waiting?.kind === 'waits') return waiting;
+  const mayRun = !waiting && second.kind !== 'timeout' && second.kind !== 'unreachable';
+  const presence = mayRun ? await inspectQuorumPorts({ ...fallback, host, lookup }, network.ask) : undefined;
+  if (presence === 'leader') return { kind: 'serves', mode: 'leader', membership: undefined };
+  if (presence === 'running') return { kind: 'runs', membership: undefined };
+  return fallback.sharesHost ? absent('not-up', `no reply on quorum port ${fallback.serverPort}`) : state;
 }
 
 type Put = (word: string) => Promise<Reply>;
 
-async function judgeServer(put: Put, id: number): Promise<PeerState> {
+function readGreeting(reply: Reply, id: number): PeerState | OtherServer | undefined {
+  const other = reply.kind === 'answer' ? parseHello(reply.text) : undefined;
+  if (!other) return undefined;
+  return other.id === id
+    ? { kind: 'waits', peer: candidateIn(other) }
+    : { kind: 'other-server', id: other.id };
+}
+
+/** Whether the result on the assumed client port may not be this peer's. */
+function mayUseOtherPort(found: PeerState | OtherServer, { electionPort, sharesHost }: Fallback): boolean {
+  switch (found.kind) {
+    // If that server also has the election port, the name points to the wrong host.
+    case 'other-server':
+      return found.electionPort !== electionPort;
+    case 'absent':
+      return found.obstacle === 'not-up' || sharesHost;
+    // Only `conf` and the hello contain the server ID.
+    case 'runs':
+      return sharesHost;
+    case 'serves':
+      return sharesHost && found.configuration === undefined;
+    case 'waits':
+    case 'serves-standalone':
+      return false;
+  }
+}
+
+async function judgeServer(put: Put, id: number): Promise<PeerState | OtherServer> {
   const reply = await put('srvr');
   if (reply.kind !== 'closed' && reply.kind !== 'answer') return absentByReply(reply);
   const text = reply.kind === 'answer' ? reply.text : '';
@@ -83,7 +140,13 @@ async function judgeServer(put: Put, id: number): Promise<PeerState> {
       startedAs: started?.startedAs,
       ...published,
     };
-  const configuration = configurationIn(await textOf(put('conf')));
+  const conf = await textOf(put('conf'));
+  const repliedId = readServerId(conf) ?? id;
+  if (repliedId !== id) {
+    const line = serverValues(conf.split('\n')).get(repliedId) ?? '';
+    return { kind: 'other-server', id: repliedId, electionPort: parseServerLine(line)?.electionPort };
+  }
+  const configuration = configurationIn(conf);
   // This toolkit always allows conf alongside envi, so the server has just lost its quorum.
   if (!configuration && started?.membershipMode && started.membershipMode !== 'static')
     return { kind: 'runs', membership: undefined, ...published };

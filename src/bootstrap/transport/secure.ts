@@ -20,6 +20,8 @@ export function secured(effects: Effects, { hello, words }: SecurePorts): Effect
     network: {
       ...network,
       async ask(question) {
+        // A check of a quorum or election port must not be redirected to the secure client port.
+        if (question.word === '') return network.ask(question);
         const isHello = question.word.startsWith(helloWord);
         const reply = await network.ask(
           isHello && hello ? { ...question, tls: helloOptions(hello, question.host) } : question,

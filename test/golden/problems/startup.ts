@@ -1,4 +1,5 @@
 import { makePlan } from '../../../src/generate/plan.ts';
+import { unbindableAddress } from '../../../src/startup/own-address.ts';
 import type { ArchiveParts } from '../../../src/zookeeper/class-archive.ts';
 import { factsOf, hostOf } from '../../support/process/settings.ts';
 import type { ProblemCase } from './case.ts';
@@ -26,6 +27,11 @@ const planned = (texts: Readonly<Record<string, string>>, now: Partial<ArchivePa
   ).problems;
 
 export const startupProblems: readonly ProblemCase[] = [
+  { id: 'listening-on-all-addresses', problems: () => [unbindableAddress('zoo1', true, undefined)] },
+  {
+    id: 'own-address-not-local',
+    problems: () => [unbindableAddress('zoo1', false, 'ZK_CLIENT_PORT_ADDRESS')],
+  },
   { id: 'class-archive-missing', problems: () => planned({}, undefined) },
   ...[
     { archive: undefined },

@@ -226,7 +226,11 @@ describe('a first start', () => {
     expect(run.asked.map(({ port }) => port)).toEqual([2182, 2183]);
   });
 
-  it.each(['', 'GET / HTTP/1.1', hello(1)])('has no answer for %j', async (line) => {
+  it('replies to its own hello, so that it does not mistake itself for a peer', async () => {
+    expect((await begin()).send(hello(1))).toContain('"id":1,');
+  });
+
+  it.each(['', 'GET / HTTP/1.1'])('has no answer for %j', async (line) => {
     expect((await begin()).send(line)).toBeUndefined();
   });
 

@@ -259,8 +259,18 @@ it.each([
 it.each([
   ['follower - -', [undefined, 'leader', 'running'], 'ok', 2],
   ['follower - -', [undefined, 'leader', undefined], 'degraded', 2],
-  ['leader!zk_synced_followers=2 - -', [undefined, 'running', 'running'], 'ok', 3],
-  ['leader!zk_synced_followers=1 - -', [undefined, 'running', 'running'], 'degraded', 2],
+  [
+    'leader!zk_server_state=leader,zk_quorum_size=3,zk_synced_followers=2 - -',
+    [undefined, 'running', 'running'],
+    'ok',
+    3,
+  ],
+  [
+    'leader!zk_server_state=leader,zk_quorum_size=3,zk_synced_followers=1 - -',
+    [undefined, 'running', 'running'],
+    'degraded',
+    2,
+  ],
   ['- - -', [undefined, 'running', 'running'], 'down', 0],
   ['- - -', [undefined, 'leader', undefined], 'down', 0],
 ] as const)(

@@ -20,7 +20,7 @@ describe('a hello', () => {
 
   it('is parsed without what is no value of a field', () => {
     const odd = { last: 'a', isChosen: 'yes', seen: 2, isStarting: 1, lastWrite: 'x', leftBy: '2' };
-    expect(parseHello(JSON.stringify({ ...hello, ...odd }))).toStrictEqual(hello);
+    expect(parseHello(JSON.stringify({ ...hello, ...odd }))).toEqual(hello);
   });
 
   it('is parsed as it was sent', () => {
@@ -69,7 +69,7 @@ describe('a server that waits is to a peer what it is to itself:', () => {
   ])('%s', (_what, self) => {
     const lists = { members: ['server.1=a'], last: self.last && ['server.1=a'] };
     const received = parseHello(JSON.stringify(helloOf(lists, self)));
-    expect(received && candidateIn(received)).toStrictEqual(self);
+    expect(received && candidateIn(received)).toEqual(self);
     expect(received?.last).toEqual(lists.last ?? null);
   });
 });

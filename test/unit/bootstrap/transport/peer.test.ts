@@ -5,6 +5,7 @@ import { helloWord } from '../../../../src/bootstrap/transport/listener.ts';
 import type { Lookup } from '../../../../src/bootstrap/transport/lookup.ts';
 import { askPeer, systemNetwork } from '../../../../src/bootstrap/transport/peer.ts';
 import { loopback } from '../../../../src/local/servers/ports.ts';
+import type { Reply } from '../../../../src/zookeeper/server-reply.ts';
 import { answering, closedPort, fakeServer } from '../../../support/process/fake-server.ts';
 
 const hello = { id: 1, volume: 'empty', stage: 'waiting', members: ['server.1=a'] } as const;
@@ -78,7 +79,7 @@ describe('asking a peer', () => {
       },
     ],
   ])('a peer that answers %j', async (answers, expected) => {
-    expect(await stateOf(answers)).toEqual(expected);
+    expect(await stateOf(answers)).toMatchObject(expected);
   });
 
   it.each<[string, (socket: Socket) => void, string]>([
@@ -144,5 +145,45 @@ describe('asking a peer', () => {
     expect(peer.received()).toContain(
       'zkbf{"id":1,"volume":"empty","stage":"waiting","members":["server.1=a"]}\n',
     );
+  });
+});
+
+describe('a peer whose client port is not listed', () => {
+  type Port = (word: string) => Reply;
+  const replying =
+    (texts: Readonly<Record<string, string>>): Port =>
+    (word) => {
+      const text = texts[word.slice(0, 4)];
+      if (word === '') return { kind: 'timeout', isConnected: true, text: '' };
+      return text === undefined ? { kind: 'closed' } : { kind: 'answer', text };
+    };
+  const waiting = (id: number) => replying({ [helloWord]: JSON.stringify({ ...hello, id }) });
+  const serverThree = (ports: string) =>
+    replying({
+      srvr: 'Zookeeper version: 3.9.5\nMode: follower\n',
+      conf: `serverId=3\nserver.3=zk:${ports}\n`,
+    });
+  const open = replying({});
+  const proxy: Port = () => ({ kind: 'closed' });
+  const frozen: Port = () => ({ kind: 'timeout', isConnected: true, text: '' });
+
+  it.each<readonly [string, Readonly<Record<number, Port>>, boolean, string]>([
+    ['answers on its quorum port', { 2888: waiting(2) }, false, 'waits'],
+    ['shares the host with this server', { 2181: waiting(1), 2888: waiting(2) }, true, 'waits'],
+    ['has another server on its quorum port', { 2888: waiting(3), 3888: open }, false, 'absent'],
+    ['listens on both ports', { 2888: open, 3888: open }, false, 'serves'],
+    ['listens only on its election port', { 3888: open }, false, 'runs'],
+    ['is down behind a proxy', { 2888: proxy, 3888: proxy }, false, 'absent'],
+    ['is frozen', { 2181: frozen, 3888: frozen }, false, 'absent'],
+    ['is down next to a server without quorum', { 2181: replying({ srvr: notServing }) }, true, 'absent'],
+    ['runs next to another server', { 2181: serverThree('2889:3889'), 3888: open }, true, 'runs'],
+    ['resolves to another server', { 2181: serverThree('2888:3888'), 3888: open }, false, 'absent'],
+  ])('and that %s', async (_name, ports, sharesHost, kind) => {
+    const fallback = { serverPort: 2888, electionPort: 3888, sharesHost };
+    const state = await askPeer({ id: 2, host: loopback, port: 2181, fallback }, hello, {
+      ...systemNetwork,
+      ask: async ({ port, word }) => ports[port]?.(word) ?? { kind: 'refused' },
+    });
+    expect(state.kind).toBe(kind);
   });
 });
