@@ -77,7 +77,7 @@ export function readEnsemble(
         severity: 'error',
         subject: file,
         message: `${file} cannot be read (${errorCode(error)}), so the members of the ensemble are unknown`,
-        fix: 'set ZK_CONF_DIR to the folder of zoo.cfg, or list the servers: --host zk-0,zk-1,zk-2',
+        fix: 'set ZK_CONF_DIR to the directory that contains zoo.cfg, or list the servers: --host zk-0,zk-1,zk-2',
       },
     ];
   }

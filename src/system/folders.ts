@@ -159,7 +159,7 @@ function foreignLink(path: string, link: string): OperationalError {
     severity: 'error',
     subject: path,
     message: `${path} goes through the symbolic link ${link}, which does not belong to root; root does not follow it`,
-    fix: `name the real folder, or start the container as the server's user instead of root`,
+    fix: `use the real directory, or start the container as the server's user instead of root`,
   });
 }
 
@@ -174,10 +174,10 @@ function attempt(path: string, act: () => void): void {
       id: 'folder-not-writable',
       severity: 'error',
       subject: path,
-      message: `${path} cannot be created as a folder by user ${process.getuid?.()} (${code})${failure?.reason ?? ''}`,
+      message: `${path} cannot be created as a directory by user ${process.getuid?.()} (${code})${failure?.reason ?? ''}`,
       fix:
         failure?.fix ??
-        `mount a volume at ${dirname(path)} that this user may write (fsGroup in the pod, or chown), or choose another folder`,
+        `mount a volume at ${dirname(path)} that this user may write (fsGroup in the pod, or chown), or choose another directory`,
     };
     throw new OperationalError(status.files, problem, { cause: error });
   }

@@ -326,7 +326,7 @@ describe('a folder that refuses', () => {
     const ended = await generate(settingsIn(folder.path));
     expect(ended.status, ended.stderr).toBe(74);
     expect(printedIds(ended.stderr)).toContain('folder-not-writable');
-    expect(ended.stderr).toContain(`: ${folder.path}/${name} cannot be created as a folder`);
+    expect(ended.stderr).toContain(`: ${folder.path}/${name} cannot be created as a directory`);
     expect(readFileSync(join(folder.path, name), 'utf8')).toBe('precious\n');
   });
 
