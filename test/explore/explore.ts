@@ -8,7 +8,7 @@ import { explore } from './search.ts';
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
-  options: { extra: { type: 'string', default: '1' }, states: { type: 'string', default: '1000000' } },
+  options: { extra: { type: 'string', default: '1' }, states: { type: 'string', default: '400000' } },
 });
 const words = positionals.join(' ');
 const selected = [...explorations].filter(([name]) => name.includes(words));

@@ -105,6 +105,11 @@ export const dynamicExplorations: Readonly<Record<string, Exploration>> = {
     procedure: [],
     remedy: resyncRetained,
   },
+  'a retained quorum from before a restore': {
+    setup: [...grownFromOne, backUp, stopAll, scale(1), restore()(1), startAll, scale(3)],
+    budgets: [[1, crash]],
+    exceptions: ['stale quorum'],
+  },
   'procedure: scale up, down and up': {
     setup: serving('dynamic', 1),
     budgets: [[0, crash]],
