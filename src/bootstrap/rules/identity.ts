@@ -50,8 +50,16 @@ function isBystander(self: Self, peer: Candidate, hasRunningPeer: boolean): bool
   if (peer.isRestored) return true;
   // This server has no data that could be mixed, and the peer is waiting for its vote.
   if (self.isFollowing && idOf(self.identity) === idOf(peer.proposal ?? peer.identity)) return true;
-  if (self.isChosen || isSameEnsemble(self, peer) || descendsFrom(peer.identity, self.identity)) return false;
+  if (self.isChosen || isSameEnsemble(self, peer) || isSuccessor(peer, self)) return false;
   return hasRunningPeer || !ranAlone(peer) || !isLater(peer.identity, self.identity);
+}
+
+/** A backup restored onto an empty volume records no predecessor. It counts once it has served in its own epochs. */
+function isSuccessor({ identity, epoch = 0 }: Lineage, self: Self): boolean {
+  if (descendsFrom(identity, self.identity)) return true;
+  const hasServedSince =
+    identity !== undefined && identity.epoch > (self.epoch ?? 0) && epoch > identity.epoch;
+  return hasServedSince && isLater(identity, self.identity);
 }
 
 export function decideByIdentity(self: Self, peers: PeerStates): Decision | undefined {
@@ -85,7 +93,7 @@ export function decideByIdentity(self: Self, peers: PeerStates): Decision | unde
 function isForeign(self: Self, state: PeerState): boolean {
   if (state.kind === 'runs') return !isSameEnsemble(self, state);
   if (state.kind !== 'waits' || self.isChosen) return false;
-  return descendsFrom(state.peer.identity, self.identity) && !isSameEnsemble(self, state.peer);
+  return isSuccessor(state.peer, self) && !isSameEnsemble(self, state.peer);
 }
 
 /** @param peer without an epoch, it may have followed this server's ensemble since it recorded its identity */

@@ -107,6 +107,12 @@ describe.each([
         [hasData({ identity: unrelated, last: list(2, 3) }), absent],
         start,
       ],
+      [
+        'waits for a restored ensemble that has served',
+        {},
+        [hasData({ identity: { ...unrelated, epoch: 70_000 }, epoch: 70_001 }), runs(original)],
+        waitsFor('other-ensemble', 2),
+      ],
       ['is not blocked by a restored backup', {}, [hasData(backup), runs(original)], start],
       [
         'ignores another ensemble behind a stale DNS record',
