@@ -61,12 +61,12 @@ it.each<[string, Manifest, string]>([
   [
     'a folder on no volume',
     { settings: { ZK_DATA_DIR: '/data' } },
-    'settings.ZK_DATA_DIR is /data, which is on no volume',
+    'settings.ZK_DATA_DIR is /data, which is not on a volume',
   ],
   [
     'a default on no volume',
     { persistence: { mountPath: '/data' } },
-    'the default of settings.ZK_DATA_DIR is /var/lib/zookeeper/data, which is on no volume',
+    'the default of settings.ZK_DATA_DIR is /var/lib/zookeeper/data, which is not on a volume',
   ],
   [
     'one claim for two volumes',

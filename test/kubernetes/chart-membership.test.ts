@@ -124,7 +124,7 @@ it.each<[string, object, object, readonly string[]]>([
     { membership: 'static', servers: 5 },
     { servers: 3 },
     [
-      'changes from 5 to 3 at once, which the servers refuse',
+      'changes from 5 to 3 in one step, which is unsafe',
       'fix: upgrade with membership: dynamic and servers: 5, and when all pods are replaced and ready, with servers: 3; or',
       'servers: 4 first',
     ],
@@ -133,7 +133,7 @@ it.each<[string, object, object, readonly string[]]>([
     'a rolling update to more servers, with a static list',
     { membership: 'static' },
     { servers: 5 },
-    ['changes from 3 to 5 with a static member list; the rolling update would stand still'],
+    ['changes from 3 to 5 with a static member list; the rolling update would stall'],
   ],
 ])('an upgrade refuses %s', async (_, before, after, words) => {
   const { status, stderr } = await helmUpgrade(after, await installed(before));

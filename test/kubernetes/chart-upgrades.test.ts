@@ -35,6 +35,8 @@ function leaves(value: unknown, path = ''): readonly (readonly [string, unknown]
 }
 
 describe.each(readdirSync(released))('the complete values of release %s', (file) => {
+  const earlierDefaults = { initTicks: 10 };
+
   it.each([
     {},
     { membership: 'static', servers: 1, persistence: { enabled: false } },
@@ -43,11 +45,13 @@ describe.each(readdirSync(released))('the complete values of release %s', (file)
     using copy = temporaryFolder();
     cpSync(chart, copy.path, { recursive: true });
     cpSync(join(released, file), join(copy.path, 'values.yaml'));
-    expect(await render(values, undefined, copy.path)).toEqual(await render(values));
+    expect(await render(values, undefined, copy.path)).toEqual(
+      await render({ ...earlierDefaults, ...values }),
+    );
   });
 
   it('render like the current defaults as a values file', async () => {
-    expect(await render(readYaml(join(released, file)))).toEqual(await render({}));
+    expect(await render(readYaml(join(released, file)))).toEqual(await render(earlierDefaults));
   });
 });
 

@@ -23,7 +23,7 @@ const refusedValues: readonly (readonly [what: string, values: object, words: re
   [
     'two servers',
     { servers: 2 },
-    ['servers is 2, which makes 2 voters', 'fix: set servers: 1 or servers: 3'],
+    ['servers is 2, which results in 2 voters', 'fix: set servers: 1 or servers: 3'],
   ],
   ['no servers', { servers: 0 }, ["at '/servers': minimum: got 0, want 1"]],
   ['servers as a text', { servers: 'three' }, ["at '/servers': got string, want integer"]],
@@ -31,7 +31,7 @@ const refusedValues: readonly (readonly [what: string, values: object, words: re
   [
     'nine voters',
     { servers: 9 },
-    ['servers is 9, which makes 9 voters, more than 7', 'fix: set observers: 4'],
+    ['servers is 9, which results in 9 voters, more than 7', 'fix: set observers: 4'],
   ],
   [
     'only observers',
@@ -43,7 +43,7 @@ const refusedValues: readonly (readonly [what: string, values: object, words: re
     { servers: 3, observers: 2 },
     ['observers is 2, which leaves one voter', 'fix: set observers: 0, or servers: 5'],
   ],
-  ['two voters', { servers: 5, observers: 3 }, ['servers is 5, which makes 2 voters']],
+  ['two voters', { servers: 5, observers: 3 }, ['servers is 5, which results in 2 voters']],
   [
     'an access mode for many nodes',
     { storageAccessMode: 'ReadWriteMany' },
@@ -186,8 +186,8 @@ const refusedValues: readonly (readonly [what: string, values: object, words: re
     'a folder that is not mounted',
     { settings: { ZK_DATA_DIR: '/data' } },
     [
-      'settings.ZK_DATA_DIR is /data, which is on no volume',
-      'fix: set settings.ZK_DATA_DIR to a folder on a volume',
+      'settings.ZK_DATA_DIR is /data, which is not on a volume',
+      'fix: set settings.ZK_DATA_DIR to a directory on a volume',
     ],
   ],
   [
@@ -210,7 +210,7 @@ const refusedValues: readonly (readonly [what: string, values: object, words: re
     'several servers without volumes',
     { persistence: { enabled: false } },
     [
-      'persistence.enabled is false with 3 servers; all data is lost when the pods of a majority go',
+      'persistence.enabled is false with 3 servers; all data is lost if a majority of the pods is deleted',
       'fix: remove it, or for an ensemble whose data may be lost set persistence.acceptDataLoss: true',
     ],
   ],
@@ -362,7 +362,7 @@ const refusedValues: readonly (readonly [what: string, values: object, words: re
       'auth.require has x509, and no client is asked for a certificate',
       'fix: set tls.client.secretName or tls.client.volume, with tls.client.auth: need or want, or choose another',
       'auth.superUser has x509, and no client',
-      'auth.require has sasl, and there are no users that a client could log in as',
+      'auth.require has sasl, and no client credentials are configured',
       'fix: set auth.users.secretName, or choose another scheme',
     ],
   ],

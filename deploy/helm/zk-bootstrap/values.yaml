@@ -89,8 +89,8 @@ leaderElectionPort: 3888
 
 # ZooKeeper's unit of time, in milliseconds.
 tickTimeMs: 2000
-# Ticks that a follower may take to join.
-initTicks: 10
+# Ticks that a follower may take to join. If null, 10, or more for a large snapshot.
+initTicks: null
 # Ticks that a follower may lag behind.
 syncTicks: 5
 # Connection limit per client address and server; 0 is unlimited.

@@ -16,6 +16,13 @@ export const convert: Subcommand = {
   about: 'Remove the client addresses from /zookeeper/config, or publish them',
   details:
     'Curator replaces its connect string with published client addresses, which breaks clients that use TLS, a load balancer or a forwarded port. Earlier toolkit releases need the addresses, so publish them again before a downgrade. Run this once, on any member, while all members are running. No server restarts.',
+  examples: [
+    {
+      about: 'Let Curator clients keep their connect string',
+      command: 'zk-member convert --client-addresses=remove',
+    },
+    { about: 'Prepare a downgrade', command: 'zk-member convert --client-addresses=publish' },
+  ],
   options: {
     'client-addresses': { about: 'What to do with the client addresses (required)', value: 'remove|publish' },
     timeout: timeoutOption('60'),

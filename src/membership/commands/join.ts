@@ -18,6 +18,10 @@ export const join: Subcommand = {
   about: 'Add this server to the ensemble once it has synced (run by zk-entrypoint)',
   details:
     'Waits until this server is serving, adds it along with any other desired members that are serving, removes members that are no longer desired, and exits. It also exits if the server stops or leaves.',
+  examples: [
+    { about: 'Add this server once it is serving', command: 'zk-member join' },
+    { about: 'Log the progress as JSON', command: 'zk-member join --log-format=json' },
+  ],
   options: {},
   async run(own) {
     const isEnded = watchServer();

@@ -250,7 +250,6 @@ spec:
             - { name: ZK_SERVER_PORT, value: "2888" }
             - { name: ZK_ELECTION_PORT, value: "3888" }
             - { name: ZK_TICK_TIME, value: "2000" }
-            - { name: ZK_INIT_LIMIT, value: "10" }
             - { name: ZK_SYNC_LIMIT, value: "5" }
             - { name: ZK_MAX_CLIENT_CNXNS, value: "60" }
             - { name: ZK_SNAP_RETAIN_COUNT, value: "3" }

@@ -264,7 +264,6 @@ spec:
             - { name: ZK_ELECTION_PORT, value: "3888" }
             - { name: ZK_QUORUM_LISTEN_ON_ALL_IPS, value: "true" }
             - { name: ZK_TICK_TIME, value: "2000" }
-            - { name: ZK_INIT_LIMIT, value: "10" }
             - { name: ZK_SYNC_LIMIT, value: "5" }
             - { name: ZK_MAX_CLIENT_CNXNS, value: "60" }
             - { name: ZK_SNAP_RETAIN_COUNT, value: "3" }

@@ -19,7 +19,7 @@ const clientSide = 'test/kubernetes/documents.test.ts';
 const plain = 'test/cluster/plain.scenarios.ts';
 const chart = 'test/cluster/chart.scenarios.ts';
 const scaling = 'test/cluster/scaling.scenarios.ts';
-const lifecycle = 'test/cluster/lifecycle.scenarios.ts';
+const lifecycle = 'test/cluster/release.ts';
 const otherChart = 'test/cluster/other-chart.scenarios.ts';
 
 /** By page and heading: for each block of `sh` or `console` its test, or the reason why it has none. */

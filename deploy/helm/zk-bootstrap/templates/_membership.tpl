@@ -102,10 +102,10 @@ helm.sh/resource-policy: keep
 {{- template "zk.problem" (list (printf "bootstrapServers is %d, which has no effect with membership: static" (int $v.bootstrapServers)) "remove it, or set membership: dynamic") }}
 {{- end }}
 {{- if $v.autoscaling.enabled }}
-{{- template "zk.problem" (list "autoscaling.enabled needs membership: dynamic; with a static member list the new pods would be in no list" "set membership: dynamic, and when all pods have it, autoscaling.enabled") }}
+{{- template "zk.problem" (list "autoscaling.enabled needs membership: dynamic; with a static member list added pods could not join" "set membership: dynamic, and when all pods have it, autoscaling.enabled") }}
 {{- end }}
 {{- else if and $v.membership $v.terminationGracePeriodSeconds (lt (int $v.terminationGracePeriodSeconds) 60) }}
-{{- template "zk.problem" (list (printf "terminationGracePeriodSeconds is %d; with membership: %s a server that leaves for good needs up to 60" (int $v.terminationGracePeriodSeconds) $membership) "remove it, or set it to 60 or more") }}
+{{- template "zk.problem" (list (printf "terminationGracePeriodSeconds is %d; with membership: %s a server needs up to 60 seconds to leave the ensemble" (int $v.terminationGracePeriodSeconds) $membership) "remove it, or set it to 60 or more") }}
 {{- end }}
 {{- with include "zk.needsStatic" . }}
 {{- if ne $membership "static" }}
@@ -113,15 +113,15 @@ helm.sh/resource-policy: keep
 {{- end }}
 {{- end }}
 {{- if and $running (ne $membership $before) (ne $servers (int $running.replicas)) }}
-{{- template "zk.problem" (list (printf "membership changes from %s to %s, and the number of servers from %d to %d; both at once could leave no majority" $before $membership (int $running.replicas) $servers) (printf "first upgrade with servers: %d, and when all pods are replaced and ready, with servers: %d" (int $running.replicas) $servers)) }}
+{{- template "zk.problem" (list (printf "membership changes from %s to %s, and the number of servers from %d to %d; changing both in one upgrade could lose the quorum" $before $membership (int $running.replicas) $servers) (printf "first upgrade with servers: %d, and when all pods are replaced and ready, with servers: %d" (int $running.replicas) $servers)) }}
 {{- end }}
 {{- $listed := get $running "ZK_REPLICAS" | int }}
 {{- if and $listed (eq $membership "static") (eq $before "static") (ne $servers $listed) }}
 {{- $isDynamicFirst := printf "upgrade with membership: dynamic and servers: %d, and when all pods are replaced and ready, with servers: %d" $listed $servers }}
 {{- if lt $servers (sub $listed 1) }}
-{{- template "zk.problem" (list (printf "the number of servers changes from %d to %d at once, which the servers refuse with a static member list" $listed $servers) (printf "%s; or go by one server at a time, servers: %d first" $isDynamicFirst (sub $listed 1))) }}
+{{- template "zk.problem" (list (printf "the number of servers changes from %d to %d in one step, which is unsafe with a static member list" $listed $servers) (printf "%s; or remove one server at a time, servers: %d first" $isDynamicFirst (sub $listed 1))) }}
 {{- else if and (gt $servers $listed) (ne $v.updateStrategy.type "OnDelete") }}
-{{- template "zk.problem" (list (printf "the number of servers changes from %d to %d with a static member list; the rolling update would stand still at its first pod" $listed $servers) (printf "%s; or go by updateStrategy.type: OnDelete, as docs/scaling.md has it" $isDynamicFirst)) }}
+{{- template "zk.problem" (list (printf "the number of servers changes from %d to %d with a static member list; the rolling update would stall at its first pod" $listed $servers) (printf "%s; or set updateStrategy.type: OnDelete and delete all existing pods together (see docs/scaling.md)" $isDynamicFirst)) }}
 {{- end }}
 {{- end }}
 {{- with $v.autoscaling }}

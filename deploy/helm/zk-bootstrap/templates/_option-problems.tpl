@@ -5,7 +5,7 @@
 {{- $servers := int $v.servers -}}
 
 {{- if and (not $v.persistence.enabled) (gt $servers 1) (not $v.persistence.acceptDataLoss) }}
-{{- template "zk.problem" (list (printf "persistence.enabled is false with %d servers; all data is lost when the pods of a majority go, and with them every volume" $servers) "remove it, or for an ensemble whose data may be lost set persistence.acceptDataLoss: true") }}
+{{- template "zk.problem" (list (printf "persistence.enabled is false with %d servers; all data is lost if a majority of the pods is deleted" $servers) "remove it, or for an ensemble whose data may be lost set persistence.acceptDataLoss: true") }}
 {{- end }}
 
 {{- range $name := list "serviceMonitor" "prometheusRule" "dashboard" }}
@@ -17,7 +17,7 @@
 {{- with $v.backup }}
 {{- if .enabled }}
 {{- if not .claimName }}
-{{- template "zk.problem" (list "backup.enabled needs backup.claimName, the claim for the backups" "create a PersistentVolumeClaim in the namespace of the release, and name it") }}
+{{- template "zk.problem" (list "backup.enabled needs backup.claimName, the PVC that stores the backups" "create a PersistentVolumeClaim in the namespace of the release, and name it") }}
 {{- end }}
 {{- if ge (int .ordinal) $servers }}
 {{- template "zk.problem" (list (printf "backup.ordinal is %d, but the ordinals of %d servers end with %d" (int .ordinal) $servers (sub $servers 1)) "backup.ordinal: 0") }}
@@ -35,7 +35,7 @@
 {{- template "zk.problem" (list (printf "service.loadBalancerSourceRanges has no effect with service.type: %s" $v.service.type) "set service.type: LoadBalancer, or remove the ranges") }}
 {{- end }}
 {{- if and $v.service.externalTrafficPolicy (eq $v.service.type "ClusterIP") }}
-{{- template "zk.problem" (list "service.externalTrafficPolicy cannot be combined with service.type: ClusterIP, which has no address outside" "remove it, or set service.type: LoadBalancer") }}
+{{- template "zk.problem" (list "service.externalTrafficPolicy cannot be combined with service.type: ClusterIP, which has no external address" "remove it, or set service.type: LoadBalancer") }}
 {{- end }}
 
 {{- range $v.topologySpreadConstraints }}

@@ -89,9 +89,9 @@ ZK_CONF_DIR: "remove it: a volume is mounted at the default"
 {{- else if and (eq $voters 1) (gt $servers 1) }}
 {{- template "zk.problem" (list (printf "observers is %d, which leaves one voter; a standalone server has no observers" (int $v.observers)) (printf "set observers: 0, or servers: %d" (add 3 $v.observers))) }}
 {{- else if eq $voters 2 }}
-{{- template "zk.problem" (list (printf "servers is %d, which makes 2 voters; the loss of either stops both" $servers) (printf "set servers: %d or servers: %d" (sub $servers 1) (add $servers 1))) }}
+{{- template "zk.problem" (list (printf "servers is %d, which results in 2 voters; the ensemble loses its quorum if either fails" $servers) (printf "set servers: %d or servers: %d" (sub $servers 1) (add $servers 1))) }}
 {{- else if gt $voters 7 }}
-{{- template "zk.problem" (list (printf "servers is %d, which makes %d voters, more than 7; every write waits for %d of them" $servers $voters (add 1 (div $voters 2))) (printf "set observers: %d, which leaves 5 voters" (sub $servers 5))) }}
+{{- template "zk.problem" (list (printf "servers is %d, which results in %d voters, more than 7; every write waits for %d of them" $servers $voters (add 1 (div $voters 2))) (printf "set observers: %d, which leaves 5 voters" (sub $servers 5))) }}
 {{- end }}
 
 {{- $ports := list (list "clientPort" $v.clientPort) (list "serverPort" $v.serverPort) (list "leaderElectionPort" $v.leaderElectionPort) }}
@@ -127,8 +127,8 @@ ZK_CONF_DIR: "remove it: a volume is mounted at the default"
 {{- template "zk.problem" (list (printf "storage: expected a quantity such as 10Gi, got %q" (toString $v.storage)) "storage: 10Gi") }}
 {{- end }}
 
-{{- if gt (int64 $v.syncTicks) (int64 $v.initTicks) }}
-{{- template "zk.problem" (list (printf "syncTicks is %d, more than initTicks, %d; both are numbers of ticks, not milliseconds" (int64 $v.syncTicks) (int64 $v.initTicks)) "use the defaults, initTicks 10 and syncTicks 5") }}
+{{- if gt (int64 $v.syncTicks) (default 10 $v.initTicks | int64) }}
+{{- template "zk.problem" (list (printf "syncTicks is %d, more than initTicks, %d; both are numbers of ticks, not milliseconds" (int64 $v.syncTicks) (default 10 $v.initTicks | int64)) "use the defaults, initTicks 10 and syncTicks 5") }}
 {{- else if gt (mul $v.syncTicks $v.tickTimeMs) 60000 }}
 {{- template "zk.problem" (list (printf "syncTicks is %d, with tickTimeMs %d more than a minute; a dead follower would stay in the quorum that long" (int64 $v.syncTicks) (int64 $v.tickTimeMs)) "use the defaults, syncTicks 5 and tickTimeMs 2000") }}
 {{- end }}
@@ -139,7 +139,7 @@ ZK_CONF_DIR: "remove it: a volume is mounted at the default"
 {{- if ge $min $servers }}
 {{- template "zk.problem" (list (printf "minAvailable is %d, and there are %d servers; no node with a server could be drained" $min $servers) "remove it: a drain then evicts one server at a time") }}
 {{- else if and (gt $servers 1) (lt $min $majority) }}
-{{- template "zk.problem" (list (printf "minAvailable is %d, less than the majority of %d; drains could stop the quorum" $min $majority) "remove it: a drain then evicts one server at a time") }}
+{{- template "zk.problem" (list (printf "minAvailable is %d, less than the majority of %d; drains could break the quorum" $min $majority) "remove it: a drain then evicts one server at a time") }}
 {{- end }}
 {{- end }}
 

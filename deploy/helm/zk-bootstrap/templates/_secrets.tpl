@@ -141,7 +141,7 @@ true
 {{- template "zk.problem" (list (printf "%s has x509, and no client is asked for a certificate" $value) "set tls.client.secretName or tls.client.volume, with tls.client.auth: need or want, or choose another scheme") }}
 {{- end }}
 {{- if and (has "sasl" $schemes) (not $hasUsers) }}
-{{- template "zk.problem" (list (printf "%s has sasl, and there are no users that a client could log in as" $value) "set auth.users.secretName, or choose another scheme") }}
+{{- template "zk.problem" (list (printf "%s has sasl, and no client credentials are configured" $value) "set auth.users.secretName, or choose another scheme") }}
 {{- end }}
 {{- end }}
 {{- end -}}

@@ -60,17 +60,17 @@ other places. */}}
 {{- if or (eq $folder $mount) (hasPrefix (printf "%s/" $mount) $folder) }}{{ $isOnVolume = true }}{{ end }}
 {{- end }}
 {{- if not $isOnVolume }}
-{{- template "zk.problem" (list (printf "%s is %s, which is on no volume: they are mounted at %s; the data would be lost with the pod" ($given | ternary (printf "settings.%s" $name) (printf "the default of settings.%s" $name)) $folder (join " and " $mounts)) (printf "set settings.%s to a folder on a volume, such as %s" $name (eq $name "ZK_DATA_DIR" | ternary $p.mountPath (last $mounts)))) }}
+{{- template "zk.problem" (list (printf "%s is %s, which is not on a volume: volumes are mounted at %s; the data would be lost with the pod" ($given | ternary (printf "settings.%s" $name) (printf "the default of settings.%s" $name)) $folder (join " and " $mounts)) (printf "set settings.%s to a directory on a volume, such as %s" $name (eq $name "ZK_DATA_DIR" | ternary $p.mountPath (last $mounts)))) }}
 {{- end }}
 {{- end }}
 {{- if and $p.logs.enabled (eq $p.logs.claimName $p.claimName) }}
-{{- template "zk.problem" (list (printf "persistence.logs.claimName is %s, as persistence.claimName is" $p.claimName) "choose another name, such as datalogdir") }}
+{{- template "zk.problem" (list (printf "persistence.logs.claimName is %s, the same as persistence.claimName" $p.claimName) "choose another name, such as datalogdir") }}
 {{- end }}
 {{- if and $p.logs.enabled (not $p.enabled) }}
 {{- template "zk.problem" (list "persistence.logs.enabled has no effect with persistence.enabled: false" "remove one of them") }}
 {{- end }}
 {{- if and $p.logs.enabled (eq $p.logs.mountPath $p.mountPath) }}
-{{- template "zk.problem" (list (printf "persistence.logs.mountPath is %s, as persistence.mountPath is" $p.mountPath) "choose another path") }}
+{{- template "zk.problem" (list (printf "persistence.logs.mountPath is %s, the same as persistence.mountPath" $p.mountPath) "choose another path") }}
 {{- end }}
 {{- if and $p.logs.enabled (not (include "zk.quantityBytes" $p.logs.storage | int64)) }}
 {{- template "zk.problem" (list (printf "persistence.logs.storage: expected a quantity such as 10Gi, got %q" (toString $p.logs.storage)) "persistence.logs.storage: 10Gi") }}

@@ -104,7 +104,9 @@ spec:
             - { name: ZK_QUORUM_LISTEN_ON_ALL_IPS, value: "true" }
             {{- end }}
             - { name: ZK_TICK_TIME, value: {{ int64 .Values.tickTimeMs | quote }} }
-            - { name: ZK_INIT_LIMIT, value: {{ int64 .Values.initTicks | quote }} }
+            {{- with .Values.initTicks }}
+            - { name: ZK_INIT_LIMIT, value: {{ int64 . | quote }} }
+            {{- end }}
             - { name: ZK_SYNC_LIMIT, value: {{ int64 .Values.syncTicks | quote }} }
             - { name: ZK_MAX_CLIENT_CNXNS, value: {{ include "zk.maxClientConnections" . | quote }} }
             - { name: ZK_SNAP_RETAIN_COUNT, value: {{ int64 .Values.snapRetain | quote }} }
