@@ -10,6 +10,7 @@ import { decide } from './decide.ts';
 import type { Decision, RestartDecision, StartDecision } from './decision.ts';
 import { outcomeOf } from './outcome.ts';
 import { identityMismatch, refusal, serverName, waitingForPeers } from './problems.ts';
+import { rememberRestore } from './rules/recovery.ts';
 import { type Candidate, membersBut, type PeerState, type PeerStates, type Self } from './states.ts';
 import {
   addressOf,
@@ -78,13 +79,18 @@ export async function surveyOnce(
   return new Map(await Promise.all(replies));
 }
 
-/** The common case: an intact member needs one survey, no listener and no read of its logs. Undefined for anything else. */
-export async function tryToStart(survey: Survey, effects: Effects): Promise<StartOutcome | undefined> {
+/** The common case: an intact member needs one survey, no listener and no read of its logs. Otherwise there is no outcome. */
+export async function tryToStart(
+  survey: Survey,
+  effects: Effects,
+): Promise<{ readonly outcome?: StartOutcome; readonly peers?: PeerStates }> {
   const { self } = survey;
-  if (self.content !== 'data' || self.isChosen) return undefined;
+  if (self.content !== 'data' || self.isChosen) return {};
   const peers = await surveyOnce(survey, effects);
   const decision = decide(self, peers);
-  return decision.kind === 'start' || decision.kind === 'join' ? outcomeOf(decision, self, peers) : undefined;
+  return decision.kind === 'start' || decision.kind === 'join'
+    ? { outcome: outcomeOf(decision, self, peers) }
+    : { peers };
 }
 
 /**
@@ -94,13 +100,15 @@ export async function tryToStart(survey: Survey, effects: Effects): Promise<Star
 export async function waitToStart(
   server: StartingServer,
   effects: Effects,
+  firstReplies: PeerStates = new Map(),
 ): Promise<StartOutcome | RestartDecision> {
   const { nowMs, print } = effects;
   const exchange = await openExchange(server, { ...server.self, lastWrite: server.readLastWrite() }, effects);
   try {
     let nextNoteMs = nowMs() + firstNoteAfterMs;
-    for (;;) {
-      const decision = decide(exchange.self, exchange.peers);
+    for (let peers = firstReplies; ; ) {
+      peers = rememberRestore(exchange.self, peers, exchange.peers);
+      const decision = decide(exchange.self, peers);
       if (decision.kind === 'mark') {
         server.verify();
         exchange.announce({ stage: 'decided', seen: decision.seen, proposal: server.mark(decision.seen) });

@@ -29,7 +29,7 @@ export async function surveyAndDecide(
   if (facts.mode === 'static' && plan.volumeStep !== 'ask') return decideAlone(facts, plan, survey.self);
   const { tryToStart, waitToStart } = await import('../bootstrap/wait.ts');
   const effects = await effectsOf(facts, plan.ensemble);
-  const outcome = await tryToStart(survey, effects);
+  const { outcome, peers } = await tryToStart(survey, effects);
   if (outcome) return outcome;
 
   const desired = await desiredMembers(facts);
@@ -49,7 +49,7 @@ export async function surveyAndDecide(
   );
   try {
     await freeClientPort();
-    return await waitToStart(server, effects);
+    return await waitToStart(server, effects, peers);
   } catch (error) {
     if (signal.aborted && error === signal.reason) return undefined;
     throw error;

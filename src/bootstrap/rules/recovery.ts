@@ -131,6 +131,20 @@ export function yieldToRestore(self: Self, peers: PeerStates): Decision | undefi
   return undefined;
 }
 
+/**
+ * Keeps the last hello of a peer that replaces this ensemble until that peer replies again. It closes its port while it
+ * records its decision, and members that took this for its absence would restart the old ensemble.
+ */
+export function rememberRestore(self: Self, earlier: PeerStates, replies: PeerStates): PeerStates {
+  const remembered = [...earlier].filter(([id, state]) => {
+    const reply = replies.get(id);
+    // A connection that is closed without a reply looks like a running server.
+    const isSilent = !reply || reply.kind === 'absent' || (reply.kind === 'runs' && !reply.membership);
+    return isSilent && state.kind === 'waits' && replaces(state.peer, self);
+  });
+  return new Map([...replies, ...remembered]);
+}
+
 function replaces(restored: Candidate, member: Candidate): boolean {
   const isReplaceable = member.content === 'data' && !member.isRestored;
   return restored.isRestored === true && isReplaceable && restored.replaces === idOf(member.identity);

@@ -76,7 +76,8 @@ async function startUp(
     verify: () => {},
     ...given,
   };
-  return ((await tryToStart(server, effects)) ?? (await waitToStart(server, effects))).kind;
+  const { outcome, peers } = await tryToStart(server, effects);
+  return (outcome ?? (await waitToStart(server, effects, peers))).kind;
 }
 
 /** The wait of server 1 of three, with an empty volume. The test answers its questions, ends its pauses and moves its clock. */
@@ -511,4 +512,22 @@ describe('a refusal', () => {
       ],
     });
   });
+});
+
+it('a member keeps waiting while the peer that replaces its ensemble is unreachable, until that peer withdraws', async () => {
+  const run = await begin({ content: 'data', last: members });
+  const restored = hello(2, 'waiting', {
+    volume: 'data',
+    isChosen: true,
+    isRestored: true,
+    replaces: 'none',
+  });
+  for (const reply of [restored, refused]) {
+    await run.question(2).answer(reply);
+    await run.question(3).answer(refused);
+  }
+  expect(run.end).toBeUndefined();
+  await run.endPauses();
+  await run.question(2).answer(hello(2));
+  expect(run.end).toBe('joined');
 });
