@@ -17,7 +17,12 @@ export function outcomeOf(decision: StartDecision, self: Self, replies: PeerStat
     case 'follow-choice':
       return { kind: 'following', identity: proposedBy(decision.id) };
     case 'join':
-      return { kind: 'joined', identity: inherited(self, peers), configuration: decision.configuration };
+      return {
+        kind: 'joined',
+        identity: inherited(self, peers),
+        configuration: decision.configuration,
+        ...inheritedInitLimit(self, peers),
+      };
     case 'start': {
       if (self.content === 'data') return { kind: 'joined', identity: inherited(self, peers) };
       // Every voter proposes an identity with its mark, and all take the lowest voter's.
@@ -28,6 +33,14 @@ export function outcomeOf(decision: StartDecision, self: Self, replies: PeerStat
       };
     }
   }
+}
+
+function inheritedInitLimit(self: Self, peers: PeerStates): Pick<StartOutcome, 'initLimit'> {
+  if (self.content === 'data' && !self.isBlank) return {};
+  const limits = [...peers.values()].flatMap(
+    (peer) => (peer.kind === 'serves' && peer.configuration?.initLimit) || [],
+  );
+  return limits.length > 0 ? { initLimit: Math.max(...limits) } : {};
 }
 
 function inherited(self: Self, peers: PeerStates): EnsembleIdentity | undefined {

@@ -24,7 +24,11 @@ export interface ServerConfiguration {
 }
 
 /** @param ensemble undefined while its members are not known */
-export function configure(situation: Situation, ensemble: Ensemble | undefined): ServerConfiguration {
+export function configure(
+  situation: Situation,
+  ensemble: Ensemble | undefined,
+  inheritedInitLimit?: number,
+): ServerConfiguration {
   const { settings, version, jvmFlags, allJvmFlags, memoryLimitBytes, ownFiles, installation } = situation;
   const found = findHeap(settings, jvmFlags, memoryLimitBytes);
   const heap = 'id' in found ? undefined : found;
@@ -46,7 +50,7 @@ export function configure(situation: Situation, ensemble: Ensemble | undefined):
     extra,
     names,
     archive,
-    initLimit: ownFiles ? settings.values.initLimit : chooseInitLimit(situation),
+    initLimit: ownFiles ? settings.values.initLimit : chooseInitLimit(situation, inheritedInitLimit),
     runtimeFlags: chooser === undefined ? runtimeFlags(installation.java, settings.values.logFormat) : [],
     problems: [
       ...extra.problems,

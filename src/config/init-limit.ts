@@ -14,11 +14,12 @@ export function requiredInitLimit({ settings, snapshotBytes = 0 }: Sizing): numb
 /**
  * An explicit value is kept. The default is doubled until it suffices, so members with similar snapshots agree. It is
  * not simply larger, because initLimit also bounds how long a failed election blocks the next one.
+ * @param inherited the peers' limit, for an empty server that may later lead with their data
  */
-export function chooseInitLimit(sizing: Sizing): number {
+export function chooseInitLimit(sizing: Sizing, inherited = 0): number {
   const { values, origins } = sizing.settings;
   let ticks = values.initLimit;
   if (origins.initLimit?.source !== 'default') return ticks;
   while (ticks < requiredInitLimit(sizing)) ticks *= 2;
-  return ticks;
+  return Math.max(ticks, inherited);
 }

@@ -7,6 +7,7 @@ export interface ReportedConfiguration {
   readonly lines: readonly string[];
   /** 0 for a static list. */
   readonly version: bigint;
+  readonly initLimit?: number | undefined;
 }
 
 export interface StartOutcome {
@@ -16,5 +17,7 @@ export interface StartOutcome {
    */
   readonly kind: 'bootstrapped' | 'joined' | 'following' | 'recovered';
   readonly identity?: EnsembleIdentity | undefined;
+  /** The largest limit among the serving peers, for a server that is about to receive their data. */
+  readonly initLimit?: number;
   readonly configuration?: ReportedConfiguration | undefined;
 }

@@ -40,7 +40,7 @@ export function makePlan(facts: Facts, outcome?: StartOutcome): PlanResult {
   const situation = situationOf(facts);
   const found = findEnsemble(host, settings);
   const ensemble = 'members' in found ? found : undefined;
-  const configuration = configure(situation, ensemble);
+  const configuration = configure(situation, ensemble, outcome?.initLimit);
   const volume = judgeVolume(facts, ensemble);
   const problems: readonly Problem[] = [
     ...settings.problems,

@@ -167,7 +167,8 @@ async function judgeServer(put: Put, id: number): Promise<PeerState | OtherServe
 function configurationIn(conf: string): ReportedConfiguration | undefined {
   const all = conf.split('\n');
   const lines = all.filter((line) => /^(?:server|group|weight)\./.test(line));
-  return serverValues(lines).size > 0 ? { lines, version: versionInLines(all) ?? 0n } : undefined;
+  const initLimit = Number(/^initLimit=(\d+)$/m.exec(conf)?.[1]) || undefined;
+  return serverValues(lines).size > 0 ? { lines, version: versionInLines(all) ?? 0n, initLimit } : undefined;
 }
 
 /** For a server that does not allow conf; mntr has the number from 3.6 on. */
