@@ -120,6 +120,17 @@ describe('a rollback', () => {
     expect((await execa(command[0], command.slice(1), options)).exitCode).toBe(code);
   });
 
+  it('to dynamic finds the RBAC objects in every later static revision', async () => {
+    let running = await statefulSetWith({});
+    for (const values of [{ membership: 'static' }, {}]) {
+      const all = manifestsOf((await helmUpgrade(values, running)).stdout);
+      expect(all.map(({ kind }) => kind)).toEqual(
+        expect.arrayContaining(['ServiceAccount', 'Role', 'RoleBinding']),
+      );
+      running = find(all, 'StatefulSet');
+    }
+  });
+
   it.each(['ServiceAccount', 'Role', 'RoleBinding'])('keeps the %s for terminating pods', async (kind) => {
     expect(find(await render({}), kind).metadata.annotations).toEqual({ 'helm.sh/resource-policy': 'keep' });
   });

@@ -5,6 +5,7 @@ an installation, and where Helm only renders, as Argo CD lets it. */}}
 {{- define "zk.running" -}}
 {{- with lookup "apps/v1" "StatefulSet" .Release.Namespace (include "zk.fullname" .) -}}
 replicas: {{ .spec.replicas }}
+retainsAccess: {{ dig "metadata" "annotations" "zk-bootstrap/retains-access" "false" . }}
 claims: {{ get .spec "volumeClaimTemplates" | default list | toJson }}
 {{- range .spec.template.spec.containers }}
 {{- if eq .name "zookeeper" }}
@@ -69,10 +70,20 @@ rather than rejected unless membership is set explicitly. */}}
 {{- eq (include "zk.membership" .) "static" | ternary $seconds (max $seconds 60) -}}
 {{- end -}}
 
+{{/* Non-empty if the release has a Role. A release that was dynamic retains it: Helm 3 cannot roll back to a revision
+whose objects exist in the cluster but not in the current revision. */}}
+{{- define "zk.hasAccess" -}}
+{{- $running := include "zk.running" . | fromYaml -}}
+{{- $before := default "static" (get $running "ZK_MEMBERSHIP") -}}
+{{- if or (ne (include "zk.membership" .) "static") (ne $before "static") (get $running "retainsAccess") -}}
+true
+{{- end -}}
+{{- end -}}
+
 {{/* Annotations of the ServiceAccount, Role and RoleBinding. On a rollback to a static revision, Helm would delete them
 while terminating pods still need them to leave the ensemble. */}}
 {{- define "zk.keepAccess" -}}
-{{- if ne (include "zk.membership" .) "static" -}}
+{{- if include "zk.hasAccess" . -}}
 helm.sh/resource-policy: keep
 {{- end -}}
 {{- end -}}

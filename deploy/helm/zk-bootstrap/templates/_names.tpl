@@ -74,7 +74,7 @@ annotations:
 
 {{/* Whether the release has an account; empty when not. A pod that asks for its StatefulSet needs one with a Role. */}}
 {{- define "zk.createsAccount" -}}
-{{- if or .Values.serviceAccount.create (and (ne (include "zk.membership" .) "static") (not .Values.serviceAccount.name)) -}}
+{{- if or .Values.serviceAccount.create (and (include "zk.hasAccess" .) (not .Values.serviceAccount.name)) -}}
 true
 {{- end -}}
 {{- end -}}

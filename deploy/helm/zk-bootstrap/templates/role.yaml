@@ -1,5 +1,5 @@
 {{- include "zk.defaults" . -}}
-{{- if ne (include "zk.membership" .) "static" -}}
+{{- if include "zk.hasAccess" . -}}
 # A pod that ends reads spec.replicas of its StatefulSet, and leaves the ensemble when it is beyond them.
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role

@@ -2,11 +2,13 @@
 {{- with include "zk.problems" . }}{{ fail (printf "\n%s\n" (trim .)) }}{{ end -}}
 {{- $membership := include "zk.membership" . -}}
 {{- $isStatic := eq $membership "static" -}}
+{{- $annotations := dict -}}
+{{- if and $isStatic (include "zk.hasAccess" .) }}{{ $annotations = dict "zk-bootstrap/retains-access" "true" }}{{ end -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: {{ include "zk.fullname" . | quote }}
-  {{- include "zk.metadata" (list . dict dict) | nindent 2 }}
+  {{- include "zk.metadata" (list . dict $annotations) | nindent 2 }}
 spec:
   serviceName: {{ include "zk.headless" . }} # gives the pods the names under which the servers find each other
   replicas: {{ include "zk.replicas" . }}
