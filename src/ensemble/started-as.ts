@@ -26,7 +26,8 @@ const root = '/zk-bootstrap/voters/';
 export function publishedPath(started: Started): string | undefined {
   const { voters, startedAs, membershipMode = 'static', identity } = started;
   const hasMode = membershipMode !== 'static' || identity !== undefined;
-  if (voters.length < 2 && !hasMode) return undefined;
+  // No peer queries a standalone server, whose configuration may be on a read-only mount.
+  if (voters.length < 2 && membershipMode === 'static') return undefined;
   const segments = [
     voters.join(','),
     startedAs,

@@ -17,7 +17,7 @@ export function chooseMode(facts: Facts, mode?: MembershipMode): Facts {
   return withMode({ ...facts, modes }, mode ?? modes.own);
 }
 
-export function withMode(facts: Facts, mode: MembershipMode): Facts {
+function withMode(facts: Facts, mode: MembershipMode): Facts {
   const values = { ...facts.settings.values, membership: mode === 'dynamic' ? mode : 'static' } as const;
   return { ...facts, settings: { ...facts.settings, values }, mode };
 }

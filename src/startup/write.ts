@@ -89,7 +89,7 @@ function refusalOf(errors: readonly Problem[]): OperationalError {
   return new OperationalError(refusalStatus(errors), errors);
 }
 
-export function changedVolume({ settings: { values } }: Facts): OperationalError {
+function changedVolume({ settings: { values } }: Facts): OperationalError {
   const directories = [...new Set([values.dataDir, values.dataLogDir])].join(' and ');
   return new OperationalError(status.configuration, {
     id: 'volume-changed-while-waiting',

@@ -119,7 +119,7 @@ function layerOf(file: string): Layer | undefined {
   return file.startsWith('src/') ? known.find((layer) => layer.name === name) : undefined;
 }
 
-export function isPure(file: string): boolean {
+function isPure(file: string): boolean {
   const path = file.replace(/^src\/[^/]+\/|\.ts$/g, '');
   return layerOf(file)?.pure.some((part) => part === '*' || `${path}/`.startsWith(`${part}/`)) ?? false;
 }

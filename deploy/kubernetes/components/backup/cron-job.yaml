@@ -16,7 +16,7 @@ spec:
         metadata:
           labels: # no Service may select it
             app.kubernetes.io/component: backup
-            sidecar.istio.io/inject: 'false' # a sidecar would keep the pod running
+            sidecar.istio.io/inject: "false" # a sidecar would keep the pod running
         spec:
           restartPolicy: Never
           enableServiceLinks: false

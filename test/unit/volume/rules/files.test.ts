@@ -75,9 +75,7 @@ it.each([
     const [problem] = check({ ZK_REPLICAS: '1' }, volume, version).problems;
     expect(problem?.fix.includes('ZK_SNAPSHOT_TRUST_EMPTY=true')).toBe(hasSetting);
     expect(problem?.fix).toContain('zk-restore');
-    expect(problem?.message).toContain(
-      torn.length === 0 ? 'has no snapshot,' : 'corrupt: snapshot.9',
-    );
+    expect(problem?.message).toContain(torn.length === 0 ? 'has no snapshot,' : 'corrupt: snapshot.9');
   },
 );
 
