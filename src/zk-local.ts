@@ -1,4 +1,5 @@
 // zk-local: an ensemble of real servers on this machine, through the programs that run in a pod.
+
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { runSubcommand, subcommandNames } from './local/control/subcommands.ts';
@@ -16,7 +17,7 @@ import { subcommandLine } from './settings/program.ts';
 import { commandEnvironment, resolveCommand } from './system/exec.ts';
 import { logInfo, logProblems } from './system/log.ts';
 import { runProgram } from './system/run.ts';
-import { writeStdout } from './system/streams.ts';
+import { letStreamsBlock, writeStdout } from './system/streams.ts';
 import { findInstallation, readVersion } from './zookeeper/installation.ts';
 import { checkJava } from './zookeeper/requirements.ts';
 
@@ -110,4 +111,6 @@ function versionOf(source: Source): string | undefined {
   }
 }
 
+// Importing execa opens stdin, which would stay non-blocking for the calling shell.
+letStreamsBlock([process.stdin]);
 void runProgram(name, main);

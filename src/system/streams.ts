@@ -51,8 +51,8 @@ export function writeStderr(text: string): void {
  * Node makes a pipe on stdout or stderr non-blocking, for every process that shares it, as soon as a part of Node looks at
  * the stream. The next program would lose output when the reader is slow.
  */
-export function letStreamsBlock(): void {
-  for (const stream of [process.stdout, process.stderr]) {
+export function letStreamsBlock(streams: readonly object[] = [process.stdout, process.stderr]): void {
+  for (const stream of streams) {
     const { _handle: handle } = stream as { readonly _handle?: { setBlocking?(isBlocking: boolean): void } };
     handle?.setBlocking?.(true);
   }
