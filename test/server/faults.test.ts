@@ -77,7 +77,8 @@ async function generate(
 }
 
 /** Of the volume history and the volume id: what is another one at each start. */
-const changing = /(?<="time": )"[^"]+"|(?<="logFolderMs": )[\d.]+|[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/g;
+const changing =
+  /(?<="(?:time|ensemble)": )"[^"]+"|(?<="logFolderMs": )[\d.]+|[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/g;
 
 /** Every file below a folder with its text, without what changes at each start; not the lock, which names a process. */
 function textsBelow(folder: string): ReadonlyMap<string, string> {

@@ -142,7 +142,7 @@ describe('the list with which the volume last served', () => {
   });
 
   it.each<[string, readonly string[], ProblemId, string]>([
-    ['this server is behind', servers(3), 'peer-ran-alone', 'server 2'],
+    ['this server is behind', servers(3), 'peer-ran-alone', 'server 2 (zk-1.zk)'],
     ['both ran alone', [], 'standalone-volume-in-ensemble', dataDir],
   ])('is of no use when another server went on alone: %s', (_what, members, id, subject) => {
     const history = JSON.stringify({ ...JSON.parse(historyOf(members)), leftBy: 2 });
@@ -187,7 +187,7 @@ describe('a volume that was marked for a first start of three, and is to run alo
   it.each<[string, Environment, readonly ProblemId[]]>([
     ['is refused', {}, ['first-start-may-have-data']],
     ['starts if the operator states that it is new', { ZK_ENSEMBLE_STATE: 'new' }, []],
-    ['leaves the members to the other servers with dynamic membership', { ZK_MEMBERSHIP: 'dynamic' }, []],
+    ['is refused with dynamic membership too', { ZK_MEMBERSHIP: 'dynamic' }, ['first-start-may-have-data']],
   ])('%s', (_what, environment, expected) => {
     expect(idsOf({ ZK_REPLICAS: '1', ...environment }, { marker: 'bootstrap of 1 2 3\n' })).toEqual(expected);
   });
