@@ -72,7 +72,7 @@ async function main(argv: readonly string[]): Promise<number> {
   }
   const { plan, mode, lockFile = '' } = await prepareServer(name, facts, flags);
   await leaveSignalsToKernel();
-  logStart(plan, facts);
+  logStart(plan, { ...facts, mode });
   const { zkServer = 'zkServer.sh' } = facts.installation;
   const environment = withoutUnset({
     ...process.env,
@@ -103,10 +103,11 @@ function withoutUnset(environment: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
 }
 
 /** Which server this is, before nothing of the toolkit is left to log it. */
-function logStart({ ensemble, heap, version = 'unknown' }: Plan, { settings }: Facts): void {
-  const { members, myId, isJoining } = ensemble;
+function logStart({ ensemble, heap, version = 'unknown' }: Plan, { settings, mode }: Facts): void {
+  const { members, myId } = ensemble;
   const { dataDir, jvmFlags } = settings.values;
-  const own = isJoining ? `server ${myId}, which joins` : `server ${myId} of ${members.length}`;
+  // With dynamic membership, the configured list is only the bootstrap size.
+  const own = mode === 'dynamic' ? `server ${myId}` : `server ${myId} of ${members.length}`;
   const which = `${own}, ZooKeeper ${version}, heap ${heap.max.text}, data in ${dataDir}`;
   logInfo(name, `becoming zkServer.sh start-foreground: ${which}`, {
     id: myId,

@@ -14,7 +14,8 @@ const fixes: Readonly<Record<Obstacle, string>> = {
     'to keep the serving ensemble, run zk-member resync here; to complete a rename or zk-restore --replace-ensemble, restart all other members',
   'serves-alone':
     "restart that server with this server's member list; its data is kept and copied to the others",
-  'serves-others': 'set the same member list on every server; add or remove one voter at a time',
+  'serves-others':
+    'set the same member list on every server and restart them; remove only one voter at a time',
   'added-with-data':
     'add one voter at a time, or run zk-member resync --force on the added servers to set their old data aside',
   'has-other-data':

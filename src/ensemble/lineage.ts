@@ -72,18 +72,17 @@ export function belongsTo(data: Lineage, ensemble: EnsembleIdentity): boolean {
   return ensemble.epoch > 0 ? epoch >= ensemble.epoch : startedMs >= ensemble.createdMs;
 }
 
-/**
- * The IDs of the distinct ensembles among some servers; more than one is a mismatch. A server that followed a recovery
- * while running counts for the new ensemble.
- */
-export function distinctEnsembles(servers: readonly Lineage[]): readonly string[] {
+/** The ensemble that each server belongs to. One that followed a recovery while running still publishes the predecessor. */
+export function currentIdentities(servers: readonly Lineage[]): readonly (EnsembleIdentity | undefined)[] {
   const identities = servers
     .flatMap(({ identity }) => identity ?? [])
     .sort((one, other) => other.epoch - one.epoch);
-  const ids = servers.flatMap(
-    (server) => (server.identity && identities.find((one) => belongsTo(server, one))?.id) ?? [],
-  );
-  return [...new Set(ids)];
+  return servers.map((server) => server.identity && identities.find((one) => belongsTo(server, one)));
+}
+
+/** More than one is a mismatch. */
+export function distinctIds(identities: readonly (EnsembleIdentity | undefined)[]): readonly string[] {
+  return [...new Set(identities.flatMap((identity) => identity?.id ?? []))];
 }
 
 /** The form used in the volume history, the marker, the hello and `envi`: one word that is safe in a class path. */

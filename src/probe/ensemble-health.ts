@@ -1,6 +1,6 @@
 // The health of an ensemble from the states of its servers: whether it serves, and how many more failures stop it. Pure.
 
-import { distinctEnsembles } from '../ensemble/lineage.ts';
+import { currentIdentities, distinctIds } from '../ensemble/lineage.ts';
 import { failuresUntilStop, groupsOf, majorityOf } from '../ensemble/quorum.ts';
 import { isVoter, type MemberState, modeOf, monitored, nameOf, transactionOf } from './member-state.ts';
 
@@ -49,13 +49,7 @@ export function judgeEnsemble(states: readonly MemberState[], hasGroups: boolean
     const what = standalone.length === 1 ? 'is standalone and shares' : 'are standalone and share';
     return conclude('down', `${namesOf(standalone)} ${what} no data with the other servers`);
   }
-  // A follower reports the previous epoch until the first write.
-  const ensembles = distinctEnsembles(
-    states.map((state) => ({
-      identity: state.identity,
-      epoch: epochOf(modeOf(state) === 'leader' ? state : (leader ?? state)),
-    })),
-  );
+  const ensembles = distinctIds(states.map(({ identity }) => identity));
   if (ensembles.length > 1)
     return conclude('down', `ensemble ID mismatch: these servers belong to ${ensembles.join(' and ')}`);
   const rivals = voters.filter((state) => modeOf(state) === 'leader' && epochOf(state) === epochOf(leader));
@@ -104,6 +98,19 @@ function judgePartly(voters: readonly MemberState[], queriedLeader: MemberState 
     leader,
     serving: followers === undefined ? confirmed.length : count,
   } as const;
+}
+
+/** Replaces the published identities that a recovery has outdated. */
+export function withCurrentIdentities(states: readonly MemberState[]): readonly MemberState[] {
+  // A follower reports the previous epoch until the first write.
+  const newest = Math.max(...states.map(epochOf));
+  const identities = currentIdentities(
+    states.map((state) => ({
+      identity: state.identity,
+      epoch: modeOf(state) === 'leader' ? epochOf(state) : newest,
+    })),
+  );
+  return states.map((state, index) => ({ ...state, identity: identities[index] }));
 }
 
 /** The leader of the newest epoch; none when a voter has seen a newer one. */

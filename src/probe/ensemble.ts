@@ -22,6 +22,7 @@ import {
   type EnsembleHealth,
   judgeEnsemble,
   judgeSynced,
+  withCurrentIdentities,
 } from './ensemble-health.ts';
 import { type EnsembleMember, membersFromConfiguration, type ProbedEnsemble } from './ensemble-members.ts';
 import { listedClientPorts, verifyAssumedPort } from './ensemble-ports.ts';
@@ -154,7 +155,9 @@ async function askMembers(
   { members, hasGroups }: ProbedEnsemble,
   deadline: number,
 ): Promise<readonly MemberState[]> {
-  const states = await Promise.all(members.map((member) => askMember(question, member, deadline)));
+  const states = withCurrentIdentities(
+    await Promise.all(members.map((member) => askMember(question, member, deadline))),
+  );
   const isConclusive =
     judgeEnsemble(states, hasGroups).condition === 'ok' && !members.some(({ assumed }) => assumed?.isShared);
   if (isConclusive) return states;

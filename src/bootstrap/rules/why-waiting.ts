@@ -25,6 +25,12 @@ export function whyWaiting(self: Candidate, id: number, state: PeerState | undef
         return { id, reason: `${contentTexts[content]} and waits for other servers`, obstacle: 'waits-too' };
       if (self.isChosen && isNewer(state.peer.lastWrite, self.lastWrite))
         return { id, reason: 'waits with newer data', obstacle: 'has-newer-data' };
+      // Advice to recover from another volume would undo the operator's choice.
+      if (state.peer.isChosen && !self.isChosen)
+        return { id, reason: 'waits to restore or recover the ensemble', obstacle: 'held' };
+      // Removed members may have the last copies, which must not be set aside.
+      if (self.hasStoredList)
+        return { id, reason: 'has data and waits for other servers', obstacle: 'has-other-past' };
       const isAdded = self.content === 'data' && self.last?.voters.includes(id) === false;
       return {
         id,

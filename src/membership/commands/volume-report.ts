@@ -1,5 +1,5 @@
 // The part of zk-member status that is not about the member list: the ensemble identity, requests and set-aside data.
-import { distinctEnsembles, type Lineage, noIdentity } from '../../ensemble/lineage.ts';
+import { currentIdentities, distinctIds, type Lineage, noIdentity } from '../../ensemble/lineage.ts';
 import { startedInEnvironment } from '../../ensemble/started-as.ts';
 import { readVolume } from '../../volume/read.ts';
 import { readResyncRequest, setAsideCopies } from '../../volume/set-aside.ts';
@@ -40,10 +40,9 @@ export async function reportVolume(
         };
       }),
   );
-  const [ensemble = null, ...otherEnsembles] = distinctEnsembles([
-    { identity, epoch: volume.evidence.epoch?.value },
-    ...peers,
-  ]);
+  const [ensemble = null, ...otherEnsembles] = distinctIds(
+    currentIdentities([{ identity, epoch: volume.evidence.epoch?.value }, ...peers]),
+  );
   const request = volume.awaitsRestore
     ? 'restore'
     : readResyncRequest(values)

@@ -421,3 +421,20 @@ it.each<[string, Partial<Self>, readonly PeerState[], ResyncRequest, string]>([
 ])('a resync with %s', (_what, self, peers, request, kind) => {
   expect(decideResync(selfOf({ ...member, ...self }), peersOf(peers), request).kind).toBe(kind);
 });
+
+describe('the advice while waiting', () => {
+  decides({ ...dynamic, surveyed: [2], required: [2] }, [
+    [
+      'never sets aside the data of removed members',
+      { ...member, ...stored, standing: 'removed', last: list(3) },
+      [hasData({ ...member, ...stored })],
+      waitsFor('has-other-past', 2),
+    ],
+    [
+      'defers to a restore',
+      { standing: 'unlisted' },
+      [hasData({ isChosen: true, isRestored: true })],
+      waitsFor('held', 2),
+    ],
+  ]);
+});

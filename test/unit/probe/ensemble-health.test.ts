@@ -1,5 +1,10 @@
 import { describe, expect, it } from 'vitest';
-import { compareWithWanted, judgeEnsemble, judgeSynced } from '../../../src/probe/ensemble-health.ts';
+import {
+  compareWithWanted,
+  judgeEnsemble,
+  judgeSynced,
+  withCurrentIdentities,
+} from '../../../src/probe/ensemble-health.ts';
 import { nameOf } from '../../../src/probe/member-state.ts';
 import { original, recovered } from '../../support/process/candidates.ts';
 import { type GivenMember, memberStates } from '../../support/process/member-states.ts';
@@ -253,7 +258,7 @@ it.each([
     ...state,
     identity: identities[index],
   }));
-  expect(judgeEnsemble(states, false).condition).toBe(condition);
+  expect(judgeEnsemble(withCurrentIdentities(states), false).condition).toBe(condition);
 });
 
 it.each([
