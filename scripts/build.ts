@@ -1,7 +1,7 @@
-// Bundles each program of src/ into one readable CommonJS file in dist/, with the notices of what it holds.
+// Bundles the commands of src/ into readable CommonJS files in dist/, with the notices of the bundled packages.
 // CommonJS because Node starts it several milliseconds sooner than a module.
 import { mkdirSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
-import { join, relative } from 'node:path';
+import { basename, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { type BuildOptions, build } from 'esbuild';
 import { bundledPackages, notices, readPackage, sbom } from './bundled-packages.ts';
@@ -25,7 +25,12 @@ const banner = [
   importMetaUrl,
 ].join('\n');
 
-const programs = readdirSync('src').filter((file) => file.startsWith('zk-'));
+// These commands have most of their code in common and share one bundle. The others, which run at every startup or
+// probe, each have their own, so that Node parses only what they use.
+const combined = ['zk-gen-config', 'zk-member', 'zk-backup', 'zk-restore'];
+const programs = readdirSync('src')
+  .map((file) => basename(file, '.ts'))
+  .filter((name) => name.startsWith('zk-') && !combined.includes(name));
 // Bundles of their own, which a program loads only when it needs them: by their sources.
 const lazy: Readonly<Record<string, string>> = {
   'src/settings/help.ts': 'help',
@@ -43,9 +48,7 @@ const gzip = 'minizlib';
 rmSync('dist', { recursive: true, force: true });
 mkdirSync('dist');
 const { version } = readPackage('.');
-const options = {
-  outdir: 'dist',
-  outExtension: { '.js': '.cjs' },
+const common = {
   bundle: true,
   platform: 'node',
   format: 'cjs',
@@ -83,21 +86,31 @@ const options = {
   ],
   logLevel: 'warning',
 } satisfies BuildOptions;
+const options = { ...common, outdir: 'dist', outExtension: { '.js': '.cjs' } } satisfies BuildOptions;
 const bundles = await Promise.all([
   build({
     ...options,
     entryPoints: [
-      ...programs.map((file) => ({ in: `src/${file}`, out: file.replace(/\.ts$/, '') })),
+      ...programs.map((name) => ({ in: `src/${name}.ts`, out: name })),
       ...Object.entries(lazy).map(([file, out]) => ({ in: file, out })),
     ],
   }),
-  // Nobody reads them here.
+  build({
+    ...common,
+    stdin: {
+      contents: combined.map((name) => `exports['${name}'] = () => import('./${name}.ts');`).join('\n'),
+      resolveDir: 'src',
+    },
+    outfile: 'dist/commands.cjs',
+  }),
+  // Third-party code is minified.
   build({
     ...options,
     entryPoints: [shared, logger, gzip].map((name) => ({ in: name, out: name })),
     minify: true,
   }),
 ]);
+for (const name of combined) writeFileSync(`dist/${name}.cjs`, `require('./commands.cjs')['${name}']();\n`);
 
 // The API, as an ES module and as CommonJS, which Jest needs by default.
 const api = {
