@@ -71,7 +71,10 @@ function openService(
       );
       await compose('up', '--detach');
       const server = new Container(await compose('ps', '--all', '--quiet'));
+      // A standalone ZooKeeper never closes a connection that sent srvr before it had opened its database.
       await server.untilSucceeds([
+        'timeout',
+        '5',
         'bash',
         '-c',
         'exec 3<>/dev/tcp/127.0.0.1/2181; printf srvr >&3; grep Mode <&3',
