@@ -8,7 +8,7 @@ import { temporaryFolder } from '../support/process/run.ts';
 it.each([
   ['passes', 'report "2 passed, 0 failed"', 0, '7 passed, 0 failed'],
   ['skips tests', 'report "2 passed, 0 failed, 4 skipped"', 0, '7 passed, 0 failed, 4 skipped'],
-  ['has failing tests', 'report "2 passed, 3 failed"; exit 1', 1, '7 passed, 3 failed'],
+  ['has failing tests', 'report "2 passed, 3 failed\n  a.test.ts > fails"; exit 1', 1, '7 passed, 3 failed'],
   ['fails before its tests', 'exit 2', 1, '5 passed, 1 failed'],
 ])('runs all tiers and prints the total when one %s', async (_what, script, code, total) => {
   using bin = temporaryFolder();
@@ -24,6 +24,7 @@ if [ "$2" = test:server ]; then ${script}; else report '1 passed, 0 failed'; fi`
     lines: true,
   });
   expect([exitCode, stdout.at(-1)]).toEqual([code, total]);
+  expect(stdout.includes('  a.test.ts > fails')).toBe(script.includes('a.test.ts'));
 });
 
 it.each([
