@@ -19,6 +19,7 @@ import { effectsOf } from './startup/survey.ts';
 import { logInfo, setLogFormat } from './system/log.ts';
 import { runProgram } from './system/run.ts';
 import { writeStdout } from './system/streams.ts';
+import type { Inspection } from './volume/read.ts';
 
 const name = 'zk-member';
 const subcommands: Readonly<Record<string, RequestCommand>> = { ...membershipCommands, recover, resync };
@@ -44,6 +45,8 @@ const program = {
 };
 
 const forEveryEnsemble = ['status', 'recover', 'resync'];
+/** These work through the running server, at every start and stop, so they must not read its data again. */
+const reconfiguring = ['join', 'leave', 'settle'];
 
 const statuses =
   'Exit codes: 0 success, 1 timeout or unexpected members, 64 usage error, 70 internal error, 74 I/O error, 78 refused.';
@@ -73,7 +76,7 @@ async function main(argv: readonly string[]): Promise<number> {
     process.stdout.columns,
   );
   if ('answer' in line) return print(line.answer);
-  const facts = await gatherBeside(line.flags);
+  const facts = await gatherBeside(line.flags, reconfiguring.includes(word) ? 'names' : 'contents');
   const { settings, host } = facts;
   setLogFormat(settings.values.logFormat);
   if (facts.mode !== 'dynamic' && !forEveryEnsemble.includes(word)) return refuseStatic(word, facts);
@@ -89,11 +92,11 @@ async function main(argv: readonly string[]): Promise<number> {
 }
 
 /** The settings of the server beside this program; flags given here win over those of its start. */
-async function gatherBeside(given: Flags): Promise<Facts> {
-  const facts = gather(given, process.env, false);
+async function gatherBeside(given: Flags, inspection: Inspection): Promise<Facts> {
+  const facts = gather(given, process.env, false, inspection);
   const started = await readCommandLine(readStartFlags(facts.settings), { ...program, takesSettings: true });
   if ('answer' in started || [...started.flags.keys()].every((flag) => given.has(flag))) return facts;
-  return gather(new Map([...started.flags, ...given]), process.env, false);
+  return gather(new Map([...started.flags, ...given]), process.env, false, inspection);
 }
 
 /** The hook of a pod has nothing to do then; an operator expects something. */

@@ -18,7 +18,7 @@ import type { Certificates } from '../tls/certificate.ts';
 import { readMaterial } from '../tls/read.ts';
 import { hasData, type Unreadable } from '../volume/contents.ts';
 import { type OtherFolder, otherFolders } from '../volume/other-folders.ts';
-import { readSaslUsers, readVolume } from '../volume/read.ts';
+import { type Inspection, readSaslUsers, readVolume } from '../volume/read.ts';
 import { readSnapshotBytes } from '../volume/snapshot-size.ts';
 import { stateOf } from '../volume/state.ts';
 import { findInstallation, hasClass } from '../zookeeper/installation.ts';
@@ -39,6 +39,7 @@ export function gather(
   flags: ReadonlyMap<string, readonly string[]>,
   environment: NodeJS.ProcessEnv,
   startsServer: boolean,
+  inspection: Inspection = 'contents',
 ): Facts {
   const host = readHost(environment);
   const { settings, ownSettings, translation, ownFiles } = readSettings(flags, environment, host);
@@ -49,7 +50,7 @@ export function gather(
   const provider = metricsProviderOf(settings);
   const account = uid === 0 ? findAccount(values.user) : undefined;
   const facts: Facts = {
-    ...readStart(settings),
+    ...readStart(settings, inspection),
     settings,
     membershipSetting: values.membership,
     mode: 'static',
@@ -73,7 +74,7 @@ export function gather(
     sharesDevice: sharesDevice(values.dataDir, values.dataLogDir),
     otherFoldersWithData: otherFolders(settings, ownSettings).flatMap(lookInto),
     ownFiles,
-    saslUsers: readSaslUsers(values.dataDir),
+    saslUsers: inspection === 'contents' ? readSaslUsers(values.dataDir) : [],
     superUser: values.membership === 'static' ? { password: '', digest: '' } : makeSuperUser(),
     newVolumeId: randomId(),
     toolkit: TOOLKIT_VERSION,
@@ -93,14 +94,14 @@ export function reread(facts: Facts, mode?: MembershipMode): Facts {
 
 /** The same facts with the volume as it is now. */
 export function refresh(facts: Facts): Facts {
-  return { ...facts, ...readStart(facts.settings), time: new Date().toISOString() };
+  return { ...facts, ...readStart(facts.settings, 'contents'), time: new Date().toISOString() };
 }
 
 /** The volume, with the member list that ZooKeeper stores on it. */
-function readStart(settings: Settings) {
+function readStart(settings: Settings, inspection: Inspection) {
   const { dataDir, dataLogDir } = settings.values;
-  const { volume, unreadable } = readVolume(dataDir, dataLogDir);
-  const logDir = stateOf(volume).hasStoredList ? dataLogDir : undefined;
+  const { volume, unreadable } = readVolume(dataDir, dataLogDir, inspection);
+  const logDir = inspection === 'contents' && stateOf(volume).hasStoredList ? dataLogDir : undefined;
   const found = attemptConfFolder(dataDir, logDir, Number(volume.myId));
   return {
     volume,
@@ -145,7 +146,7 @@ function readCertificates({ values }: Settings, account: ServerAccount | undefin
 
 /** A folder that holds data, or that is there and may hold some. */
 function lookInto(path: string): readonly OtherFolder[] {
-  const { volume, unreadable } = readVolume(path, path);
+  const { volume, unreadable } = readVolume(path, path, 'names');
   if (hasData(volume)) return [{ path }];
   const hidden = unreadable.find((one) => one.path === `${path}/version-2`);
   return hidden && isThere(path) ? [{ path, code: hidden.code }] : [];

@@ -112,7 +112,7 @@ const nowhere = { hostName: undefined, volume: undefined };
 function lookAround(host: Host, settings: Settings, storage: Storage): Machine {
   const { dataDir, dataLogDir } = settings.values;
   const names = readNames(host, settings);
-  const { volume } = readVolume(dataDir, dataLogDir);
+  const { volume } = readVolume(dataDir, dataLogDir, 'names');
   const logs = storage(dataLogDir);
   // Transaction logs outside the only mounted volume would be lost with the container.
   const hasOneVolume = storage(dataDir).mount.kind === 'explicit' && logs.mount.kind !== 'explicit';

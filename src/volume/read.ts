@@ -28,10 +28,14 @@ import type { Evidence } from './evidence.ts';
 /** The beginning of what earlier releases wrote for the mark of a first start. */
 const earlierMark = /^found.*/s;
 
+/** With `names`, no snapshot or log is opened and all count as valid. That is never enough to start a server. */
+export type Inspection = 'contents' | 'names';
+
 /** What is on the volume, and what could not be read of it. */
 export function readVolume(
   dataDir: string,
   dataLogDir: string,
+  inspection: Inspection = 'contents',
 ): { readonly volume: Volume; readonly unreadable: readonly Unreadable[] } {
   const unreadable: Unreadable[] = [];
   const attempt = <T>(path: string, read: (path: string) => T): T | undefined => {
@@ -62,12 +66,13 @@ export function readVolume(
       attempt(file.path, () => readSnapshot(file)) ?? { isValid: false, reason: 'unreadable' },
     readLog: (file) => attempt(file.path, () => readLog(file, 'full')) ?? logScanner('full').end(),
   };
-  const [snapshot] = validSnapshots(dataSet);
+  const [valid] = inspection === 'contents' ? validSnapshots(dataSet) : [];
+  const snapshot = inspection === 'contents' ? valid : snapshots.at(-1);
   const torn = snapshots.slice(snapshots.findIndex(({ path }) => path === snapshot?.path) + 1).toReversed();
   // The logs are read only if they must make up for a snapshot.
-  const needsReplay = snapshot ? torn.length > 0 : logs.length > 0;
+  const needsReplay = inspection === 'contents' && (snapshot ? torn.length > 0 : logs.length > 0);
   const history = text(historyPath(dataDir));
-  const config = history === undefined ? snapshot?.config : undefined;
+  const config = history === undefined ? valid?.config : undefined;
   const listed = config?.split('\n').filter((line) => line.startsWith('server.'));
   const myId = text(`${dataDir}/myid`);
   const volume: Volume = {
