@@ -37,6 +37,11 @@ export function publishedPath(started: Started): string | undefined {
   return root + segments.filter(Boolean).join('/');
 }
 
+/** Keeps only the voters of a published entry. The rest describes one startup, and is not configuration. */
+export function withoutStartupState(text: string): string {
+  return text.replace(new RegExp(`(${root}[\\d,]+)[\\w/,=+]*`), '$1');
+}
+
 /** From a reply to `envi`; undefined when another tool started the server. */
 export function startedInEnvironment(text: string): Started | undefined {
   const path = new RegExp(`${root}(\\d[^:\\s]*)`).exec(text)?.[1];

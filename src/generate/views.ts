@@ -3,6 +3,7 @@
 
 import { basename } from 'node:path';
 import type { StartOutcome } from '../ensemble/start-outcome.ts';
+import { withoutStartupState } from '../ensemble/started-as.ts';
 import { folderName } from '../membership/stored/conf-folder.ts';
 import { errorCode, OperationalError, status } from '../problem.ts';
 import { redact } from '../redact.ts';
@@ -83,7 +84,10 @@ export function comparison(members: readonly ShownMember[]): Report {
     ...headOf(member),
     files: [
       ...(member.result.plan?.files ?? []).map(({ path, text, shown }) => {
-        const compared = hidden(compareTexts(path, text, readIfThere(path)));
+        const existing = readIfThere(path);
+        const compared = hidden(
+          compareTexts(path, withoutStartupState(text), existing && withoutStartupState(existing)),
+        );
         return shown === undefined ? compared : { ...compared, lines: [] };
       }),
       ...comparedKeys(member),

@@ -44,6 +44,18 @@ function pod(given: Readonly<Record<string, string | undefined>> = {}) {
 
 const three = { ZK_REPLICAS: '3', ZK_HOST_NAME: 'zk-1.zk.default.svc.cluster.local' };
 
+it('--check ignores what java.env publishes about the last startup, but not the voters', async () => {
+  using zk = pod(three);
+  await zk.generate();
+  const generated = zk.read('conf/java.env');
+  const check = async (published: string) => {
+    writeFileSync(zk.path('conf/java.env'), generated.replace('voters/1,2,3/new', `voters/${published}`));
+    return (await zk.generate(['--check'])).status;
+  };
+  expect(await check('1,2,3/same/static/8106eb932fa94e7b,created=1,epoch=9,after=a+b,fork=1f')).toBe(0);
+  expect(await check('1,2/new')).toBe(1);
+});
+
 describe('it writes', () => {
   it('the configuration and myid and nothing else, with a line on stderr for each', async () => {
     using zk = pod(three);
