@@ -88,8 +88,8 @@ describe.each(runtimes)('with Java $release', ({ home: javaHome, release }) => {
     await using second = await starter(1);
     for (const server of [first, second]) {
       await server.untilReady();
-      expect(readFileSync(`/proc/${server.pid}/cmdline`, 'utf8')).toContain(
-        ':/zk-bootstrap/voters/1,2/new\0',
+      expect(readFileSync(`/proc/${server.pid}/cmdline`, 'utf8')).toMatch(
+        /:\/zk-bootstrap\/voters\/1,2\/new\/static\/[0-9a-f]{16},[^:\0]+\0/,
       );
       expect(hasMapped(server, join(archive, file))).toBe(true);
     }

@@ -311,7 +311,8 @@ describe('a volume whose data is gone', () => {
     await pods.pod(2).stop();
     rmSync(join(pods.pod(2).dataDir, 'zk-bootstrap.json'));
     mkdirSync(join(pods.pod(2).dataDir, 'version-2'), { recursive: true });
-    writeFileSync(join(pods.pod(2).dataDir, 'version-2', 'currentEpoch'), '1');
+    for (const name of ['acceptedEpoch', 'currentEpoch'])
+      writeFileSync(join(pods.pod(2).dataDir, 'version-2', name), '1');
     pods.pod(2).start();
     await pods.pod(2).untilPrinted('volume has lost its data; waiting for');
   });

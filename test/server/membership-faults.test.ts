@@ -104,7 +104,7 @@ describe.skipIf(!isRoot)('pods with dynamic membership, which need root for thei
     await set.scale(1);
     const why = 'a majority of the members 1, 2, 3 must run';
     await first.untilPrinted(`waiting: ${why}`);
-    expect((await set.member(first, ['status'])).stdout).toContain(`nothing can change now: ${why}`);
+    expect((await set.member(first, ['status'])).stdout).toContain(`no change is possible now: ${why}`);
     await set.scale(3);
     await set.untilSettled();
     await set.scale(1);

@@ -65,7 +65,7 @@ describe.each(releases)('ZooKeeper %s', (release) => {
         ...withClientTls(server),
         ...withQuorumTls(server),
         ZK_QUORUM_PASSWORD: ' a "quoted" \\ $one ; } // é ',
-        ZK_SASL_USERS: 'app:secret',
+        ZK_SASL_USERS: 'app:swordfish',
       });
       await startAll(ensemble, everything);
       const [first, second] = ensemble.servers as [NamespacedServer, NamespacedServer];
@@ -88,7 +88,7 @@ describe.each(releases)('ZooKeeper %s', (release) => {
         `${second.address}:2281`,
       ]);
       expect(exitCode).toBe(1);
-      for (const { output } of ensemble.servers) expect(output).not.toMatch(/quoted|secret/);
+      for (const { output } of ensemble.servers) expect(output).not.toMatch(/quoted|swordfish/);
       if (release !== current) return;
       // A server that lost its volume asks the others inside TLS.
       const lost = ensemble.server(3);

@@ -338,7 +338,10 @@ export class Pods {
 
   async untilAllServe(...ids: readonly number[]): Promise<readonly string[]> {
     const those = ids.length > 0 ? this.pods(...ids) : this.all;
-    return Promise.all(those.map((pod) => pod.untilServing()));
+    return Promise.all(those.map((pod) => pod.untilServing())).catch((cause: unknown) => {
+      // One server waits because of the others.
+      throw new Error(those.map(({ name, output }) => `${name}:\n${output}`).join('\n'), { cause });
+    });
   }
 
   async killAll(): Promise<void> {
