@@ -25,14 +25,16 @@ export function confirmedRequest(
 ): RecoveryRequest | undefined {
   const lost = parseLost(options.get('lost'), [...peers.keys()]);
   const replaces = options.get('replace-ensemble');
-  if (replaces !== undefined) checkEnsembleId(replaces, existing, peers);
+  const replaceable = replaceableIds(existing, peers);
+  if (replaces !== undefined) checkEnsembleId(replaces, replaceable);
   if (existing && replaces !== existing.ensembleId) {
     const { dataDir, lastZxid, ensembleId } = existing;
     const limit = options.get('replace') ?? '';
+    const target = replaces ?? replaceable[0] ?? ensembleId;
     if (!zxidPattern.test(limit) || BigInt(limit) < lastZxid)
       throw new OperationalError(
         status.configuration,
-        volumeHasData(dataDir, lastZxid, replaces ? undefined : ensembleId),
+        volumeHasData(dataDir, lastZxid, target, target === ensembleId),
       );
   }
   return replaces || lost ? { replaces, lost } : undefined;
@@ -61,12 +63,18 @@ export function peerEpochs(peers: PeerStates): readonly number[] {
   ]);
 }
 
-function checkEnsembleId(id: string, existing: ExistingData | undefined, peers: PeerStates): void {
+/** While an ensemble serves, a restore that names another one would wait for it forever. */
+function replaceableIds(existing: ExistingData | undefined, peers: PeerStates): readonly string[] {
+  const serving = peerEnsembleIds(new Map([...peers].filter(([, { kind }]) => kind === 'serves')));
+  const all = serving.length > 0 ? serving : [existing?.ensembleId ?? [], peerEnsembleIds(peers)].flat();
+  return [...new Set(all)];
+}
+
+function checkEnsembleId(id: string, known: readonly string[]): void {
   if (!/^(?:none|[0-9a-f]{16})$/.test(id))
     throw invalidFlag('--replace-ensemble', 'the ensemble ID that zk-member status shows', id, 'ID');
-  const known = new Set([...peerEnsembleIds(peers), ...(existing ? [existing.ensembleId] : [])]);
-  if (known.size > 0 && !known.has(id))
-    throw new OperationalError(status.configuration, ensembleMismatch(id, [...known]));
+  if (known.length > 0 && !known.includes(id))
+    throw new OperationalError(status.configuration, ensembleMismatch(id, known));
 }
 
 /** @param peerIds empty if the settings of this command do not list the members */

@@ -2,9 +2,10 @@
 
 import { idOf, parseIdentity } from '../../ensemble/lineage.ts';
 import { readText } from '../../system/files.ts';
-import { epochFiles, epochPath, historyPath } from '../../volume/contents.ts';
+import { epochFiles, epochPath, historyPath, markerPath } from '../../volume/contents.ts';
 import { parseHistory } from '../../volume/history.ts';
 import { readLastWrite } from '../../volume/last-write.ts';
+import { parseRequest } from '../../volume/marker.ts';
 import { listDataFiles } from '../../zookeeper/data/files.ts';
 import { epochOf, maxZxid } from '../../zookeeper/data/zxid.ts';
 import { epochPattern } from '../archive/manifest.ts';
@@ -17,7 +18,10 @@ export function readExisting(folders: Folders): ExistingData | undefined {
   const { dataDir } = folders;
   const lastZxid = lastZxidOn(folders);
   const identity = parseIdentity(parseHistory(readOrEmpty(historyPath(dataDir)))?.ensemble);
-  return lastZxid === undefined ? undefined : { dataDir, lastZxid, ensembleId: idOf(identity) };
+  // A backup that has not served yet has no identity. It stands in for the ensemble that it is about to replace.
+  const replaced = parseRequest(readOrEmpty(markerPath(folders.dataLogDir)))?.replaces;
+  const ensembleId = identity?.id ?? replaced ?? idOf(undefined);
+  return lastZxid === undefined ? undefined : { dataDir, lastZxid, ensembleId };
 }
 
 /** The highest zxid in a file name or in the newest log; undefined without data files. */

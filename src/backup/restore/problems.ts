@@ -2,12 +2,19 @@
 import type { Problem } from '../../problem.ts';
 import { zxidText } from '../../zookeeper/data/zxid.ts';
 
-/** Suggests the last possible zxid of the epoch, which stays valid while clients write. */
-export function volumeHasData(dataDir: string, lastZxid: bigint, ensembleId: string | undefined): Problem {
+/**
+ * Suggests the last possible zxid of the epoch, which stays valid while clients write. A volume that is not a
+ * member of the ensemble needs its own confirmation.
+ */
+export function volumeHasData(
+  dataDir: string,
+  lastZxid: bigint,
+  ensembleId: string,
+  isMember = true,
+): Problem {
   const thisVolume = `--replace=${zxidText(lastZxid | 0xffff_ffffn)}`;
-  const action = ensembleId
-    ? `confirm with --replace-ensemble=${ensembleId} to replace the data of every member, or with ${thisVolume} for this volume only`
-    : `add ${thisVolume}, because this volume is not part of that ensemble`;
+  const everyMember = `--replace-ensemble=${ensembleId}${isMember ? '' : ` ${thisVolume}`}`;
+  const action = `confirm with ${everyMember} to replace the data of every member, or with ${thisVolume} for this volume only`;
   return {
     id: 'restore-over-data',
     severity: 'error',

@@ -27,6 +27,21 @@ it('local data of another ensemble needs its own confirmation', () => {
   expect(() => confirmedRequest(flags({ 'replace-ensemble': identity.id }), otherData, peers)).toThrow('0x7');
 });
 
+it('names the serving ensemble, and rejects the ID of a volume that is not part of it', () => {
+  expect(() => confirmedRequest(flags({}), otherData, peers)).toThrow(
+    expect.objectContaining({
+      problems: [
+        expect.objectContaining({
+          fix: expect.stringContaining(`--replace-ensemble=${identity.id} --replace=0xffffffff to`),
+        }),
+      ],
+    }),
+  );
+  expect(() => confirmedRequest(flags({ 'replace-ensemble': 'none' }), otherData, peers)).toThrow(
+    identity.id,
+  );
+});
+
 it('only other members can be declared lost', () => {
   expect(() => confirmedRequest(flags({ lost: '1' }), undefined, peers)).toThrow('--lost');
 });
