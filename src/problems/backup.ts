@@ -101,6 +101,13 @@ export const backup = {
     title: 'Another zk-restore is running on the volume',
     fix: 'Wait for it to exit. The message shows its process ID and start time.',
   },
+  'restore-already-applied': {
+    severity: 'error',
+    title: 'The backup is already on the volume and waits for the other members',
+    meaning:
+      'After zk-restore --replace-ensemble and a restart, every other member that restarts waits for this server and then sets its data aside.',
+    fix: 'To keep the current ensemble, run the zk-member resync command from the message on this server. Otherwise restart the other members.',
+  },
   'restore-pending': {
     severity: 'error',
     title: 'An earlier restore has not been applied yet',

@@ -312,6 +312,10 @@ describe('zk-restore', () => {
     const marker = readFileSync(join(backup.folders.dataLogDir, 'initialize'), 'utf8');
     expect(parseRequest(marker)).toMatchObject({ replaces: ensembleId, lost: [3] });
     expect(readResyncRequest(backup.folders)).toBeUndefined();
+    expect(await outcomeOf('zk-restore', ['--cancel'], settingsOf(backup.folders))).toEqual([
+      78,
+      'restore-already-applied',
+    ]);
     // Until the other members have restarted, a second backup replaces the same ensemble.
     expect(await restore('--replace-ensemble=none')).toEqual([78, 'restore-ensemble-mismatch']);
     expect(await restore(`--replace-ensemble=${ensembleId}`)).toEqual([0]);

@@ -5,7 +5,7 @@ import { readText } from '../../system/files.ts';
 import { epochFiles, epochPath, historyPath, markerPath } from '../../volume/contents.ts';
 import { parseHistory } from '../../volume/history.ts';
 import { readLastWrite } from '../../volume/last-write.ts';
-import { parseRequest } from '../../volume/marker.ts';
+import { parseRequest, type RecoveryRequest } from '../../volume/marker.ts';
 import { listDataFiles } from '../../zookeeper/data/files.ts';
 import { epochOf, maxZxid } from '../../zookeeper/data/zxid.ts';
 import { epochPattern } from '../archive/manifest.ts';
@@ -19,9 +19,14 @@ export function readExisting(folders: Folders): ExistingData | undefined {
   const lastZxid = lastZxidOn(folders);
   const identity = parseIdentity(parseHistory(readOrEmpty(historyPath(dataDir)))?.ensemble);
   // A backup that has not served yet has no identity. It stands in for the ensemble that it is about to replace.
-  const replaced = parseRequest(readOrEmpty(markerPath(folders.dataLogDir)))?.replaces;
+  const replaced = storedRequest(folders)?.replaces;
   const ensembleId = identity?.id ?? replaced ?? idOf(undefined);
   return lastZxid === undefined ? undefined : { dataDir, lastZxid, ensembleId };
+}
+
+/** The request that an applied restore has left for startup. */
+export function storedRequest({ dataLogDir }: Folders): RecoveryRequest | undefined {
+  return parseRequest(readOrEmpty(markerPath(dataLogDir)) || undefined);
 }
 
 /** The highest zxid in a file name or in the newest log; undefined without data files. */

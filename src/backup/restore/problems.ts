@@ -46,6 +46,19 @@ export function restorePending(dataDir: string, isPartlyApplied: boolean): Probl
   };
 }
 
+/** @param isAccepted the other members may have set their data aside already */
+export function restoreApplied(dataDir: string, ensembleId: string, isAccepted: boolean): Problem {
+  return {
+    id: 'restore-already-applied',
+    severity: 'error',
+    subject: dataDir,
+    message: `${dataDir} already contains the backup that replaces ensemble ${ensembleId}, so the restore cannot be canceled`,
+    fix: isAccepted
+      ? 'wait until the ensemble serves, then restore another backup; the replaced data is still on each volume'
+      : `to keep that ensemble, run here: zk-member resync --ensemble=${ensembleId}; if its other members have no quorum because they wait for this server, use zk-member resync --force`,
+  };
+}
+
 export function targetUnreachable(flag: string, path: string, ranges: readonly string[]): Problem {
   return {
     id: 'restore-target-unreachable',

@@ -24,7 +24,7 @@ import { restoreProgram } from '../programs.ts';
 import { stateText } from '../summary.ts';
 import { confirmedRequest, nextSteps, peerEnsembleIds, peerEpochs } from './confirm.ts';
 import { restoreEpoch } from './epoch.ts';
-import { epochsOn, readExisting } from './existing.ts';
+import { epochsOn, readExisting, storedRequest } from './existing.ts';
 import {
   cancelRestore,
   finishRestore,
@@ -34,7 +34,13 @@ import {
   removeStaged,
 } from './order.ts';
 import { stateAt, type Target } from './point.ts';
-import { cancelWithFile, peersHaveData, restoreInProgress, restorePending } from './problems.ts';
+import {
+  cancelWithFile,
+  peersHaveData,
+  restoreApplied,
+  restoreInProgress,
+  restorePending,
+} from './problems.ts';
 import { createStaging, keepOnly, startEpoch } from './stage.ts';
 
 declare const TOOLKIT_VERSION: string;
@@ -170,6 +176,9 @@ function cancel(server: Server): void {
   const { folders } = server;
   acquireVolume(server);
   if (isPartlyApplied(folders)) refuse(restorePending(folders.dataDir, true));
+  const { replaces, proposal } = storedRequest(folders) ?? {};
+  if (replaces && !isOrdered(folders))
+    refuse(restoreApplied(folders.dataDir, replaces, proposal !== undefined));
   const result = isOrdered(folders) ? 'canceled the pending restore' : 'no restore is pending';
   cancelRestore(folders);
   logInfo(name, `${folders.dataDir}: ${result}`);

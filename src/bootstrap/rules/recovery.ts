@@ -85,6 +85,8 @@ export function recoveryObstacles(self: Self, peers: PeerStates): readonly Await
         ];
       case 'runs':
         if (toleratesRunning || !running.includes(id)) return [];
+        if (self.replaces)
+          return [{ id, reason: 'has not been restarted yet', obstacle: 'serves-without-choice' }];
         return ranAlone(self)
           ? [{ id, reason: 'runs with other data', obstacle: 'has-other-data' }]
           : [{ id, reason: 'runs, and may have newer data', obstacle: 'may-be-newer' }];

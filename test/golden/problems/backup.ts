@@ -21,6 +21,7 @@ import { restoreEpoch } from '../../../src/backup/restore/epoch.ts';
 import {
   ensembleMismatch,
   peersHaveData,
+  restoreApplied,
   restoreInProgress,
   restorePending,
   targetUnreachable,
@@ -79,6 +80,10 @@ export const backupProblems: readonly ProblemCase[] = [
     problems: () => unreadable(file, Object.assign(new Error(), { code })).problems,
   })),
   { id: 'backup-of-several-servers', problems: () => [severalFolders(file, ['a/version-2', 'b/version-2'])] },
+  {
+    id: 'restore-already-applied',
+    problems: () => [false, true].map((isAccepted) => restoreApplied(dataDir, ensembleId, isAccepted)),
+  },
   { id: 'restore-over-data', problems: () => [volumeHasData(dataDir, 0x2_0000_0009n, ensembleId)] },
   { id: 'restore-ensemble-mismatch', problems: () => [ensembleMismatch('none', [ensembleId])] },
   { id: 'restore-peers-have-data', problems: () => [peersHaveData(ensembleId)] },
