@@ -83,7 +83,7 @@ async function resize(replicas: number): Promise<Measured> {
     await untilAllServe(replicas);
     seconds = secondsSince(start);
   });
-  return { ...measured, note: `all updated after ${seconds} s; the chart restarts every pod` };
+  return { ...measured, note: `rolled out in ${seconds} s; the chart restarts every pod` };
 }
 
 scenario('bitnami-3-5', () => resize(5));

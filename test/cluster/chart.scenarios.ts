@@ -1,17 +1,12 @@
 // The chart on a real cluster: as its notes and docs/kubernetes.md type it, under the restricted Pod Security Standard.
 import { afterAll, beforeAll, describe, expect } from 'vitest';
 import { blocksOf } from '../support/documents/blocks.ts';
-import { helm } from '../support/kubernetes/kubernetes-tools.ts';
 import { until } from '../support/process/poll.ts';
-import { checkout, Namespace } from './kubectl.ts';
+import { Namespace } from './kubectl.ts';
 import { scenario } from './scenario.ts';
 
 const guide = 'docs/kubernetes.md';
 const pods = ['zk-0', 'zk-1', 'zk-2'];
-
-/** The programs by their names, as the documents and the notes call them. */
-const withPrograms = (commands: string) =>
-  `helm() { ${helm} "$@"; }\nzk-local() { ${checkout}/bin/zk-local "$@"; }\n${commands}`;
 
 /** The commands of the notes, but for the one that waits for a person. */
 function commandsIn(notes: string): readonly string[] {
@@ -32,20 +27,20 @@ describe('the chart', () => {
   afterAll(() => namespace[Symbol.asyncDispose]());
 
   scenario('chart', async () => {
-    const notes = await namespace.type(withPrograms(installCommand));
+    const notes = await namespace.type(installCommand);
     await namespace.untilReady(pods);
-    await namespace.type(withPrograms(testCommand));
+    await namespace.type(testCommand);
     const typed = commandsIn(notes);
-    const text = await namespace.type(withPrograms(typed.join('\n')));
+    const text = await namespace.type(typed.join('\n'));
     expect(text).toMatch(/^ok: 3 of 3 serve/m);
     expect(text).toMatch(/^bar$/m);
-    return { note: `${typed.length} commands of the notes; helm test` };
+    return { note: `${typed.length} commands from the notes` };
   });
 
   scenario('strict', async () => {
     const misspelt = ' --set strict=true --set-json \'extraEnv=[{"name":"ZK_TICKTIME","value":"3000"}]\'';
     const upgrade = installCommand.replace('helm install', 'helm upgrade').trimEnd() + misspelt;
-    await namespace.type(withPrograms(upgrade));
+    await namespace.type(upgrade);
     await until(
       'the last pod to be refused',
       async () =>
@@ -55,7 +50,7 @@ describe('the chart', () => {
       120_000,
     );
     await namespace.untilReady(pods.slice(0, 2), 1000);
-    return { note: 'the other two kept serving; kubectl describe has the problem and its fix' };
+    return { note: 'the other two servers kept serving; kubectl describe shows the fix' };
   });
 });
 
@@ -70,17 +65,17 @@ describe('the chart with TLS', () => {
     const [secrets = '', install = ''] = blocksOf(guide, 'TLS');
     const [values = ''] = blocksOf(guide, 'TLS', 'yaml');
     namespace.write('values.yaml', values);
-    await namespace.type(withPrograms(secrets));
-    const notes = await namespace.type(withPrograms(install));
+    await namespace.type(secrets);
+    const notes = await namespace.type(install);
     await namespace.untilReady(['zk-0', 'zk-1', 'zk-2']);
     const typed = commandsIn(notes);
-    const text = await namespace.type(withPrograms(typed.join('\n')));
+    const text = await namespace.type(typed.join('\n'));
     expect(text).toMatch(/^bar$/m);
     // From outside of a pod, the port without TLS is closed.
     const plain = await namespace.tryType(
       'kubectl -n zookeeper exec zk-0 -- zk-ok --host zk-1.zk-headless:2181',
     );
     expect(plain).toMatchObject({ status: 1, text: expect.stringContaining('refused') });
-    return { note: `${typed.length} commands of the notes, among them helm test` };
+    return { note: `${typed.length} commands from the notes` };
   });
 });

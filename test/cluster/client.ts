@@ -15,7 +15,7 @@ export interface Seen {
 }
 
 const [service = '', path = ''] = process.argv.slice(2);
-const writer = new Writer([service], path);
+const writer = new Writer([service], path, 5);
 const reader = new Reader([service], '/');
 writer.start();
 reader.start();

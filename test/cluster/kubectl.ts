@@ -1,5 +1,4 @@
-// The cluster that KUBECONFIG names, through kubectl and helm, in one namespace that is made for a test file and deleted
-// after it.
+// A temporary namespace in the cluster that KUBECONFIG names, accessed with the kubectl and helm on PATH.
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -69,7 +68,7 @@ export class Namespace implements AsyncDisposable {
     const script = `kubectl() { command kubectl -n ${this.name} "$@"; }\n${this.here(commands)}`;
     const { exitCode, all } = await execa('bash', ['-euo', 'pipefail', '-c', script], {
       cwd: this.folder,
-      env: { HELM_NAMESPACE: this.name },
+      env: { HELM_NAMESPACE: this.name, PATH: `${checkout}/bin:${process.env.PATH}` },
       reject: false,
       all: true,
       stdin: 'ignore',

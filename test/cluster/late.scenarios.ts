@@ -52,7 +52,7 @@ scenario('late-pod', async () => {
   await latePod.untilReady(pods);
   expect((await latePod.pod('zk-0')).status.containerStatuses[0].restartCount).toBe(0);
   return {
-    note: `ready ${secondsSince(start)} s after the last pod was allowed, most of it the controller's retry`,
+    note: `ready ${secondsSince(start)} s after the quota was lifted, including the controller's backoff`,
   };
 });
 
@@ -68,7 +68,7 @@ scenario('late-names', async () => {
   const start = Date.now();
   await setNames(addresses);
   await lateNames.untilReady(pods);
-  return { note: `ready ${secondsSince(start)} s after the names came` };
+  return { note: `ready ${secondsSince(start)} s after the records appeared` };
 });
 
 scenario('old-address', async () => {
@@ -93,7 +93,7 @@ scenario('old-address', async () => {
       back = secondsSince(start);
     },
   );
-  return { ...measured, note: `the old address for ${staleMs / 1000} s; ready ${back} s after it was right` };
+  return { ...measured, note: `stale for ${staleMs / 1000} s; ready ${back} s after the update` };
 });
 
 /** The addresses of pods, once they have one. */

@@ -48,7 +48,22 @@ describe('a Helm release', () => {
     return upgradeAndRollBack('membership=static', 3);
   });
 
-  scenario('rollback-size', () => upgradeAndRollBack('servers=5', 5));
+  scenario('rollback-size', () =>
+    release.underWriter(3, async () => {
+      await release.run(linesOf('docs/quickstart.md', 'Change the configuration', 'helm').join('\n'), 5);
+      await release.run('helm rollback zk', 3);
+    }),
+  );
+
+  scenario('rollback-settings', () => upgradeAndRollBack('tickTimeMs=3000,metrics.enabled=true', 3));
+
+  scenario('rollback-diagnostic', () =>
+    release.underWriter(3, async () => {
+      await release.type(`helm upgrade zk ${chart} --reuse-values --set diagnosticMode=true`);
+      expect(await release.type(blocksOf(guide, 'Inspect a volume').join('\n'))).toContain('currentEpoch');
+      await release.run('helm rollback zk && kubectl delete pod zk-2 --ignore-not-found', 3);
+    }),
+  );
 
   scenario('backup-pvc', () =>
     release.underWriter(3, async () => {
@@ -103,11 +118,15 @@ describe('a Helm release', () => {
     let note = '';
     const measured = await release.underWriter(3, async () => {
       const start = Date.now();
-      await release.type('helm uninstall zk');
+      await release.type(linesOf(guide, 'Uninstall', 'helm').join('\n'));
       await release.untilPods(0);
       note = `pods gone ${secondsSince(start)} s after helm uninstall`;
       await release.run(`helm install zk ${chart} -f values.yaml`, 3);
     });
+    await release.type(blocksOf(guide, 'Uninstall').join('\n'));
+    expect(await release.namespace.kubectl('get', 'pvc,role,rolebinding', '-o=name')).not.toMatch(
+      /\/(?:data-)?zk(?:-\d)?$/m,
+    );
     return { ...measured, note };
   });
 });
@@ -122,6 +141,19 @@ scenario('rollback-rejected', async () => {
     await expect(release.type('helm rollback zk 1')).rejects.toThrow('would lose the quorum');
     await release.run('helm rollback zk', 3);
     expect(await release.type('helm status zk')).toContain('STATUS: deployed');
+  });
+});
+
+scenario('rollback-static-size', async () => {
+  const release = await Release.create('static-size');
+  await using _ = release.namespace;
+  await release.run(`helm install zk ${chart} -f values.yaml --set membership=static`, 3);
+  return await release.underWriter(3, async () => {
+    await release.type(
+      `helm upgrade zk ${chart} -f values.yaml --set servers=4,updateStrategy.type=OnDelete`,
+    );
+    await release.run('kubectl delete pod zk-0 zk-1 zk-2', 4);
+    await release.run('helm rollback zk', 3);
   });
 });
 

@@ -1,9 +1,11 @@
 // What a user of the incubator chart has running, with one line changed: the image. Objects and probes are those of the
 // chart 0.6.4, in the API versions that clusters still have.
 import { afterAll, beforeAll } from 'vitest';
+import { blocksOf } from '../support/documents/blocks.ts';
 import { until } from '../support/process/poll.ts';
 import { image, Namespace } from './kubectl.ts';
 import { scenario, secondsSince } from './scenario.ts';
+import { installStandIn } from './stand-in-chart.ts';
 import { Traffic } from './traffic.ts';
 
 const labels = { app: 'zookeeper', release: 'myzk' };
@@ -100,7 +102,7 @@ afterAll(() => namespace[Symbol.asyncDispose]());
 
 scenario('old-chart', async () => {
   const start = Date.now();
-  await namespace.apply(...manifests);
+  await installStandIn(namespace, 'myzk', manifests);
   await namespace.untilReady(pods, 600_000);
   const ready = secondsSince(start);
   const zkCli = (...words: readonly string[]) =>
@@ -117,7 +119,7 @@ scenario('old-chart', async () => {
   const { measured, aheadSeconds } = await deletePod(returning);
   return {
     ...measured,
-    note: `ready after ${ready} s; one pod deleted, which was ready ${aheadSeconds} s before it served`,
+    note: `ready after ${ready} s; a recreated pod was ready ${aheadSeconds} s before it served`,
   };
 });
 
@@ -125,7 +127,16 @@ scenario('old-chart-names', async () => {
   const spec = JSON.stringify({ spec: { publishNotReadyAddresses: true } });
   await namespace.kubectl('patch', 'service', headless, '-p', spec);
   const { measured, aheadSeconds } = await deletePod(returning);
-  return { ...measured, note: `one pod deleted, which was ready ${aheadSeconds} s before it served` };
+  return { ...measured, note: `a recreated pod was ready ${aheadSeconds} s before it served` };
+});
+
+scenario('old-chart-upgrade', () => {
+  const guide = ['docs/migrating.md', 'From the incubator chart'] as const;
+  const [orphan, upgrade, , verify] = blocksOf(...guide);
+  namespace.write('values.yaml', `${namespace.here(blocksOf(...guide, 'yaml')[0] ?? '')}storage: 5Gi\n`);
+  return traffic.under('myzk-zookeeper:2181', servers, async () => {
+    await namespace.type([orphan, upgrade, verify].join('\n'));
+  });
 });
 
 /** Deletes a pod under a writer and a reader, and measures how long the new one counts as ready before it serves. */

@@ -1,14 +1,11 @@
 // The move from another chart, as docs/migrating.md types it: a release of a chart that stands in for Bitnami's, with
 // its names, labels, claims, folders and users. Its servers are a plain ZooKeeper, started without this toolkit.
-import { mkdirSync } from 'node:fs';
-import { join } from 'node:path';
 import { afterAll, beforeAll, expect } from 'vitest';
-import { stringify } from 'yaml';
 import { blocksOf } from '../support/documents/blocks.ts';
-import { helm } from '../support/kubernetes/kubernetes-tools.ts';
 import { until } from '../support/process/poll.ts';
 import { image, Namespace } from './kubectl.ts';
 import { scenario, secondsSince } from './scenario.ts';
+import { installStandIn } from './stand-in-chart.ts';
 import { Traffic } from './traffic.ts';
 
 const guide = ['docs/migrating.md', 'From another chart to this one'] as const;
@@ -104,25 +101,17 @@ const oldManifests = [
   },
 ];
 
+const servers = pods.map((pod) => `${pod}.my-zookeeper-headless:2181`);
+
 let namespace: Namespace;
+let traffic: Traffic;
 beforeAll(async () => {
   namespace = await Namespace.create('other');
 });
 afterAll(() => namespace[Symbol.asyncDispose]());
 
 scenario('other-chart', async () => {
-  mkdirSync(join(namespace.folder, 'old-chart/templates'), { recursive: true });
-  namespace.write(
-    'old-chart/Chart.yaml',
-    stringify({ apiVersion: 'v2', name: 'zookeeper', version: '13.8.8' }),
-  );
-  for (const manifest of oldManifests)
-    namespace.write(
-      `old-chart/templates/${manifest.kind}-${manifest.metadata.name}.yaml`,
-      stringify(manifest),
-    );
-  const type = (commands: string) => namespace.type(`helm() { ${helm} "$@"; }\n${commands}`);
-  await type('helm -n zookeeper install my old-chart');
+  await installStandIn(namespace, 'my', oldManifests);
   await namespace.untilReady(pods);
   const onServer = (pod: string, ...words: readonly string[]) =>
     namespace.kubectl('exec', pod, '--', '/opt/zookeeper/bin/zkCli.sh', ...words);
@@ -145,11 +134,10 @@ scenario('other-chart', async () => {
 
   const [values = ''] = blocksOf(...guide, 'yaml');
   namespace.write('values.yaml', namespace.here(values));
-  const traffic = await Traffic.create(namespace);
+  traffic = await Traffic.create(namespace);
   const start = Date.now();
-  const servers = pods.map((pod) => `${pod}.my-zookeeper-headless:2181`);
   const measured = await traffic.under('my-zookeeper:2181', servers, async () => {
-    for (const commands of blocksOf(...guide)) await type(commands);
+    for (const commands of blocksOf(...guide)) await namespace.type(commands);
     await namespace.untilReady(pods);
   });
   for (const pod of pods) {
@@ -157,5 +145,25 @@ scenario('other-chart', async () => {
     expect(await namespace.kubectl('exec', pod, '--', 'zk-ok', '--ready')).toMatch(/^ok/m);
   }
   expect(await claims()).toBe(before);
-  return { ...measured, note: `three servers replaced in ${secondsSince(start)} s, each on its old claim` };
+  return {
+    ...measured,
+    note: `three servers replaced in ${secondsSince(start)} s, each on its existing PVC`,
+  };
 });
+
+scenario('other-chart-rollback', () =>
+  traffic.under('my-zookeeper:2181', servers, async () => {
+    const oldLabels = Object.entries(labels).map(([name, value]) => `${name}=${value}`);
+    await namespace.type(`kubectl delete statefulset my-zookeeper --cascade=orphan
+      kubectl label --overwrite pod ${pods.join(' ')} ${oldLabels.join(' ')}
+      helm rollback my
+      kubectl rollout status statefulset/my-zookeeper --timeout=4m`);
+    // The old chart's readiness probe does not wait for a quorum.
+    for (const pod of pods) {
+      const serves = async () =>
+        (await namespace.tryType(`kubectl exec ${pod} -- zk-ok --ready`)).status === 0;
+      await until(`${pod} to serve`, serves);
+      expect((await namespace.pod(pod)).spec.containers[0].command).toContain(startServer);
+    }
+  }),
+);

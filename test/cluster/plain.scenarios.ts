@@ -60,7 +60,7 @@ scenario('verify', async () => {
   const text = await namespace.type(typed);
   expect(text).toMatch(/^ok: 3 of 3 serve/m);
   expect(text).toMatch(/^bar$/m);
-  return { note: 'without the two that wait for a person: zkCli.sh -it, port-forward' };
+  return { note: 'except the interactive commands' };
 });
 
 describe('under a writer and a reader', () => {
@@ -106,7 +106,7 @@ describe('under a writer and a reader', () => {
       await namespace.untilReady(['zk-1']);
       back = secondsSince(start);
     });
-    return { ...measured, note: `served again after ${back} s` };
+    return { ...measured, note: `serving again after ${back} s` };
   });
 
   scenario('refused', () =>
@@ -138,7 +138,7 @@ describe('without volumes', () => {
       !(await Promise.all(pods.map((pod) => namespace.isReady(pod)))).some(Boolean);
     await until('zk-0 to notice that the quorum is lost', noneIsReady);
     await holds(noneIsReady, () => 'no server to serve', 45_000);
-    return { note: 'nobody served in 45 s' };
+    return { note: 'observed for 45 s' };
   });
 
   scenario('restore-young', async () => {
@@ -147,7 +147,7 @@ describe('without volumes', () => {
     await loseEverything();
     await restore();
     expect(await get('/kept')).toContain('before');
-    return { note: 'read on every server after the restore' };
+    return { note: 'verified on every server' };
   });
 
   scenario('restore-old', async () => {
@@ -160,7 +160,7 @@ describe('without volumes', () => {
     await restore();
     expect(await get('/kept')).toContain('before');
     expect(await tryGet('/later')).toMatch(/NoNode|does not exist/);
-    return { note: 'read on every server after the restore; later writes are gone' };
+    return { note: 'verified on every server; writes after the backup are gone' };
   });
 });
 

@@ -1,6 +1,6 @@
 // An ensemble named zk in its own namespace: runs commands and waits until the rollout and the membership have settled.
 import { blocksOf, linesOf } from '../support/documents/blocks.ts';
-import { helm } from '../support/kubernetes/kubernetes-tools.ts';
+import { chart } from '../support/kubernetes/kubernetes.ts';
 import { until } from '../support/process/poll.ts';
 import { Namespace } from './kubectl.ts';
 import type { Measured } from './report.ts';
@@ -27,16 +27,20 @@ export class Release {
   }
 
   type(commands: string): Promise<string> {
-    return this.namespace.type(`helm() { ${helm} "$@"; }\n${commands}`);
+    return this.namespace.type(commands);
   }
 
   upgrade(values: string, servers: number): Promise<void> {
     return this.run(`${linesOf(guide, 'Update', 'helm upgrade')[0]} --set ${values}`, servers);
   }
 
-  /** Runs the commands, then waits for this many updated pods that are exactly the voters. */
   async run(commands: string, servers: number): Promise<void> {
     await this.type(commands);
+    await this.untilSettled(servers);
+  }
+
+  /** Waits for this many updated pods that are exactly the voters. */
+  async untilSettled(servers: number): Promise<void> {
     const generation = await this.namespace.kubectl('get', 'sts/zk', '-o=jsonpath={.metadata.generation}');
     const status = { observedGeneration: generation, replicas: servers, updatedReplicas: servers };
     for (const [field, value] of Object.entries(status))
@@ -54,6 +58,13 @@ export class Release {
       return text.includes('serverId=') && (text.match(/:participant\b/g)?.length ?? 1) === servers;
     };
     await until(`${servers} voters`, hasVoters, 120_000);
+  }
+
+  /** Applies the chart as Argo CD does: rendered without access to the cluster. */
+  applyRendered(values: string): Promise<string> {
+    return this.type(
+      `helm template zk ${chart} --no-hooks -f values.yaml --set ${values} | kubectl apply -f -`,
+    );
   }
 
   async untilPods(count: number): Promise<void> {

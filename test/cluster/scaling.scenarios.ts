@@ -4,7 +4,6 @@ import { symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect } from 'vitest';
 import { blocksOf, linesOf } from '../support/documents/blocks.ts';
-import { helm } from '../support/kubernetes/kubernetes-tools.ts';
 import { until } from '../support/process/poll.ts';
 import { checkout, Namespace } from './kubectl.ts';
 import type { Measured, Scenario } from './report.ts';
@@ -41,7 +40,7 @@ async function resize(ensemble: Ensemble, from: number, to: number, command: str
     await until(`the pods beyond ${to} to be gone`, async () => (await countPods(ensemble)) === to, 180_000);
   });
   expect(await uids()).toEqual(before);
-  return { ...measured, note: `${to} members after ${seconds} s, no other pod restarted` };
+  return { ...measured, note: `membership changed after ${seconds} s; no other pod restarted` };
 }
 
 /** How many members there are when they are the wanted ones. */
@@ -145,13 +144,13 @@ describe('helm upgrade', () => {
   let ensemble: Ensemble;
   beforeAll(async () => {
     const namespace = await Namespace.create('upgrade', 'restricted');
-    await namespace.type(`helm() { ${helm} "$@"; }\n${installCommand.trimEnd()} `);
+    await namespace.type(installCommand);
     await namespace.untilReady([0, 1, 2].map((ordinal) => `zk-${ordinal}`));
     ensemble = { namespace, traffic: await Traffic.create(namespace), name: 'zk' };
   });
   afterAll(() => ensemble.namespace[Symbol.asyncDispose]());
 
-  const upgrade = `helm() { ${helm} "$@"; }\n${installCommand.replace('helm install', 'helm upgrade').trimEnd()}`;
+  const upgrade = installCommand.replace('helm install', 'helm upgrade').trimEnd();
   scenario('helm-3-5', () => resize(ensemble, 3, 5, `${upgrade} --set servers=5`));
   scenario('helm-5-3', () => resize(ensemble, 5, 3, `${upgrade} --set servers=3`));
 });

@@ -4,7 +4,7 @@ import { type Measured, record, type Scenario, scenarios } from './report.ts';
 
 export function scenario(id: Scenario, work: () => Promise<Measured>): void {
   it(scenarios[id], async () => {
-    record(id, { note: 'failed: did not end' });
+    record(id, { note: 'failed: did not finish' });
     try {
       record(id, await work());
     } catch (error) {

@@ -6,7 +6,7 @@ export default defineConfig({
   define: { TOOLKIT_VERSION: JSON.stringify('1.2.3'), DEFAULT_MIRROR: JSON.stringify('') },
   test: {
     include: ['test/cluster/*.scenarios.ts'],
-    globalSetup: ['test/support/kubernetes/kubernetes-tools.ts', 'test/cluster/report-setup.ts'],
+    globalSetup: ['test/cluster/report-setup.ts'],
     fileParallelism: false,
     testTimeout: 900_000,
     hookTimeout: 300_000,

@@ -1,0 +1,20 @@
+// Installs manifests as a Helm release that stands in for another project's chart.
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { stringify } from 'yaml';
+import type { Manifest } from '../support/kubernetes/kubernetes.ts';
+import type { Namespace } from './kubectl.ts';
+
+export async function installStandIn(
+  namespace: Namespace,
+  release: string,
+  manifests: readonly Manifest[],
+): Promise<void> {
+  mkdirSync(join(namespace.folder, 'stand-in/templates'), { recursive: true });
+  namespace.write(
+    'stand-in/Chart.yaml',
+    stringify({ apiVersion: 'v2', name: 'zookeeper', version: '1.0.0' }),
+  );
+  namespace.write('stand-in/templates/all.yaml', manifests.map((each) => stringify(each)).join('---\n'));
+  await namespace.type(`helm install ${release} stand-in`);
+}
