@@ -14,6 +14,8 @@ const fixes: Readonly<Record<Obstacle, string>> = {
     'to keep the serving ensemble, run zk-member resync here; to complete a rename or zk-restore --replace-ensemble, restart all other members',
   'serves-alone':
     "restart that server with this server's member list; its data is kept and copied to the others",
+  'serves-fewer':
+    'the ensemble has static membership: scale back, roll out ZK_MEMBERSHIP=dynamic, then scale up; or set the same member list on every server and restart them together',
   'serves-others':
     'set the same member list on every server and restart them; remove only one voter at a time',
   'added-with-data':

@@ -117,6 +117,7 @@ export type AbsentObstacle = 'not-up' | 'held' | 'other-process' | 'name-not-fou
 export type Obstacle =
   | AbsentObstacle
   | 'may-have-data'
+  | 'serves-fewer'
   | 'serves-others'
   | 'serves-alone'
   | 'serves-without-choice'

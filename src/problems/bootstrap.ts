@@ -16,7 +16,7 @@ export const bootstrap = {
       '- "name lookup timed out", "name lookup failed": check /etc/resolv.conf, the cluster DNS pods and network policies.',
       '- "unexpected reply", "connected, but no reply", "is server N": check the hosts and ports in the member list, and what is listening there.',
       '- "serves alone": the peer is standalone. Restart it with the same member list; its data is kept and replicated.',
-      '- "serves with the voters", "runs with the voters": the member lists differ too much. Change one voter per rolling restart.',
+      '- "serves with the voters", "runs with the voters": the member lists differ too much. Change one voter per rolling restart. To add several servers without downtime, scale back and roll out ZK_MEMBERSHIP=dynamic first.',
       '- "serves in an ensemble without the data of this volume": choose the data to keep, and run zk-member resync --force on the other servers to set theirs aside.',
       '- "last served under a list without this server": start the members of that list. This server joins when they are serving.',
       '- "has data and waits", when adding several servers: add one at a time, or set their old data aside with zk-member resync --force.',

@@ -20,9 +20,9 @@ const pinned = 'membership=dynamic,bootstrapServers=3';
 
 scenario('rendered-over-static', () =>
   release.underWriter(3, async () => {
-    await release.applyRendered('servers=4');
+    await release.applyRendered('servers=5');
     const namesFix = async () =>
-      /fix: .*ZK_MEMBERSHIP=dynamic/.test((await release.namespace.tryType('kubectl logs zk-3')).text);
+      /fix: .*ZK_MEMBERSHIP=dynamic/.test((await release.namespace.tryType('kubectl logs zk-4')).text);
     await until('the added pod to log the fix', namesFix, 120_000);
     await sync(pinned, 3);
   }),

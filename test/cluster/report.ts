@@ -48,7 +48,7 @@ export const scenarios = {
   'rollback-static-size': 'Upgrade from 3 static servers to 4, then roll back',
   'kustomize-static': 'Change to static membership with kustomize and delete the ServiceAccount',
   'rendered-over-static':
-    '`helm template` adds a server to a static ensemble: the pod logs the fix, which is applied',
+    '`helm template` adds two servers to a static ensemble: their logs name the fix, which is applied',
   'rendered-pinned': '`helm template` with pinned values, from 3 servers to 1 and back',
   'bitnami-3-5': 'Bitnami chart with this image and `ZK_MEMBERSHIP=auto`, from 3 to 5 servers',
   'bitnami-5-3': 'Bitnami chart with this image and `ZK_MEMBERSHIP=auto`, from 5 to 3 servers',

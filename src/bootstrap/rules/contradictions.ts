@@ -32,10 +32,11 @@ function contradictionOf(self: Candidate, id: number, state: PeerState | undefin
       if (membership === undefined) return undefined;
       const isLast = self.content === 'data' && self.last && apart(membership, self.last) === 0;
       if (isLast || apart(membership, self.roles) <= 1) return undefined;
+      const isAdded = self.content !== 'data' && countOf(membership) < self.roles.voters.length;
       return {
         id,
         reason: `${kind} with ${membershipText(membership)}, but this server lists ${self.roles.voters.length}`,
-        obstacle: 'serves-others',
+        obstacle: isAdded ? 'serves-fewer' : 'serves-others',
       };
     }
     case 'waits': {
@@ -67,6 +68,10 @@ function apart(membership: Membership, { voters }: Roles): number {
   return 'voters' in membership
     ? distance(membership.voters, voters)
     : Math.abs(membership.count - voters.length);
+}
+
+function countOf(membership: Membership): number {
+  return 'voters' in membership ? membership.voters.length : membership.count;
 }
 
 function membershipText(membership: Membership): string {

@@ -38,6 +38,8 @@ describe('the reason why it waits', () => {
       servesAs({ count: 5 }),
       { reason: 'serves with 5 voters, but this server lists 3', obstacle: 'serves-others' },
     ],
+    ['a smaller static ensemble', empty, servesAs({ count: 1 }), { obstacle: 'serves-fewer' }],
+    ['a smaller ensemble, with data', data, servesAs({ count: 1 }), { obstacle: 'serves-others' }],
     ['data', empty, hasData(), { reason: 'has data and waits for other servers', obstacle: 'may-have-data' }],
     [
       'lost',
