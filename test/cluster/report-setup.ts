@@ -18,12 +18,12 @@ export function setup(): void {
 
 export async function teardown(): Promise<void> {
   const ids = Object.keys(scenarios) as Scenario[];
-  const rows = ids.map((id) => {
+  const rows = ids.flatMap((id) => {
     const measured = measuredOf(id);
-    if (measured === undefined) return [scenarios[id], '', '', '', 'not run'];
+    if (measured === undefined) return [];
     const { writes, writeGapMs, readGapMs, note } = measured;
     const inSeconds = (ms: number | undefined) => (ms === undefined ? '' : (ms / 1000).toFixed(1));
-    return [scenarios[id], String(writes ?? ''), inSeconds(writeGapMs), inSeconds(readGapMs), note ?? ''];
+    return [[scenarios[id], String(writes ?? ''), inSeconds(writeGapMs), inSeconds(readGapMs), note ?? '']];
   });
   const text = `# Cluster test results
 
@@ -35,7 +35,7 @@ The scenarios in [test/cluster](../test/cluster) run the documented commands. In
 reader connect through the Service from a pod, and wait 5 ms between requests. A scenario fails if any server lacks an
 acknowledged write afterwards. A pause is the longest time between two successful requests; the clients abandon a request
 or a connection attempt after 2 seconds. The Bitnami and incubator charts are stand-ins with the same names, probes and
-volume layout. Rows can come from several runs on the same day.
+volume layout. The table lists the ${rows.length} of ${ids.length} scenarios that ran on that day, possibly in separate runs.
 
 ${tableOf(['Scenario', 'Acknowledged writes', 'Write pause (s)', 'Read pause (s)', 'Notes'], rows)}
 `;
@@ -47,6 +47,6 @@ async function versions(): Promise<string> {
   const nodes = JSON.parse(stdout).items;
   const { kubeletVersion, containerRuntimeVersion, osImage } = nodes[0].status.nodeInfo;
   const { stdout: helm } = await execa('helm', ['version', '--template={{.Version}}']);
-  return `Kubernetes ${kubeletVersion}, ${nodes.length} nodes, ${containerRuntimeVersion}, ${osImage}, on ${describeMachine()}.${noteIfBusy()}
+  return `Kubernetes ${kubeletVersion}, ${containerRuntimeVersion}, ${osImage}, on ${describeMachine()}.${noteIfBusy()}
 Helm ${helm}, image ${image.replace(/^.*\//, '')}, measured on ${new Date().toISOString().slice(0, 10)}.`;
 }
