@@ -56,7 +56,7 @@ export function waitingForMembers(wanted: Wanted, others: readonly Member[]): Pr
     severity: 'note',
     subject: 'members',
     message: `the members are not known yet, because no peer is serving (queried: ${asked})${reason}`,
-    fix: 'start the other servers; this one joins as soon as they are serving',
+    fix: 'start the other servers; this one joins as soon as they are serving; if there are none, restore a backup with zk-restore',
   };
 }
 

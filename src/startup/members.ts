@@ -148,7 +148,8 @@ function notesOf(
   desired: Wanted,
   others: readonly Member[],
 ): readonly Problem[] {
-  if (!self.knowsDesired || (self.standing === 'unlisted' && !self.isChosen))
+  const isLostAlone = self.content === 'lost' && self.required.every((id) => id === self.id);
+  if (!self.knowsDesired || isLostAlone || (self.standing === 'unlisted' && !self.isChosen))
     return [waitingForMembers(desired, others)];
   if (desired.kind !== 'members' || self.content !== 'empty') return [];
   const size = self.roles.voters.length + self.roles.observers.length;

@@ -16,6 +16,7 @@ import {
   hasNoData,
   identityOf,
   isRunning,
+  type Obstacle,
   type PeerState,
   type PeerStates,
   ranAlone,
@@ -72,7 +73,8 @@ export function decideByIdentity(self: Self, peers: PeerStates): Decision | unde
   }
   const foreign = [...peers].filter(([, state]) => isForeign(self, state));
   if (foreign.length === 0) return undefined;
-  if (foreign.every(([, state]) => isContained(self, identityOf(state)))) {
+  const areSuccessors = foreign.every(([, state]) => isContained(self, identityOf(state)));
+  if (areSuccessors) {
     // With a static list, the recovered server needs this server's vote.
     const needsVote = foreign.some(
       ([, state]) => state.kind === 'runs' && state.membershipMode === 'static' && state.startedAs !== 'new',
@@ -82,10 +84,13 @@ export function decideByIdentity(self: Self, peers: PeerStates): Decision | unde
     if (needsVote && !hasQuorum(self.roles, [self.id, ...empty]) && self.membershipMode !== 'dynamic')
       return { kind: 'start' };
   }
+  // A dynamic successor needs no votes, only time to start.
+  const obstacle: Obstacle =
+    areSuccessors && self.membershipMode === 'dynamic' ? 'waits-too' : 'other-ensemble';
   const waitingFor = foreign.map(([id, state]) => ({
     id,
     reason: `belongs to ensemble ${idOf(identityOf(state))}, and this volume to ensemble ${idOf(self.identity)}`,
-    obstacle: 'other-ensemble' as const,
+    obstacle,
   }));
   return { kind: 'wait', waitingFor };
 }

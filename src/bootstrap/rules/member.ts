@@ -55,6 +55,8 @@ function joinVersioned(self: Self, peers: PeerStates): Decision | undefined {
  * data vetoes a bootstrap, and so does a desired member that has not confirmed an empty volume.
  */
 function guardBootstrap(self: Self, peers: PeerStates, decision: Decision): Decision {
+  // A list of one names no peer to wait for.
+  if (decision.kind === 'wait' && decision.waitingFor.length === 0) return wait(self, answersOf(self, peers));
   if (self.content === 'data' || (decision.kind !== 'mark' && decision.kind !== 'start')) return decision;
   const vetoes = (id: number, state: PeerState | undefined) =>
     state?.kind === 'absent'

@@ -15,7 +15,7 @@ export function whyWaiting(self: Candidate, id: number, state: PeerState | undef
       const { membership, mode } = state;
       const isMember =
         membership === undefined || !('voters' in membership) || membership.voters.includes(self.id);
-      return isMember
+      return isMember || self.membershipMode === 'dynamic'
         ? { id, reason: `serves as ${mode}`, obstacle: 'not-up' }
         : { id, reason: `serves as ${mode}, with a list without this server`, obstacle: 'serves-others' };
     }

@@ -438,3 +438,33 @@ describe('the advice while waiting', () => {
     ],
   ]);
 });
+
+describe('the advice never sets data aside, or changes a list, where waiting is enough', () => {
+  const restoring = { ...member, last: list(1), isChosen: true, isRestored: true, identity: undefined };
+  decides({}, [
+    [
+      'a dynamic successor is starting',
+      { ...member, ...stored },
+      [runs(recovered), absent],
+      { waitingFor: [{ obstacle: 'waits-too' }] },
+    ],
+    [
+      'a removed member has not heard from every peer',
+      { ...member, ...stored, id: 4, standing: 'removed', surveyed: [2, 3] },
+      [leads(original)],
+      waitsFor('not-up', 2, 3),
+    ],
+    [
+      'a member that a restore replaces is still running',
+      { ...restoring, replaces: original.id },
+      [runs(original), hasData({ identity: original })],
+      waitsFor('serves-without-choice', 2),
+    ],
+    [
+      'a lost volume with a bootstrap size of 1 names the peers',
+      { ...dynamic, content: 'lost', roles: list(1), surveyed: [2, 3], required: [2, 3] },
+      [absent, absent],
+      waitsFor('not-up', 2, 3),
+    ],
+  ]);
+});
