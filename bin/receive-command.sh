@@ -5,7 +5,7 @@
 command=() part='' word='' turns=0
 stalled() {
   printf 'zk-entrypoint: error[start-stalled]: Node, which starts the server as process %s, %s within %s s\n  fix: %s\n' \
-    "$1" "$2" "$3" 'start the container again; when that repeats, look for a disk or a processor that is overloaded' |
+    "$1" "$2" "$3" 'restart the container; if this repeats, check for an overloaded disk or CPU' |
     "${BASH_SOURCE%/*}/log-lines" ending
   exit 70
 }

@@ -16,22 +16,22 @@ function outcomeOf(dialect: Dialect, name: string, variable: Variable): string {
       return setting();
     case 'line': {
       const env = setting();
-      return env === `\`${table.extraConfig.env}\`` ? `line \`${variable.key}\`` : env;
+      return env === `\`${table.extraConfig.env}\`` ? `\`zoo.cfg\` key \`${variable.key}\`` : env;
     }
     case 'lines':
-      return name === dialect.members.variable ? setting() : 'lines of `zoo.cfg`';
+      return name === dialect.members.variable ? setting() : '`zoo.cfg` entries';
     case 'jvm words':
       return `\`${table.heapSize.env}\`, \`${table.jvmFlags.env}\``;
     case 'server variable':
       return variable.name === undefined
-        ? 'read by `zkServer.sh`'
-        : `\`${variable.name}\` of \`zkServer.sh\``;
+        ? 'Read by `zkServer.sh`'
+        : `\`${variable.name}\` in \`zkServer.sh\``;
     case 'security':
-      return `refused unless \`${variable.off}\``;
+      return `Rejected unless set to \`${variable.off}\``;
     case 'refused':
-      return `refused unless \`${variable.unless}\``;
+      return `Rejected unless set to \`${variable.unless}\``;
     case 'ignored':
-      return 'no effect';
+      return 'No effect';
   }
 }
 
@@ -55,11 +55,11 @@ function sectionOf(dialect: Dialect): string {
   const others = new Map<string, string[]>();
   for (const [name, variable] of Object.entries(dialect.variables)) {
     const outcome = outcomeOf(dialect, name, variable);
-    if (!/^(?:no|read|refused) /.test(outcome)) converted.push([`\`${name}\``, outcome]);
+    if (!/^(?:No|Read|Rejected) /.test(outcome)) converted.push([`\`${name}\``, outcome]);
     else others.set(outcome, [...(others.get(outcome) ?? []), `\`${name}\``]);
   }
   const lists = [...others].map(([outcome, names]) => `- ${outcome}: ${names.join(', ')}\n`);
-  return `### Variables of the ${dialect.title} image\n\n${tableOf(['variable', 'becomes'], converted)}\n${lists.join('')}`;
+  return `### Variables of the ${dialect.title} image\n\n${tableOf(['Variable', 'Equivalent'], converted)}\n${lists.join('')}`;
 }
 
 export function withVariables(text: string): string {

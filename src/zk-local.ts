@@ -25,7 +25,7 @@ const name = 'zk-local';
 
 const program = {
   name,
-  usage: `${name} [flags]\n${name} [flags] -- COMMAND [args]\n${name} ${subcommandNames.join('|')} [args]\n\nRuns a ZooKeeper ensemble on this machine. With COMMAND, starts an empty ensemble, runs COMMAND with the connect string in ZK_CONNECT, and stops when it exits. Otherwise, checks that a write to /foo replicates, and runs until Ctrl-C. ZK_* variables, such as ZK_TICK_TIME, apply to every server.`,
+  usage: `${name} [flags]\n${name} [flags] -- COMMAND [args]\n${name} ${subcommandNames.join('|')} [args]\n\nRuns a ZooKeeper ensemble on this machine. With COMMAND, starts an empty ensemble, runs COMMAND with the connection string in ZK_CONNECT, and stops when it exits. Otherwise, checks that a write to /foo replicates, and runs until Ctrl-C. ZK_* variables, such as ZK_TICK_TIME, apply to every server.`,
   options,
   examples: [
     { about: 'Run a test suite against three servers', command: 'zk-local -- npm test' },

@@ -104,7 +104,7 @@ function refuseStatic(word: string, { host, settings }: Facts): number {
   const text = settings.origins.membership?.text ?? 'static';
   const problem = membersAreStatic(`${spelling(settings, 'membership')}=${text}`);
   if (word !== 'leave' || !host.isPod) throw new OperationalError(status.configuration, problem);
-  logInfo(name, 'nothing to do: the members are a static list');
+  logInfo(name, 'nothing to do: the ensemble uses static membership');
   return status.done;
 }
 

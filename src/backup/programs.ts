@@ -80,16 +80,16 @@ export const restoreProgram: Program = {
     },
     'dry-run': { about: 'Run every check without changing the volume' },
     replace: {
-      about: "Set this volume's data aside, provided that it ends at or before this zxid",
+      about: "Replace this volume's data if its last zxid is at most ZXID; the old data is set aside",
       value: 'ZXID',
     },
     'replace-ensemble': {
-      about: 'Make every member of this ensemble set its data aside, once all of them have restarted',
+      about: 'Replace the data on every member of ensemble ID; requires restarting all members',
       value: 'ID',
       excludes: ['if-empty', 'cancel'],
     },
     lost: {
-      about: 'Do not wait for these members: server IDs, separated by commas',
+      about: 'Do not wait for these comma-separated server IDs (by default, the pod ordinal plus one)',
       value: 'IDS',
       excludes: ['cancel'],
     },

@@ -131,7 +131,7 @@ export function refusal(
     id: 'peer-members-differ',
     severity: 'error',
     subject,
-    message: `${subject} has other members than this server; here: ${rolesText(self.roles)}, there: ${rolesText(theirs)}`,
+    message: `${subject} has a different member list than this server; here: ${rolesText(self.roles)}, there: ${rolesText(theirs)}`,
     fix: 'set the same member list, replicas, domain and ports on every server',
   };
 }

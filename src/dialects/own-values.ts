@@ -35,7 +35,7 @@ function isSwitch(key: string, name: SettingName): boolean {
 /** One server line, without its key. */
 const member: Kind<unknown> = {
   expected:
-    'HOST:SERVER_PORT:ELECTION_PORT, then :participant or :observer and ;CLIENT_PORT or ;CLIENT_PORT;SECURE_PORT where wanted',
+    'HOST:SERVER_PORT:ELECTION_PORT, then :participant or :observer and ;CLIENT_PORT or ;CLIENT_PORT;SECURE_PORT if needed',
   parse(text) {
     const result = /[\s,]|::\d+$/.test(text) ? undefined : memberList.parse(text);
     return result?.ok && result.value.length === 1 ? result : { ok: false, expected: member.expected };

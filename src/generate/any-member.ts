@@ -77,7 +77,7 @@ function refuse(members: string, ordinal: number): OperationalError {
     id: 'no-such-member',
     severity: 'error',
     subject: '--for-ordinal',
-    message: `--for-ordinal=${ordinal} is none of the ${members}, counted from 0`,
+    message: `--for-ordinal=${ordinal} is out of range for the ${members}; ordinals start at 0`,
     fix: '--all shows every member',
   });
 }

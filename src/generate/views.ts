@@ -210,7 +210,7 @@ function readIfThere(path: string): string | undefined {
         severity: 'error',
         subject: path,
         message: `${path} cannot be read by user ${process.getuid?.()} (${code})`,
-        fix: 'make it readable for this user',
+        fix: 'make it readable by this user',
       },
       { cause: error },
     );

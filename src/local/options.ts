@@ -76,7 +76,11 @@ export const options: Readonly<Record<string, ProgramOption>> = {
     about: 'Persistent directory for configuration, data and logs [default a temporary directory]',
     value: 'DIR',
   },
-  dir: { about: 'Deprecated alias of --data-dir', value: 'DIR', excludes: ['data-dir'] },
+  dir: {
+    about: 'Deprecated alias of --data-dir; subcommands still use --dir',
+    value: 'DIR',
+    excludes: ['data-dir'],
+  },
   keep: { about: 'Keep the temporary directory', excludes: ['data-dir', 'dir'] },
   json: { about: 'Print one line of JSON on stdout when the ensemble is ready' },
   detach: { about: 'Run in the background, and print the ensemble directory when ready', excludes: ['exit'] },

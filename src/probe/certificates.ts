@@ -54,7 +54,10 @@ export function judgeDays(
   least: number,
 ): { readonly isHealthy: boolean; readonly text: string } {
   if (shown.length === 0)
-    return { isHealthy: false, text: 'no-tls: zoo.cfg has no certificate, and no folder is mounted' };
+    return {
+      isHealthy: false,
+      text: 'no-tls: zoo.cfg has no certificate, and no certificate directory is mounted',
+    };
   const missing = shown.find(({ days }) => days === undefined);
   if (missing) return { isHealthy: false, text: `missing: ${missing.where}: ${missing.note}` };
   const [first] = [...shown].sort((one, other) => (one.days ?? 0) - (other.days ?? 0));
@@ -62,7 +65,7 @@ export function judgeDays(
   if (days < 0) return { isHealthy: false, text: `expired: ${first?.where}, on ${first?.until}` };
   return days < least
     ? { isHealthy: false, text: `expires-soon: ${first?.where}, in ${days} days, on ${first?.until}` }
-    : { isHealthy: true, text: `ok: the first ends in ${days} days` };
+    : { isHealthy: true, text: `ok: the earliest expiry is in ${days} days` };
 }
 
 export function certificateTable(shown: readonly Shown[]): string {
@@ -120,7 +123,9 @@ async function ofPurpose(
         certificate,
         rest.where,
         rest.note ??
-          (newest && certificate?.fingerprint256 !== newest ? 'another one is mounted' : undefined),
+          (newest && certificate?.fingerprint256 !== newest
+            ? 'a different certificate is mounted'
+            : undefined),
       ),
     );
 }

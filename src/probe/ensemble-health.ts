@@ -54,7 +54,7 @@ export function judgeEnsemble(states: readonly MemberState[], hasGroups: boolean
     return conclude('down', `ensemble ID mismatch: these servers belong to ${ensembles.join(' and ')}`);
   const rivals = voters.filter((state) => modeOf(state) === 'leader' && epochOf(state) === epochOf(leader));
   if (rivals.length > 1)
-    return conclude('down', `${namesOf(rivals)} lead at once: these servers are not one ensemble`);
+    return conclude('down', `${namesOf(rivals)} are leaders at the same time: split brain`);
 
   const partial = judgePartly(voters, leader);
   if (partial)
@@ -196,6 +196,6 @@ export function compareWithWanted(
   if (wanted === undefined || wanted === members) return { isHealthy, text };
   return {
     isHealthy: isHealthy && !isStrict,
-    text: `${text}; there are ${members} members, and ${wanted} are wanted: zk-member status`,
+    text: `${text}; there are ${members} members, but ${wanted} are desired: zk-member status`,
   };
 }

@@ -181,7 +181,7 @@ function sharedAddress(key: string, other: string, address: string): Problem {
     id: 'member-address-shared',
     severity: 'error',
     subject: key,
-    message: `${key} and ${other} have the same address for clients, ${address}; one server would be asked for both`,
+    message: `${key} and ${other} have the same client address, ${address}; one server would be queried for both`,
     fix: 'add the client port to each line, such as server.1=HOST:PORT:PORT;2181, or list the servers: --host HOST:PORT,HOST:PORT',
   };
 }

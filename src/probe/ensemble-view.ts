@@ -91,7 +91,7 @@ export function changeLines(poll: Poll): readonly string[] {
       .map((state) => `${nameOf(state)} ${modeOf(state) ?? `${state.ready.reason}: ${reasonText(state)}`}`),
     ...before
       .filter(({ member }) => !ids.has(member.id))
-      .map((state) => `${nameOf(state)} is no member any more`),
+      .map((state) => `${nameOf(state)} is no longer a member`),
   ];
 }
 

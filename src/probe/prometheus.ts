@@ -36,7 +36,7 @@ export function expositionText(answer: string): string | undefined {
     family(
       'zk_mode',
       'gauge',
-      'In which role the server serves: 1 for its mode, 0 for the others.',
+      'Server role: 1 for its mode, 0 for the others.',
       modes.map((each) => `{mode="${each}"} ${each === mode ? 1 : 0}`),
     ),
     ...[...families].map(([name, group]) =>

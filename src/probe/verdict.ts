@@ -73,7 +73,7 @@ function judgeAnswer(asked: Asked, word: string, text: string): Verdict {
     const fix = `add ${word} to 4lw.commands.whitelist (ZK_4LW_COMMANDS_WHITELIST)`;
     return isAlive
       ? yes(`is alive, but ${word} is not on its whitelist: ${fix}`)
-      : no('unexpected', `does not execute ${word}, which is not on its whitelist: ${fix}`);
+      : no('unexpected', `rejects ${word}, which is not on its whitelist: ${fix}`);
   }
   if (/^This ZooKeeper instance is not currently serving requests\n?$/.test(text)) {
     return isAlive
@@ -95,7 +95,10 @@ function judgeAnswer(asked: Asked, word: string, text: string): Verdict {
     if (isAlive) return yes(`is alive, ${facts.mode}`, facts);
     if (facts.mode !== 'read-only' || asked.allowReadOnly) return yes(`is ready, ${facts.mode}`, facts);
     return {
-      ...no('read-only', 'serves only reads because it has no quorum: --allow-read-only accepts that'),
+      ...no(
+        'read-only',
+        'serves only reads because it has no quorum: use --allow-read-only to pass this check',
+      ),
       facts,
     };
   }
@@ -145,9 +148,9 @@ function explainUnreachable(code: string): string {
 }
 
 function fixTls(code: string): string {
-  if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') return 'give the name in its certificate with --server-name';
+  if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') return 'pass the name in its certificate to --server-name';
   if (/CERT|ISSUER|SELF_SIGNED|VERIFY/.test(code) && !code.startsWith('ERR_SSL'))
-    return 'give the CA certificates to trust with --ca';
+    return 'pass the trusted CA certificates to --ca';
   if (code.includes('ALERT')) return 'it may require a client certificate (--cert and --key, or --pkcs12)';
   return 'the port may not expect TLS';
 }

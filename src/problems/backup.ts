@@ -130,7 +130,7 @@ export const backup = {
   'restore-ensemble-mismatch': {
     severity: 'error',
     title: '--replace-ensemble names a different ensemble',
-    fix: 'Check the cluster and namespace, then use the ID that zk-member status shows. An ensemble created by an earlier release has the ID none.',
+    fix: 'Check the cluster and namespace, then use the ID that zk-member status shows. An ensemble created by an earlier toolkit version has the ID none.',
   },
   'restore-peers-have-data': {
     severity: 'warning',

@@ -65,7 +65,7 @@ export const membership = {
     severity: 'warning',
     title: 'The ensemble publishes loopback client addresses',
     meaning:
-      'Curator replaces its connect string with the addresses in /zookeeper/config, and then fails with ConnectionLoss after a server restarts.',
+      'Curator replaces its connection string with the addresses in /zookeeper/config, and then fails with ConnectionLoss after a server restarts.',
     fix: 'Upgrade every member, run zk-member convert --client-addresses=remove on one of them, and restart the Curator clients.',
   },
   'members-not-convertible': {
@@ -125,7 +125,7 @@ export const membership = {
   'dynamic-client-address': {
     severity: 'error',
     title: 'Dynamic membership is incompatible with ZK_CLIENT_PORT_ADDRESS',
-    meaning: 'A server would write its own bind address into the lines of the members that it adds.',
+    meaning: 'A server would write its own bind address into the server.N entries of new members.',
     without: 'an added server cannot open its client port.',
     fix: 'Unset ZK_CLIENT_PORT_ADDRESS and restrict access with a NetworkPolicy, or use ZK_MEMBERSHIP=static.',
   },

@@ -22,7 +22,7 @@ export type ProblemPages = Readonly<Record<string, ProblemPage>>;
 export function paragraphsOf({ meaning, without, fix }: ProblemPage): readonly string[] {
   return [
     ...(meaning ? [meaning] : []),
-    ...(without ? [`Without this check, ${without}`] : []),
+    ...(without ? [`If this went undetected, ${without}`] : []),
     `Fix: ${fix ?? 'No action is needed.'}`,
   ];
 }

@@ -29,13 +29,13 @@ export const tls = {
     severity: 'error',
     title: 'A certificate has a critical extension that Java does not support',
     meaning: 'Java supports the key usage, alternative name, constraint and policy extensions.',
-    without: 'the server never serves: "unrecognized critical extension(s)".',
+    without: 'the server never becomes ready: "unrecognized critical extension(s)".',
     fix: 'Find the extension with openssl x509 -noout -text -in FILE. Reissue the certificate without it, or mark it non-critical.',
   },
   'certificate-name-not-permitted': {
     severity: 'error',
     title: 'A certificate violates the name constraints of a CA in its chain',
-    without: 'the server never serves: "name constraints check failed".',
+    without: 'the server never becomes ready: "name constraints check failed".',
     fix: 'Reissue it without that name, or use a CA that permits the name. To see the constraints, run openssl x509 -noout -text -in FILE.',
   },
   'certificate-for-java-alone': {
@@ -48,7 +48,7 @@ export const tls = {
   'key-passphrase-wrong': {
     severity: 'error',
     title: 'tls.key is encrypted, and its passphrase is missing or wrong',
-    without: 'the server never serves: "PBES2 SecretKeyFactory not available".',
+    without: 'the server never becomes ready: "PBES2 SecretKeyFactory not available".',
     fix: 'Set ZK_TLS_PASSPHRASE_FILE to a file that contains the passphrase. One trailing newline is ignored.',
   },
   'key-type-unusable': {
@@ -63,7 +63,7 @@ export const tls = {
     severity: 'error',
     title: 'tls.key does not match any certificate in tls.crt',
     without:
-      'every handshake fails with "Invalid CertificateVerify signature", and the others log "Cannot open channel".',
+      'every handshake fails with "Invalid CertificateVerify signature", and its peers log "Cannot open channel".',
     fix: 'Mount tls.crt and tls.key from the same Secret.',
   },
   'certificate-signature-outdated': {
@@ -76,7 +76,7 @@ export const tls = {
     severity: 'error',
     title: 'ca.crt is missing, empty or corrupt',
     meaning: 'ACME issuers do not provide this file.',
-    without: 'the server never serves: "the trustAnchors parameter must be non-empty".',
+    without: 'the server never becomes ready: "the trustAnchors parameter must be non-empty".',
     fix: 'Use a private CA and put its certificate in ca.crt. For client TLS without mTLS, set ZK_TLS_CLIENT_AUTH=none, which needs no ca.crt.',
   },
   'certificate-expired': {
@@ -101,7 +101,7 @@ export const tls = {
     severity: 'error',
     title: 'The quorum certificate is not signed by a CA in ca.crt',
     meaning: 'Peers with the same ca.crt would reject this server.',
-    without: 'the server never serves: "unable to find valid certification path to requested target".',
+    without: 'the server never becomes ready: "unable to find valid certification path to requested target".',
     fix: 'Mount tls.crt and ca.crt from the same Secret, with any intermediate certificates in tls.crt. During CA rotation, ca.crt must contain both CAs.',
   },
   'server-certificate-of-another-authority': {

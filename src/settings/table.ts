@@ -45,7 +45,8 @@ export const table = {
     writtenTo: { file: 'zoo.cfg', as: 'server.N, one line each when more than one' },
     writtenToMembers: 'server.N, one line each',
     example: '3',
-    about: "Number of servers in the ensemble; set it to the StatefulSet's spec.replicas",
+    about:
+      "Number of servers: the StatefulSet's spec.replicas with static membership, or the initial size with dynamic membership",
   },
   members: {
     env: 'ZK_SERVERS',

@@ -222,8 +222,8 @@ export function volumeNotStarted(step: VolumeStep, volume: Volume, { values }: S
       id: 'volume-not-bootstrapped',
       severity: 'warning',
       subject,
-      message: `${subject} hold no data, and zk-gen-config does not ask the other members: servers that are all started so never get a quorum`,
-      fix: 'generate with zk-gen-config --wait, or its old name zkGenConfig.sh, or start the server with zk-entrypoint',
+      message: `${subject} hold no data, and zk-gen-config does not query the peers; if all servers start this way, they never form a quorum`,
+      fix: 'run zk-gen-config --wait or zkGenConfig.sh, or start the server with zk-entrypoint',
     },
   ];
 }

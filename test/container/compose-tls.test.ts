@@ -74,7 +74,7 @@ it.each(blocksTypedBy('test/container/compose-tls.test.ts'))('$page, $heading', 
   const containers = await Promise.all(services.map((service) => project.container(service)));
   const { status, stdout, stderr } = await type(commandsIn(block), programs.path, { containers });
   expect(status, stderr).toBe(0);
-  expect(stdout).toMatch(/^ok: the first ends in \d+ days/m);
+  expect(stdout).toMatch(/^ok: the earliest expiry is in \d+ days/m);
 });
 
 it('a renewed certificate is shown by each server within a minute, by the same process', async () => {

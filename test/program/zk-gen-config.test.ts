@@ -450,7 +450,7 @@ describe('it answers on stdout', () => {
     ['completion', /complet/],
     [
       '--explain-problem=heap-exceeds-limit',
-      /^error\[heap-exceeds-limit\]: .*\n\nWithout this check, .*\n\nFix: /,
+      /^error\[heap-exceeds-limit\]: .*\n\nIf this went undetected, .*\n\nFix: /,
     ],
   ])('%s', async (flag, words) => {
     const { status, stdout, stderr } = await run('zk-gen-config', [flag]);

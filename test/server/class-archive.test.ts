@@ -187,7 +187,7 @@ describe('when no archive can be made', () => {
     const home = brokenRelease(folder.path);
     const { status, stderr } = await run('zk-class-archive', words, { ZK_HOME: home });
     expect(status).toBe(expected);
-    expect(stderr).toMatch(/: no class archive: training server \d has ended$/);
+    expect(stderr).toMatch(/: no class archive: training server \d exited$/);
     expect(stderr).toContain(`zk-class-archive: ${severity}: `);
     expect(existsSync(join(home, 'class-archive', 'manifest'))).toBe(false);
     expect(readdirSync(join(home, 'class-archive'))).toEqual([]);

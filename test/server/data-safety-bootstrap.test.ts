@@ -146,10 +146,10 @@ describe('voters with different members', () => {
     second.start({ ZK_SERVERS: pods.list(1, 2) });
     expect(await Promise.all([first.untilEnded(), second.untilEnded()])).toEqual([78, 78]);
     expect(first.output).toContain(
-      'error[peer-members-differ]: server 2 (127.0.0.1) has other members than this server; here: voters 1 2 3, there: voters 1 2',
+      'error[peer-members-differ]: server 2 (127.0.0.1) has a different member list than this server; here: voters 1 2 3, there: voters 1 2',
     );
     expect(second.output).toContain(
-      'error[peer-members-differ]: server 1 (127.0.0.1) has other members than this server; here: voters 1 2, there: voters 1 2 3',
+      'error[peer-members-differ]: server 1 (127.0.0.1) has a different member list than this server; here: voters 1 2, there: voters 1 2 3',
     );
   });
 });

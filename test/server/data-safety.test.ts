@@ -105,7 +105,7 @@ describe.each<Environment>([{}, { ZK_ENSEMBLE_STATE: 'existing' }])('with the se
     await first.untilAlive();
     await noServerServes(pods);
     if (isAuto) {
-      await second.untilPrinted('server 1 (127.0.0.1): runs but does not serve, and may have data');
+      await second.untilPrinted('server 1 (127.0.0.1): is running without a quorum and may have data');
       expect(second.marker).toBeUndefined();
       await recover(pods, first);
     }
@@ -198,7 +198,7 @@ describe('growing a standalone server', () => {
     first.start({ ZK_SERVERS: pods.list(1) });
     await first.untilServing();
     for (const pod of [second, third]) pod.start();
-    await second.untilPrinted('server 1 (127.0.0.1): serves alone, as a standalone server');
+    await second.untilPrinted('server 1 (127.0.0.1): is running as a standalone server');
     expect(second.output).toContain("restart that server with this server's member list");
     expect(await first.mode()).toBe('standalone');
     await first.stop();

@@ -102,7 +102,7 @@ describe.skipIf(!isRoot)('pods with dynamic membership, which need root for thei
     await create(address, '/before', '1');
     await set.scale(0);
     await set.scale(1);
-    const why = 'a majority of the members 1, 2, 3 must run';
+    const why = 'a majority of the members 1, 2, 3 must be running';
     await first.untilPrinted(`waiting: ${why}`);
     expect((await set.member(first, ['status'])).stdout).toContain(`no change is possible now: ${why}`);
     await set.scale(3);

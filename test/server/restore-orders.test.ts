@@ -83,7 +83,7 @@ describe.each(['static', 'dynamic'])('a backup on one of three servers, %s membe
     await first.stop();
     await runOn(first, 'zk-restore', '--replace=0xffffffffffffffff', backup);
     first.start();
-    await first.untilPrinted('serves in an ensemble without the data of this volume');
+    await first.untilPrinted("is serving an ensemble that lacks this volume's data");
     await holdsBack(first);
     for (const { address } of others) expect(await read(address, '/kept-0')).toBeUndefined();
   });
@@ -142,7 +142,7 @@ it('a backup on every server: none serves, until it is on one alone', async () =
   await loseAll(pods);
   for (const pod of pods.all) await runOn(pod, 'zk-restore', backup);
   for (const pod of pods.all) pod.start();
-  await pods.pod(1).untilPrinted('waits with other data');
+  await pods.pod(1).untilPrinted('is waiting with different data');
   await holdsBack(...pods.all);
   for (const pod of pods.pods(2, 3)) {
     await pod.stop();

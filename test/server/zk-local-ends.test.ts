@@ -76,7 +76,7 @@ describe('zk-local clean', () => {
     local.kill('SIGKILL');
     await local.ended();
     expect(place.servers()).toHaveLength(1);
-    expect((await place.run(['clean'])).stdout).toMatch(/^removed .*, ended processes \d+$/);
+    expect((await place.run(['clean'])).stdout).toMatch(/^removed .*, terminated processes \d+$/);
     await until('the server to end', () => place.servers().length === 0, 10_000);
   });
 });

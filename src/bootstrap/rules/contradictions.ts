@@ -16,18 +16,18 @@ export function contradictions(self: Candidate, answers: Answers): readonly Awai
 function contradictionOf(self: Candidate, id: number, state: PeerState | undefined): Awaited | undefined {
   switch (state?.kind) {
     case 'serves-standalone':
-      return { id, reason: 'serves alone, as a standalone server', obstacle: 'serves-alone' };
+      return { id, reason: 'is running as a standalone server', obstacle: 'serves-alone' };
     case 'serves':
     case 'runs': {
       const { kind, membership } = state;
       if (ranAlone(self) && kind === 'serves')
         return {
           id,
-          reason: 'serves in an ensemble without the data of this volume',
+          reason: "is serving an ensemble that lacks this volume's data",
           obstacle: 'serves-without-choice',
         };
       if (ranAlone(self) && state.kind === 'runs' && state.startedAs !== 'new')
-        return { id, reason: 'runs with other data', obstacle: 'added-with-data' };
+        return { id, reason: 'is running with different data', obstacle: 'added-with-data' };
       // One that is not known counts as the list that it is compared with.
       if (membership === undefined) return undefined;
       const isLast = self.content === 'data' && self.last && apart(membership, self.last) === 0;
@@ -42,7 +42,7 @@ function contradictionOf(self: Candidate, id: number, state: PeerState | undefin
     case 'waits': {
       const { peer } = state;
       if (self.content !== 'data' || peer.content !== 'data') return undefined;
-      if (ranAlone(self)) return { id, reason: 'waits with other data', obstacle: 'has-other-data' };
+      if (ranAlone(self)) return { id, reason: 'is waiting with different data', obstacle: 'has-other-data' };
       // With a lower epoch, the peer's list is from before this server was added.
       const isOlder = peer.epoch !== undefined && peer.epoch < (self.epoch ?? 0);
       const isLeftOut =
@@ -53,7 +53,7 @@ function contradictionOf(self: Candidate, id: number, state: PeerState | undefin
       return isLeftOut
         ? {
             id,
-            reason: 'last served under a list without this server, and waits too',
+            reason: 'is also waiting, and its last member list excludes this server',
             obstacle: 'has-other-past',
           }
         : undefined;

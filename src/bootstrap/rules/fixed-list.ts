@@ -56,7 +56,11 @@ function refusalOf(self: Candidate, id: number, state: PeerState | undefined): D
 }
 
 /** A server that is left behind ends when the others have been told so. */
-const ending: PeerState = { kind: 'absent', reason: 'is refused, see its log', obstacle: 'not-up' };
+const ending: PeerState = {
+  kind: 'absent',
+  reason: 'failed its startup checks; see its log',
+  obstacle: 'not-up',
+};
 
 function isEnding(state: PeerState): boolean {
   return state.kind === 'waits' && state.peer.leftBy !== undefined;

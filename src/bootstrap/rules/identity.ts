@@ -28,9 +28,13 @@ export function relevantPeers(self: Self, replies: PeerStates): PeerStates {
   const hasRunningPeer = [...replies.values()].some(isRunning);
   const relevant = (state: PeerState): PeerState => {
     if (isStranger(self, state))
-      return { kind: 'absent', obstacle: 'other-process', reason: 'serves an ensemble with other addresses' };
+      return {
+        kind: 'absent',
+        obstacle: 'other-process',
+        reason: 'is serving an ensemble with different addresses',
+      };
     return state.kind === 'waits' && isBystander(self, state.peer, hasRunningPeer)
-      ? { kind: 'absent', obstacle: 'has-other-data', reason: 'waits with the data of another ensemble' }
+      ? { kind: 'absent', obstacle: 'has-other-data', reason: "is waiting with another ensemble's data" }
       : state;
   };
   return new Map([...replies].map(([id, state]) => [id, relevant(state)]));

@@ -79,7 +79,7 @@ export function recoveryObstacles(self: Self, peers: PeerStates): readonly Await
         return [
           {
             id,
-            reason: 'serves in an ensemble without the data of this volume',
+            reason: "is serving an ensemble that lacks this volume's data",
             obstacle: 'serves-without-choice',
           },
         ];
@@ -88,8 +88,8 @@ export function recoveryObstacles(self: Self, peers: PeerStates): readonly Await
         if (self.replaces)
           return [{ id, reason: 'has not been restarted yet', obstacle: 'serves-without-choice' }];
         return ranAlone(self)
-          ? [{ id, reason: 'runs with other data', obstacle: 'has-other-data' }]
-          : [{ id, reason: 'runs, and may have newer data', obstacle: 'may-be-newer' }];
+          ? [{ id, reason: 'is running with different data', obstacle: 'has-other-data' }]
+          : [{ id, reason: 'is running and may have newer data', obstacle: 'may-be-newer' }];
       case 'waits':
         return waitingObstacle(self, state.peer).map((obstacle) => ({ id, ...obstacle }));
       default:
@@ -102,11 +102,11 @@ export function recoveryObstacles(self: Self, peers: PeerStates): readonly Await
 
 function waitingObstacle(self: Self, peer: Candidate): readonly Omit<Awaited, 'id'>[] {
   if (peer.content !== 'data' || (replaces(self, peer) && self.proposal === undefined)) return [];
-  if (ranAlone(self)) return [{ reason: 'waits with other data', obstacle: 'has-other-data' }];
+  if (ranAlone(self)) return [{ reason: 'is waiting with different data', obstacle: 'has-other-data' }];
   if (!self.discardsNewer && isNewer(peer.lastWrite, self.lastWrite))
-    return [{ reason: 'waits with newer data', obstacle: 'has-newer-data' }];
+    return [{ reason: 'is waiting with newer data', obstacle: 'has-newer-data' }];
   return peer.isChosen && takesPrecedence(peer, self)
-    ? [{ reason: 'recovers the ensemble from its own volume', obstacle: 'waits-too' }]
+    ? [{ reason: 'is recovering the ensemble from its own volume', obstacle: 'waits-too' }]
     : [];
 }
 

@@ -10,24 +10,28 @@ export function whyWaiting(self: Candidate, id: number, state: PeerState | undef
       return { id, reason: state.reason, obstacle: state.obstacle };
     case 'runs':
     case 'serves-standalone':
-      return { id, reason: 'runs but does not serve, and may have data', obstacle: 'may-have-data' };
+      return { id, reason: 'is running without a quorum and may have data', obstacle: 'may-have-data' };
     case 'serves': {
       const { membership, mode } = state;
       const isMember =
         membership === undefined || !('voters' in membership) || membership.voters.includes(self.id);
       return isMember || self.membershipMode === 'dynamic'
         ? { id, reason: `serves as ${mode}`, obstacle: 'not-up' }
-        : { id, reason: `serves as ${mode}, with a list without this server`, obstacle: 'serves-others' };
+        : {
+            id,
+            reason: `serves as ${mode}, but its member list excludes this server`,
+            obstacle: 'serves-others',
+          };
     }
     case 'waits': {
       const { content } = state.peer;
       if (content !== 'data')
         return { id, reason: `${contentTexts[content]} and waits for other servers`, obstacle: 'waits-too' };
       if (self.isChosen && isNewer(state.peer.lastWrite, self.lastWrite))
-        return { id, reason: 'waits with newer data', obstacle: 'has-newer-data' };
+        return { id, reason: 'is waiting with newer data', obstacle: 'has-newer-data' };
       // Advice to recover from another volume would undo the operator's choice.
       if (state.peer.isChosen && !self.isChosen)
-        return { id, reason: 'waits to restore or recover the ensemble', obstacle: 'held' };
+        return { id, reason: 'is waiting to restore or recover the ensemble', obstacle: 'held' };
       // Removed members may have the last copies, which must not be set aside.
       if (self.hasStoredList)
         return { id, reason: 'has data and waits for other servers', obstacle: 'has-other-past' };

@@ -164,7 +164,7 @@ function cannotListen(port: number, address: string | undefined, error: Error): 
     id: 'client-port-unavailable',
     severity: 'error',
     subject,
-    message: `${subject} cannot be opened (${code}); the other servers could not ask this one whether its volume is empty`,
+    message: `${subject} cannot be opened (${code}); peers could not query this server's volume state`,
     fix: fixes[code] ?? `set ${table.clientPort.env} to a port that this process can open`,
   } as const;
   return new OperationalError(status.unavailable, problem, { cause: error });
@@ -172,6 +172,6 @@ function cannotListen(port: number, address: string | undefined, error: Error): 
 
 const fixes: Readonly<Record<string, string>> = {
   EADDRINUSE: `stop the process that listens there, or set ${table.clientPort.env} to another port on every server`,
-  EADDRNOTAVAIL: `set ${table.clientPortAddress.env} to an address of this host, or unset it for all`,
+  EADDRNOTAVAIL: `set ${table.clientPortAddress.env} to an address of this host, or unset it to listen on all addresses`,
   EACCES: `set ${table.clientPort.env} to a port above 1023, or run the container with NET_BIND_SERVICE`,
 };

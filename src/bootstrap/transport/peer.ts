@@ -65,7 +65,7 @@ export async function askPeer(
   const found = await network.lookup(host);
   if (found.kind === 'failed') return absentByName(found.code);
   if (found.kind === 'timeout')
-    return absent('name-server-fails', 'name lookup timed out: the name server does not answer');
+    return absent('name-server-fails', 'name lookup timed out: the DNS server does not respond');
   const lookup = always(found.addresses);
   const putOn =
     (target: number): Put =>
@@ -202,7 +202,7 @@ function absentByName(code: string): PeerState {
     case 'EAI_AGAIN':
       return absent(
         'name-server-fails',
-        'name lookup failed temporarily (EAI_AGAIN): the name server fails or cannot be reached',
+        'name lookup failed temporarily (EAI_AGAIN): the DNS server failed or is unreachable',
       );
     default:
       return absent('name-server-fails', `name lookup failed (${code})`);

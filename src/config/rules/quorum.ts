@@ -24,7 +24,7 @@ export const quorumRules = {
         ? [
             {
               subject,
-              message: `${subject} makes every member an observer; an ensemble needs members that vote`,
+              message: `${subject} makes every member an observer; an ensemble needs at least one voter`,
               fix: 'configure at least one voter, preferably three',
             },
           ]

@@ -85,7 +85,7 @@ export async function sendRequest(folder: string, request: ControlRequest): Prom
   } finally {
     socket.destroy();
   }
-  if (line === undefined) throw notRunning(folder, 'it ended before it replied');
+  if (line === undefined) throw notRunning(folder, 'it exited before it replied');
   const reply = JSON.parse(line) as ControlReply;
   if ('problems' in reply) throw new OperationalError(reply.status, reply.problems);
   return reply.result;

@@ -61,7 +61,7 @@ const subcommands: Readonly<Record<string, LocalSubcommand>> = {
     options: { dir, json },
     examples: [
       { about: 'Show the servers', command: 'zk-local status ./ensemble' },
-      { about: 'Print the connect string', command: 'zk-local status --json | jq -r .connect' },
+      { about: 'Print the connection string', command: 'zk-local status --json | jq -r .connect' },
     ],
     run: showStatus,
   },
@@ -224,7 +224,7 @@ function isRunning(pid: number): boolean {
 async function clean({ options }: SubcommandCall): Promise<string> {
   return cleanUp(options.has('kept'))
     .map(({ folder, processes }) => {
-      const ended = processes.length > 0 ? `, ended processes ${processes.join(' ')}` : '';
+      const ended = processes.length > 0 ? `, terminated processes ${processes.join(' ')}` : '';
       return `removed ${folder}${ended}\n`;
     })
     .join('');

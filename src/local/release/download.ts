@@ -103,7 +103,7 @@ async function bringJars(
 /** @param source the path or the URL of the jar @param isListed whether zk-local has the checksum */
 function verify(source: string, bytes: Buffer, checksum: string, isListed = true): void {
   if (hasChecksum(bytes, checksum)) return;
-  const whose = isListed ? `SHA-256 is not ${checksum}` : 'SHA-1 is not that of the repository';
+  const whose = isListed ? `SHA-256 is not ${checksum}` : 'SHA-1 does not match the repository checksum';
   throw new OperationalError(status.unavailable, {
     id: 'checksum-differs',
     severity: 'error',

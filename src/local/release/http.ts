@@ -60,7 +60,9 @@ function request(url: URL, { plain, tls }: Agents): Promise<IncomingMessage> {
       url.protocol === 'https:'
         ? getTls(url, { agent: tls }, settle)
         : getPlain(url, { agent: plain }, settle);
-    sent.setTimeout(silenceMs, () => sent.destroy(new HttpFailure(`no byte for ${silenceMs / 1000} s`)));
+    sent.setTimeout(silenceMs, () =>
+      sent.destroy(new HttpFailure(`no data received for ${silenceMs / 1000} s`)),
+    );
     sent.once('error', fail);
   });
 }

@@ -12,7 +12,7 @@ export function checkKeptPorts(
 ): readonly Problem[] {
   if (first === undefined) return [];
   const hadTls = first.secureClient !== undefined;
-  const members = `the members in the folder, which know each other by their ports: from ${first.client} on, ${hadTls ? 'with' : 'without'} TLS`;
+  const members = `the existing ensemble in this directory, which uses client ports from ${first.client}, ${hadTls ? 'with' : 'without'} TLS`;
   const problem = (subject: string, message: string, fix: string): Problem => ({
     id: 'members-keep-ports',
     severity: 'error',
@@ -22,7 +22,7 @@ export function checkKeptPorts(
   });
   const flags = [...portFlags, ...(hadTls ? [] : ['tls'])].filter((flag) => texts.has(flag));
   return [
-    ...flags.map((flag) => problem(`--${flag}`, `--${flag} does not fit`, `remove --${flag}`)),
+    ...flags.map((flag) => problem(`--${flag}`, `--${flag} conflicts with`, `remove --${flag}`)),
     ...(hadTls && !texts.has('tls') ? [problem('--tls', '--tls is missing for', 'add --tls')] : []),
   ];
 }

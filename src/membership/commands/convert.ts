@@ -15,10 +15,10 @@ import { readTimeout, timeoutOption } from './timeout.ts';
 export const convert: Subcommand = {
   about: 'Remove the client addresses from /zookeeper/config, or publish them',
   details:
-    'Curator replaces its connect string with published client addresses, which breaks clients that use TLS, a load balancer or a forwarded port. Earlier toolkit releases need the addresses, so publish them again before a downgrade. Run this once, on any member, while all members are running. No server restarts.',
+    'Removes the client addresses from /zookeeper/config, or publishes them. Curator replaces its connection string with published addresses, which breaks clients that use TLS, a load balancer or a forwarded port. Earlier toolkit releases need the addresses, so publish them again before a downgrade. Run this once, on any member, while all members are running. No server restarts.',
   examples: [
     {
-      about: 'Let Curator clients keep their connect string',
+      about: 'Let Curator clients keep their connection string',
       command: 'zk-member convert --client-addresses=remove',
     },
     { about: 'Prepare a downgrade', command: 'zk-member convert --client-addresses=publish' },
@@ -54,7 +54,7 @@ export const convert: Subcommand = {
       own.program,
       publishes
         ? 'the client addresses are published'
-        : 'no client address is published; restart Curator clients that already replaced their connect string',
+        : 'no client address is published; restart Curator clients that already replaced their connection string',
     );
     return status.done;
   },

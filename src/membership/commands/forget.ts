@@ -11,13 +11,13 @@ import { writeMembers } from '../stored/write-members.ts';
 import type { Subcommand } from './subcommand.ts';
 
 export const forget: Subcommand = {
-  about: 'Abandon a scale-up from one member whose new servers are lost',
+  about: 'Abort a scale-up from a single server after the new volumes are lost',
   details:
-    'Use it on a server that was the only member and now waits for new servers whose volumes are lost. The server resumes serving after its next restart. In a larger ensemble, start the other members instead.',
+    'Aborts a scale-up from a single server. Run it on the original server if it is waiting for new servers whose volumes are lost. The server resumes serving after its next restart. In a larger ensemble, start the other members instead.',
   examples: [
-    { about: 'Abandon the change', command: 'zk-member forget' },
+    { about: 'Abort the change', command: 'zk-member forget' },
     {
-      about: 'Do so in a pod, and restart it',
+      about: 'Abort the change and restart the pod',
       command: 'kubectl exec zk-0 -- zk-member forget && kubectl delete pod zk-0',
     },
   ],

@@ -24,7 +24,7 @@ const scaleDownMs = 20_000;
 export const leave: Subcommand = {
   about: 'Remove this server from the ensemble before it stops permanently (preStop hook)',
   details:
-    'In a pod, the server leaves only if its ordinal is beyond the StatefulSet replicas. Otherwise it completes any scale-down in progress and stays a member. Outside Kubernetes, the server always leaves. It rejoins the next time it starts.',
+    'Removes this server from the ensemble. In a pod, the server leaves only if its ordinal is beyond the StatefulSet replicas. Otherwise it completes any scale-down in progress and stays a member. Outside Kubernetes, the server always leaves. It rejoins the next time it starts.',
   examples: [
     { about: 'Remove this server before stopping it', command: 'zk-member leave' },
     { about: 'Wait up to two minutes for a quorum', command: 'zk-member leave --timeout=120' },

@@ -39,7 +39,7 @@ interface MembersReport extends VolumeReport {
 export const status: Subcommand = {
   about: 'Show the ensemble ID, the current and desired members, and the next change',
   details:
-    'Queries this server for its members, or reads them from its volume if it is not serving. Exits with code 1 if they differ from the desired members or belong to different ensembles.',
+    'Shows the ensemble ID and the members, from this server or, if it is not serving, from its volume. Exits with code 1 if they differ from the desired members or belong to different ensembles.',
   examples: [
     { about: 'Show the members', command: 'zk-member status' },
     { about: 'Print the ensemble ID', command: 'zk-member status --json | jq -r .ensemble' },

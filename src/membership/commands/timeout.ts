@@ -5,7 +5,7 @@ import { wholeNumber } from '../../settings/kinds.ts';
 import type { ProgramOption } from '../../settings/program.ts';
 
 export function timeoutOption(standard: string): ProgramOption {
-  return { about: `How long it may take, in seconds [default ${standard}]`, value: 'SECONDS' };
+  return { about: `Timeout in seconds [default ${standard}]`, value: 'SECONDS' };
 }
 
 /** In milliseconds. @throws {OperationalError} 64 */

@@ -30,8 +30,8 @@ export function readAnswer(name: string, { status, body }: Answer): StatefulSetS
 }
 
 const needs: Readonly<Record<number, string>> = {
-  401: 'the pod needs a projected token of its ServiceAccount, which the kubelet renews',
-  403: 'the ServiceAccount of the pod needs a Role with the verb get on this one StatefulSet',
+  401: 'the pod needs a projected ServiceAccount token, which the kubelet renews',
+  403: "the pod's ServiceAccount needs a Role with the verb get on this StatefulSet",
 };
 
 function readSize(name: string, object: JsonObject | undefined): StatefulSetSize {
@@ -43,7 +43,7 @@ function readSize(name: string, object: JsonObject | undefined): StatefulSetSize
   if (!isAsked || !isCount(replicas) || !isCount(firstOrdinal))
     return {
       kind: 'unknown',
-      why: `the API server answers with something else than the StatefulSet ${name}`,
+      why: `the API server's response is not the StatefulSet ${name}`,
     };
   if (metadata.deletionTimestamp) return { kind: 'ending', why: `the StatefulSet ${name} is being deleted` };
   if (replicas === 0) return { kind: 'ending', why: `the StatefulSet ${name} is scaled to 0` };

@@ -33,7 +33,7 @@ export async function askStatefulSet(
     return readAnswer(name, await get(question));
   } catch (error) {
     const why = error instanceof Error && error.message ? error.message : errorCode(error);
-    return { kind: 'unknown', why: `the API server at ${host}:${port} cannot be asked, ${why}` };
+    return { kind: 'unknown', why: `the API server at ${host}:${port} cannot be queried, ${why}` };
   }
 }
 
@@ -57,7 +57,7 @@ function get({ token, timeoutMs, ...options }: ApiRequest): Promise<Answer> {
     response.setEncoding('utf8');
     response.on('data', (chunk: string) => {
       body += chunk;
-      if (body.length > longestAnswer) asked.destroy(new Error('the answer is too long'));
+      if (body.length > longestAnswer) asked.destroy(new Error('the response is too long'));
     });
     response.on('end', () => resolve({ status: response.statusCode ?? 0, body }));
     response.on('error', fail);

@@ -38,7 +38,7 @@ export function plan(look: Look): Step {
   const isOnTheWay = ready.length > 0 && ready.length < missing.length && votersWith(ready) % 2 === 0;
   const join = isOnTheWay && isPatient ? [] : ready;
   if (join.length > 0 || (leave.length > 0 && votersWith([]) > 0)) return { kind: 'change', join, leave };
-  if (isOnTheWay) return { kind: 'wait', why: `servers ${idsText(missing, serves)} are on the way` };
+  if (isOnTheWay) return { kind: 'wait', why: `servers ${idsText(missing, serves)} are still starting` };
   // Those that are missing have their helpers, which add them when they serve.
   const isSettled = committed.has(myId) || !wanted.some(({ id }) => id === myId);
   return isSettled ? { kind: 'done' } : { kind: 'wait', why: 'this server does not serve' };
@@ -73,7 +73,7 @@ export function whyStranded(
   const running = wanted.map(({ id }) => id);
   return voters.length === 0 || isMajority(voters, running)
     ? undefined
-    : `a majority of the members ${voters.join(', ')} must run before their number can change: scale up to the old number, and down again when all serve`;
+    : `a majority of the members ${voters.join(', ')} must be running before the membership can change: scale up to the previous size, and scale down when all are serving`;
 }
 
 function countVoters(committed: Servers, leave: readonly number[], joining: readonly WantedMember[]): number {

@@ -36,7 +36,7 @@ function checkKept(committed: Servers, { members }: Ensemble, settings: Settings
     id: 'kept-members-differ',
     severity: 'error',
     subject,
-    message: `${subject} gives the members ${now}, but with dynamic membership they became ${before}; a static list would be another ensemble`,
+    message: `${subject} lists the members ${now}, but dynamic membership changed them to ${before}; this static list would form a separate ensemble`,
     fix: `set ${subject} to those members, or ${table.membership.env}=dynamic`,
   };
 }
@@ -57,7 +57,7 @@ function checkAddress(
     id: 'member-address-differs',
     severity: 'warning',
     subject,
-    message: `${subject} is ${now} by the settings, but the members have it as ${before}, which counts; the other servers and the probes may look for it in the wrong place`,
-    fix: 'change the setting back; or let one server after the other leave (zk-member leave) and start again, which joins with the new address',
+    message: `${subject} is ${now} in the settings, but the stored member list has ${before} and takes precedence; peers and probes may connect to the wrong address`,
+    fix: 'revert the setting; or, one server at a time, run zk-member leave and restart it so that it rejoins with the new address',
   };
 }

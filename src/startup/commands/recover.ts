@@ -20,17 +20,23 @@ import { surveyNow } from '../survey.ts';
 import { becomeServerUser, type RequestCommand, restartAdvice } from './request.ts';
 
 export const recover: RequestCommand = {
-  about: 'Continue the ensemble from this volume after a majority of the volumes is lost',
+  about: 'Rebuild the ensemble from this volume after a majority of the volumes is lost',
   details:
     'Shows the last write of each member and records a request for the next startup, which checks again. Startup waits for unreachable members unless --lost names them, and drops the request if the ensemble is serving. The command fails if this volume has no data, if a member is serving, or if another member may have newer data.',
   examples: [
-    { about: 'Continue from this volume', command: 'zk-member recover' },
-    { about: 'Do not wait for servers 2 and 3', command: 'zk-member recover --lost=2,3' },
+    { about: 'Rebuild the ensemble from this volume', command: 'zk-member recover' },
+    {
+      about: 'Do not wait for servers 2 and 3 (pods zk-1 and zk-2)',
+      command: 'zk-member recover --lost=2,3',
+    },
   ],
   options: {
-    lost: { about: 'Do not wait for these members: server IDs, separated by commas', value: 'IDS' },
+    lost: {
+      about: 'Do not wait for these comma-separated server IDs (by default, the pod ordinal plus one)',
+      value: 'IDS',
+    },
     'discard-newer': {
-      about: 'Continue from this volume even if another has newer data, which is then lost',
+      about: 'Use this volume even if another has newer data, which is then lost',
     },
     cancel: { about: 'Withdraw the request', excludes: ['lost', 'discard-newer'] },
   },

@@ -24,7 +24,7 @@ export function unreadableProblems(
     message: `${path} cannot be read (${code}), and must not be treated as empty`,
     fix:
       code === 'EACCES'
-        ? `make ${path} readable for ${uid === undefined ? 'this user' : `uid ${uid}`}: set fsGroup in the pod's securityContext, or use chown`
+        ? `make ${path} readable by ${uid === undefined ? 'this user' : `uid ${uid}`}: set fsGroup in the pod's securityContext, or use chown`
         : `check the volume and what is mounted at ${path}`,
   }));
 }
@@ -80,7 +80,7 @@ export function checkSnapshotTrust({ volume, settings }: VolumeFacts): Problem |
     severity: 'error',
     subject,
     message: `${subject} is true, but the volume has a snapshot; the setting would hide the loss of all snapshots later`,
-    fix: `${removal(subject)}; it is for a single start`,
+    fix: `${removal(subject)}; it is intended for one startup only`,
   };
 }
 
@@ -113,7 +113,7 @@ export function checkOrphanedLogs({ volume, ensemble, settings, version }: Volum
       id: 'snapshot-not-rebuilt',
       severity: 'error',
       subject,
-      message: `${subject} ${lacks}, and ZooKeeper ${version} cannot start from transaction logs alone, although they are complete`,
+      message: `${subject} ${lacks}, and ZooKeeper ${version} cannot start from transaction logs without a snapshot, although they are complete`,
       fix: 'use ZooKeeper 3.5.6 or newer, which builds the data from them',
     };
   }

@@ -93,8 +93,8 @@ export function checkTried({ state, ensemble, settings }: VolumeFacts): Problem 
     id: 'first-start-may-have-data',
     severity: 'error',
     subject,
-    message: `${subject} gives the voters ${now.voters.join(' ')}, but this volume was to begin an ensemble of the voters ${tried.voters.join(' ')}, and never served; the voters ${others.join(' ')} may serve without it, and this server would begin a second tree`,
-    fix: `start with the voters ${tried.voters.join(' ')}; only if they have no data that is to be kept, ${now.voters.length === 1 ? `set ${table.ensembleState.env}=new for one start` : 'start with a new volume'}`,
+    message: `${subject} lists the voters ${now.voters.join(' ')}, but this volume started a bootstrap with the voters ${tried.voters.join(' ')} and never served; the voters ${others.join(' ')} may be serving without it, and this server would form a second ensemble`,
+    fix: `start with the voters ${tried.voters.join(' ')}; only if they have no data that you need, ${now.voters.length === 1 ? `set ${table.ensembleState.env}=new for one start` : 'start with a new volume'}`,
   };
 }
 
@@ -108,7 +108,7 @@ export function checkStep({ state, ensemble, settings, version }: VolumeFacts): 
     id: 'members-step-too-large',
     severity: 'error',
     subject,
-    message: `${subject} gives the voters ${now.voters.join(' ')}, but this volume last served with the voters ${before.voters.join(' ')}; two majorities without a common server could serve`,
+    message: `${subject} lists the voters ${now.voters.join(' ')}, but this volume last served with the voters ${before.voters.join(' ')}; two disjoint majorities could serve (split brain)`,
     fix: `${stepsText(before, now)}${dynamicText(before, now, version)}`,
   };
 }
@@ -117,7 +117,7 @@ export function checkStep({ state, ensemble, settings, version }: VolumeFacts): 
 function dynamicText(before: Roles, now: Roles, version: string | undefined): string {
   const canBeDynamic = version === undefined || isAtLeast(version, '3.6.0');
   if (!canBeDynamic || before.quorum.length + now.quorum.length > 0) return '';
-  return `; or keep the voters ${before.voters.join(' ')}, set ${table.membership.env}=dynamic, and then change them at once`;
+  return `; or keep the voters ${before.voters.join(' ')}, set ${table.membership.env}=dynamic, and then change them in one step`;
 }
 
 function stepsText(before: Roles, now: Roles): string {
@@ -126,7 +126,7 @@ function stepsText(before: Roles, now: Roles): string {
   if (now.voters.length === 1)
     return 'to continue as a single server, stop all servers and run zk-member recover on the volume to keep';
   const steps = stepsBetween(before, now).map((voters) => voters.join(' '));
-  return `change one voter at a time, and wait each time until all servers serve: ${steps.join(', then ')}`;
+  return `change one voter at a time, and wait after each step until all servers are serving: ${steps.join(', then ')}`;
 }
 
 /** Other names of the same members; the lists are compared by ids. */
@@ -143,8 +143,8 @@ export function checkHosts({ state, ensemble, settings }: VolumeFacts): Problem 
     id: 'member-hosts-changed',
     severity: 'note',
     subject,
-    message: `${subject} gives members other hosts than at the last start; these are not there any more: ${others.join(' ')}`,
-    fix: 'none needed when the same servers have new names',
+    message: `${subject} changes member hosts since the last startup; these are no longer listed: ${others.join(' ')}`,
+    fix: 'none needed if the same servers were renamed',
   };
 }
 

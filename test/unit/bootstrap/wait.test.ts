@@ -507,7 +507,7 @@ describe('a refusal', () => {
           id: 'peer-members-differ',
           subject: 'server 2 (zk-1)',
           message:
-            'server 2 (zk-1) has other members than this server; here: voters 1 2 3, there: voters 1 2 7',
+            'server 2 (zk-1) has a different member list than this server; here: voters 1 2 3, there: voters 1 2 7',
         },
       ],
     });

@@ -137,6 +137,6 @@ describe('a folder that has members', () => {
   });
 
   it.each<[texts: Texts]>([[{ 'client-port': '2181' }], [{ tls: 'true' }]])('%j is refused', (texts) => {
-    expect(() => parseWith(texts)).toThrow('know each other by their ports');
+    expect(() => parseWith(texts)).toThrow('conflicts with the existing ensemble');
   });
 });

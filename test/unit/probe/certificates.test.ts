@@ -11,7 +11,7 @@ const shown = (days: number | undefined, note?: string): Shown => ({
 
 describe('certificates are', () => {
   it.each([
-    ['good', [shown(90), shown(30)], true, 'ok: the first ends in 30 days'],
+    ['good', [shown(90), shown(30)], true, 'ok: the earliest expiry is in 30 days'],
     ['near their end', [shown(90), shown(6)], false, 'expires-soon: port 2281, in 6 days'],
     ['over', [shown(-1), shown(30)], false, 'expired: port 2281'],
     ['not served', [shown(90), shown(undefined, 'ECONNREFUSED')], false, 'missing: port 2281: ECONNREFUSED'],
@@ -23,8 +23,8 @@ describe('certificates are', () => {
   });
 
   it('in a table, one line each', () => {
-    expect(certificateTable([shown(90, 'another one is mounted')])).toMatch(
-      /^where .*\nport 2281 +CN=zk +2026-06-01T00:00:00.000Z +90 +another one is mounted\n$/,
+    expect(certificateTable([shown(90, 'a different certificate is mounted')])).toMatch(
+      /^where .*\nport 2281 +CN=zk +2026-06-01T00:00:00.000Z +90 +a different certificate is mounted\n$/,
     );
   });
 });

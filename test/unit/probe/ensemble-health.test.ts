@@ -164,7 +164,7 @@ describe('epochs', () => {
 
 describe('servers that are not one ensemble', () => {
   it.each([
-    ['leader leader follower', 'down: zk-0, zk-1 lead at once: these servers are not one ensemble'],
+    ['leader leader follower', 'down: zk-0, zk-1 are leaders at the same time: split brain'],
     ['standalone standalone', 'down: zk-0, zk-1 are standalone and share no data with the other servers'],
     ['leader follower standalone', 'down: zk-2 is standalone and shares no data with the other servers'],
     ['standalone - -', 'down: zk-0 is standalone and shares no data with the other servers'],
@@ -206,7 +206,7 @@ describe('servers that are not in sync', () => {
       'one gives no metrics',
       `${leader} follower`,
       false,
-      'not-synced: 1 of 2 in sync; zk-1:2181 does not execute mntr',
+      'not-synced: 1 of 2 in sync; zk-1:2181 rejects mntr',
     ],
   ])('--synced: %s', (_what, words, isHealthy, text) => {
     const verdict = judgeSynced(memberStates(words));
@@ -233,8 +233,14 @@ describe('the wanted number of members', () => {
   it.each([
     ['is not told', undefined, false, true, ok.text],
     ['is the number of members', 5, true, true, ok.text],
-    ['is another one', 3, false, true, `${ok.text}; there are 5 members, and 3 are wanted: zk-member status`],
-    ['is another one, with --strict', 3, true, false, expect.stringContaining('3 are wanted')],
+    [
+      'is another one',
+      3,
+      false,
+      true,
+      `${ok.text}; there are 5 members, but 3 are desired: zk-member status`,
+    ],
+    ['is another one, with --strict', 3, true, false, expect.stringContaining('3 are desired')],
   ])('%s', (_what, wanted, isStrict, isHealthy, text) => {
     expect(compareWithWanted(ok, 5, wanted, isStrict)).toEqual({ isHealthy, text });
   });

@@ -121,7 +121,7 @@ it('lines of changes name the servers whose mode or reason is another one', () =
 it('lines of changes name members that came and that went', () => {
   expect(changeLines(pollOf('leader follower', memberStates('leader')))).toEqual(['zk-1 follower']);
   expect(changeLines(pollOf('leader', memberStates('leader follower')))).toEqual([
-    'zk-1 is no member any more',
+    'zk-1 is no longer a member',
   ]);
 });
 

@@ -16,7 +16,7 @@ zk_up 1
 # HELP zk_info The version of the server.
 # TYPE zk_info gauge
 zk_info{version="3.4.14"} 1
-# HELP zk_mode In which role the server serves: 1 for its mode, 0 for the others.
+# HELP zk_mode Server role: 1 for its mode, 0 for the others.
 # TYPE zk_mode gauge
 zk_mode{mode="leader"} 0
 zk_mode{mode="follower"} 1

@@ -23,9 +23,9 @@ describe('the reason why it waits', () => {
       'runs',
       empty,
       runs(),
-      { reason: 'runs but does not serve, and may have data', obstacle: 'may-have-data' },
+      { reason: 'is running without a quorum and may have data', obstacle: 'may-have-data' },
     ],
-    ['alone', empty, alone, { reason: 'serves alone, as a standalone server', obstacle: 'serves-alone' }],
+    ['alone', empty, alone, { reason: 'is running as a standalone server', obstacle: 'serves-alone' }],
     [
       'another list',
       empty,

@@ -111,12 +111,12 @@ describe('asking a peer', () => {
   });
 
   it.each<[Lookup, AbsentObstacle, string]>([
-    [{ kind: 'timeout' }, 'name-server-fails', 'name lookup timed out: the name server does not answer'],
+    [{ kind: 'timeout' }, 'name-server-fails', 'name lookup timed out: the DNS server does not respond'],
     [{ kind: 'failed', code: 'ENOTFOUND' }, 'name-not-found', 'name not found'],
     [
       { kind: 'failed', code: 'EAI_AGAIN' },
       'name-server-fails',
-      'name lookup failed temporarily (EAI_AGAIN): the name server fails or cannot be reached',
+      'name lookup failed temporarily (EAI_AGAIN): the DNS server failed or is unreachable',
     ],
     [{ kind: 'failed', code: 'EAI_FAIL' }, 'name-server-fails', 'name lookup failed (EAI_FAIL)'],
   ])('a name lookup that ends with %j is not blamed on the peer', async (lookup, obstacle, reason) => {

@@ -64,7 +64,7 @@ it('a helper says which servers it waits for', () => {
   const look = { committed: lines(voters(1)), wanted: voters(1, 2, 3), serves: new Set([2]), myId: 1 };
   expect(plan({ ...look, adds: 'all', isPatient: true })).toEqual({
     kind: 'wait',
-    why: 'servers 3 are on the way',
+    why: 'servers 3 are still starting',
   });
 });
 

@@ -40,10 +40,10 @@ it.each<[string, Servers, Readonly<Record<string, string>>, string, string]>([
     kept([2], [1]),
     {},
     'ZK_REPLICAS',
-    'gives the members 1, 2, 3, but with dynamic membership they became 1, 2;',
+    'lists the members 1, 2, 3, but dynamic membership changed them to 1, 2;',
   ],
-  ['another role', kept([1], [2], [3, 'observer']), {}, 'ZK_REPLICAS', 'they became 1, 2, 3 (observer);'],
-  ['more than a list', three, list, 'ZK_SERVERS', 'they became 1, 2, 3;'],
+  ['another role', kept([1], [2], [3, 'observer']), {}, 'ZK_REPLICAS', 'changed them to 1, 2, 3 (observer);'],
+  ['more than a list', three, list, 'ZK_SERVERS', 'changed them to 1, 2, 3;'],
 ])(
   'a static list after a dynamic one must have its members: %s',
   (_what, committed, given, subject, words) => {
@@ -62,7 +62,7 @@ it('an address by which the others do not know this server is a warning', () => 
       severity: 'warning',
       subject: 'server.1',
       message: expect.stringContaining(
-        'is zk-0.zk:2888:3888;2181 by the settings, but the members have it as zk-0.old:2888:3888;2181',
+        'is zk-0.zk:2888:3888;2181 in the settings, but the stored member list has zk-0.old:2888:3888;2181',
       ),
     },
   ]);

@@ -104,7 +104,7 @@ it('every problem of a volume is found at once', () => {
 
 it.each([
   ['EACCES', 1000, /uid 1000: .*fsGroup/],
-  ['EACCES', undefined, /readable for this user/],
+  ['EACCES', undefined, /readable by this user/],
   ['EIO', 1000, /check the volume/],
 ])('a path that cannot be read is an error: %s for %s', (code, uid, fix) => {
   expect(unreadableProblems([{ path: `${dataDir}/myid`, code }], uid)).toMatchObject([
