@@ -49,6 +49,7 @@ export const typedBy: Readonly<Record<string, Readonly<Record<string, readonly s
     'Restore onto empty volumes': [clientSide],
     'Restore over a serving ensemble': [plain, plain, plain, plain],
     'Point-in-time recovery': [clientSide, clientSide],
+    'Recover only the deleted znodes': ['the commands of "Test a backup", with a target zxid'],
     'Test a backup': [backup, compose],
   },
   'docs/clients.md': { 'Convert an existing ensemble': [clientSide] },
@@ -88,7 +89,7 @@ export const typedBy: Readonly<Record<string, Readonly<Record<string, readonly s
     'Rename or copy an ensemble': [procedures],
   },
   'docs/recovery.md': {
-    'Recover from a lost majority': [procedures],
+    'Recover from a lost majority': [clientSide, procedures],
     'Reuse a volume from another ensemble': [procedures],
     'Combine standalone servers': [procedures],
   },
@@ -100,17 +101,22 @@ export const typedBy: Readonly<Record<string, Readonly<Record<string, readonly s
   },
   'docs/repair.md': { Resync: [clientSide] },
   'docs/scaling.md': {
-    'Scale a dynamic ensemble': [scaling, pods, scale, compose],
+    'Scale a dynamic ensemble': [clientSide, scaling, pods, scale, compose],
     'Change the membership mode': [scaling],
     'Scale a static ensemble up': [procedures, scaling],
     'Scale a static ensemble down': [procedures],
   },
   'docs/tls.md': {
+    'Create the Secrets': [clientSide, clientSide],
+    'Enable TLS on a new ensemble': [clientSide],
+    'Enable TLS on a running ensemble': [clientSide],
     Clients: [
       'takes files of an application; test/server/zk-local-access.test.ts gives zkCli.sh the same lines',
     ],
     'Check certificates': [composeWithTls],
     'Rotate a CA': [clientSide, clientSide, clientSide, clientSide],
+    'Rotate a CA with cert-manager': [clientSide],
+    Passwords: [clientSide],
   },
   'docs/troubleshooting.md': {
     'Start here': [containers],
