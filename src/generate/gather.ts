@@ -146,10 +146,11 @@ function readCertificates({ values }: Settings, account: ServerAccount | undefin
 
 /** A folder that holds data, or that is there and may hold some. */
 function lookInto(path: string): readonly OtherFolder[] {
+  if (!isThere(path)) return [];
   const { volume, unreadable } = readVolume(path, path, 'names');
   if (hasData(volume)) return [{ path }];
   const hidden = unreadable.find((one) => one.path === `${path}/version-2`);
-  return hidden && isThere(path) ? [{ path, code: hidden.code }] : [];
+  return hidden ? [{ path, code: hidden.code }] : [];
 }
 
 /** Whether the path exists; false where that cannot be determined. */

@@ -21,6 +21,8 @@ import { explainWriteFailure } from './access.ts';
 
 /** No file that the programs read is longer: values, a myid, a zoo.cfg, certificates. */
 const maxBytes = 1024 ** 2;
+/** Shared by all reads: a start reads dozens of small files. */
+const readBuffer = Buffer.allocUnsafeSlow(maxBytes + 1);
 
 /** The text of a file in UTF-8, or in UTF-16 with a byte-order mark, as Windows saves it. */
 export function readText(path: string): string {
@@ -55,12 +57,11 @@ export function readBytes(path: string): Buffer {
     const stats = fstatSync(file);
     if (stats.isDirectory()) throw unreadable('EISDIR');
     if (!stats.isFile()) throw unreadable('not a regular file');
-    const bytes = Buffer.alloc(maxBytes + 1);
     let length = 0;
-    for (let read = -1; read !== 0 && length < bytes.length; length += read)
-      read = readSync(file, bytes, length, bytes.length - length, null);
+    for (let read = -1; read !== 0 && length < readBuffer.length; length += read)
+      read = readSync(file, readBuffer, length, readBuffer.length - length, null);
     if (length > maxBytes) throw unreadable('larger than 1 MiB');
-    return bytes.subarray(0, length);
+    return Buffer.from(readBuffer.subarray(0, length));
   } finally {
     closeSync(file);
   }

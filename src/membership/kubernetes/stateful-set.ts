@@ -1,7 +1,6 @@
 // Asks the API server of Kubernetes for the size of a StatefulSet, with the token that is mounted into this pod. What the
 // answer says is left to stateful-set-size.ts.
 import { existsSync, readFileSync } from 'node:fs';
-import { request } from 'node:https';
 import { join } from 'node:path';
 import { errorCode } from '../../problem.ts';
 import { type Answer, readAnswer, type StatefulSetSize } from './stateful-set-size.ts';
@@ -47,6 +46,8 @@ interface ApiRequest {
 }
 
 function get({ token, timeoutMs, ...options }: ApiRequest): Promise<Answer> {
+  // Loaded here, because a start outside Kubernetes does not need it.
+  const { request } = process.getBuiltinModule('node:https');
   const { promise, resolve, reject } = Promise.withResolvers<Answer>();
   const signal = AbortSignal.timeout(timeoutMs);
   const fail = (error: Error) =>
