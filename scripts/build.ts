@@ -27,21 +27,24 @@ const banner = [
 
 // These commands have most of their code in common and share one bundle. The others, which run at every startup or
 // probe, each have their own, so that Node parses only what they use.
-const combined = ['zk-gen-config', 'zk-member', 'zk-backup', 'zk-restore'];
+const combined = ['zk-gen-config', 'zk-member', 'zk-backup', 'zk-restore', 'zk-local'];
 const programs = readdirSync('src')
   .map((file) => basename(file, '.ts'))
   .filter((name) => name.startsWith('zk-') && !combined.includes(name));
+// Mostly yargs, so it is minified like other third-party code.
+const help = 'src/settings/help.ts';
 // Bundles of their own, which a program loads only when it needs them: by their sources.
 const lazy: Readonly<Record<string, string>> = {
-  'src/settings/help.ts': 'help',
+  [help]: 'help',
   'src/settings/flag-problems.ts': 'flag-problems',
   'src/zookeeper/session.ts': 'session',
   'src/probe/ensemble.ts': 'ensemble-health',
   'src/probe/certificates.ts': 'certificates',
   'src/problems/lookup.ts': 'problems',
 };
-// Packages that are bundles too: one that several bundles share, and one that the log loads for its first line of JSON.
-const shared = 'node-zookeeper-client';
+// Large packages that are bundles too.
+const shared = ['node-zookeeper-client', 'execa'];
+// Loaded for the first JSON log line.
 const logger = 'pino';
 // Loaded for the first gzip snapshot.
 const gzip = 'minizlib';
@@ -71,8 +74,8 @@ const common = {
     {
       name: 'shared',
       setup: (bundler) =>
-        bundler.onResolve({ filter: new RegExp(`^${shared}$`) }, ({ kind }) =>
-          kind === 'entry-point' ? undefined : { path: `./${shared}.cjs`, external: true },
+        bundler.onResolve({ filter: new RegExp(`^(?:${shared.join('|')})$`) }, ({ kind, path }) =>
+          kind === 'entry-point' ? undefined : { path: `./${path}.cjs`, external: true },
         ),
     },
     {
@@ -92,7 +95,7 @@ const bundles = await Promise.all([
     ...options,
     entryPoints: [
       ...programs.map((name) => ({ in: `src/${name}.ts`, out: name })),
-      ...Object.entries(lazy).map(([file, out]) => ({ in: file, out })),
+      ...Object.entries(lazy).flatMap(([file, out]) => (file === help ? [] : { in: file, out })),
     ],
   }),
   build({
@@ -106,7 +109,10 @@ const bundles = await Promise.all([
   // Third-party code is minified.
   build({
     ...options,
-    entryPoints: [shared, logger, gzip].map((name) => ({ in: name, out: name })),
+    entryPoints: [
+      ...[...shared, logger, gzip].map((name) => ({ in: name, out: name })),
+      { in: help, out: 'help' },
+    ],
     minify: true,
   }),
 ]);

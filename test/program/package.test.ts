@@ -35,8 +35,9 @@ it('has an SBOM with the locked version of every bundled package', () => {
   const marked = globSync('dist/*.cjs').flatMap(
     (file) => readFileSync(file, 'utf8').match(/(?<=^\/\/ )\S*node_modules\/(?:@[^/]+\/)?[^/]+/gm) ?? [],
   );
-  expect(marked).toContain('node_modules/yargs');
-  for (const path of new Set([...marked, 'node_modules/pino', 'node_modules/node-zookeeper-client'])) {
+  expect(marked).toContain('node_modules/diff');
+  const minified = ['execa', 'get-stream', 'node-zookeeper-client', 'pino', 'yargs', 'yargs-parser'];
+  for (const path of new Set([...marked, ...minified.map((name) => `node_modules/${name}`)])) {
     const name = path.replace(/.*node_modules\//, '').replace('@', '%40');
     expect(components).toContainEqual(
       expect.objectContaining({ purl: `pkg:npm/${name}@${packages[path].version}` }),
