@@ -82,10 +82,11 @@ const introduction = `# Chart zk-bootstrap
 
 <!-- Made by scripts/chart-readme.ts from values.schema.json and values.yaml: npm run docs. Changes here are lost. -->
 
-A ZooKeeper ensemble that starts, grows and restarts without losing data. For Kubernetes 1.27 and newer.
+Deploys an Apache ZooKeeper ensemble as a StatefulSet. For Kubernetes 1.27 and newer.
 
 \`\`\`sh
 helm install zk deploy/helm/zk-bootstrap --namespace zookeeper --create-namespace \\
+  --set fullnameOverride=zk --set persistence.claimName=data \\
   --set image.repository=registry.example/zk-bootstrap --set image.tag=0.1.0
 helm -n zookeeper test zk
 \`\`\`

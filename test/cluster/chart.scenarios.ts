@@ -62,8 +62,9 @@ describe('the chart with TLS', () => {
   afterAll(() => namespace[Symbol.asyncDispose]());
 
   scenario('tls', async () => {
-    const [secrets = '', install = ''] = blocksOf(guide, 'TLS');
-    const [values = ''] = blocksOf(guide, 'TLS', 'yaml');
+    const [secrets = ''] = blocksOf('docs/tls.md', 'Create the Secrets');
+    const [install = ''] = blocksOf('docs/tls.md', 'Enable TLS on a new ensemble');
+    const [values = ''] = blocksOf('docs/tls.md', 'Enable TLS on a new ensemble', 'yaml');
     namespace.write('values.yaml', values);
     await namespace.type(secrets);
     const notes = await namespace.type(install);

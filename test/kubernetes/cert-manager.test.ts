@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { parse, parseAllDocuments } from 'yaml';
+import { blocksOf } from '../support/documents/blocks.ts';
 import {
   find,
   helmTemplate,
@@ -51,9 +52,8 @@ it('the servers and the clients have CAs that differ, and every reference is to 
     expect(named('Issuer', spec.issuerRef.name)).toBeDefined();
 });
 
-it('the chart of docs/kubernetes.md mounts these Secrets in servers of the same names', async () => {
-  const guide = readFileSync(new URL('../../docs/kubernetes.md', import.meta.url), 'utf8');
-  const [, values = ''] = /```yaml\n(fullnameOverride: zk [^`]*)```/.exec(guide) ?? [];
+it('the chart of docs/tls.md mounts these Secrets in servers of the same names', async () => {
+  const [values = ''] = blocksOf('docs/tls.md', 'Enable TLS on a new ensemble', 'yaml');
   const all = manifestsOf((await helmTemplate(parse(values))).stdout);
   const { serviceName, template } = find(all, 'StatefulSet').spec;
   expect(serviceName).toBe(statefulSet.spec.serviceName);

@@ -1,6 +1,6 @@
 apiVersion: v2
 name: zk-bootstrap
-description: A ZooKeeper ensemble that starts, grows and restarts without losing data.
+description: Deploys an Apache ZooKeeper ensemble as a StatefulSet.
 type: application
 version: 0.1.0
 appVersion: 0.1.0 # tag of the image

@@ -67,7 +67,6 @@ export const typedBy: Readonly<Record<string, Readonly<Record<string, readonly s
     'Expand the volumes': [clientSide],
     'Drain a node': [clientSide],
     'Inspect a volume': [clientSide],
-    TLS: [clientSide, chart, chart, clientSide],
     Uninstall: [clientSide, clientSide],
   },
   'docs/local.md': {
@@ -107,8 +106,8 @@ export const typedBy: Readonly<Record<string, Readonly<Record<string, readonly s
     'Scale a static ensemble down': [procedures],
   },
   'docs/tls.md': {
-    'Create the Secrets': [clientSide, clientSide],
-    'Enable TLS on a new ensemble': [clientSide],
+    'Create the Secrets': [clientSide, chart],
+    'Enable TLS on a new ensemble': [chart],
     'Enable TLS on a running ensemble': [clientSide],
     Clients: [
       'takes files of an application; test/server/zk-local-access.test.ts gives zkCli.sh the same lines',
