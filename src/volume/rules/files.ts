@@ -132,6 +132,6 @@ export function checkOrphanedLogs({ volume, ensemble, settings, version }: Volum
     severity: 'error',
     subject,
     message: `${subject} ${lacks}, and the transaction logs are incomplete; ZooKeeper would lose writes, or fail with "No snapshot found, but there are log entries"`,
-    fix: `${corruptionFix(isStandalone(ensemble, settings))}${mayAllow ? `; ${table.snapshotTrustEmpty.env}=true for one start accepts the loss` : ''}`,
+    fix: `${corruptionFix(isStandalone(ensemble, settings))}${mayAllow ? `; ${table.snapshotTrustEmpty.env}=true for one startup accepts the loss` : ''}`,
   };
 }

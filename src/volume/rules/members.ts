@@ -94,7 +94,7 @@ export function checkTried({ state, ensemble, settings }: VolumeFacts): Problem 
     severity: 'error',
     subject,
     message: `${subject} lists the voters ${now.voters.join(' ')}, but this volume started a bootstrap with the voters ${tried.voters.join(' ')} and never served; the voters ${others.join(' ')} may be serving without it, and this server would form a second ensemble`,
-    fix: `start with the voters ${tried.voters.join(' ')}; only if they have no data that you need, ${now.voters.length === 1 ? `set ${table.ensembleState.env}=new for one start` : 'start with a new volume'}`,
+    fix: `start with the voters ${tried.voters.join(' ')}; only if they have no data that you need, ${now.voters.length === 1 ? `set ${table.ensembleState.env}=new for one startup` : 'start with a new volume'}`,
   };
 }
 
