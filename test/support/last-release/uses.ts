@@ -40,6 +40,7 @@ const ofImage = {
   ZOO_CONF_DIR: ZK_CONF_DIR,
   ZOO_LOG_DIR: ZK_LOG_DIR,
   ZOO_DATA_DIR: 'FOLDER/data',
+  ZOO_DATA_LOG_DIR: 'FOLDER/log',
 };
 const official = 'server.1=zoo1:2888:3888;2181 server.2=zoo2:2888:3888;2181 server.3=zoo3:2888:3888;2181';
 
