@@ -26,6 +26,8 @@ const fixes: Readonly<Record<Obstacle, string>> = {
     'run zk-member recover on that server instead; or, to give up the writes that only it has, run zk-member recover --discard-newer here',
   'may-be-newer':
     'wait for an election; otherwise compare the zxids that zk-member recover prints on each server, and run zk-member recover --discard-newer on the one with the highest',
+  'held-during-restore':
+    'run zk-member resync --force on these servers; the restore replaces their data anyway',
   'not-declared-lost':
     'start these servers, because they may have newer data; if their volumes are lost, run: zk-member recover --lost=IDS',
   'has-other-past':

@@ -127,6 +127,7 @@ export type Obstacle =
   | 'has-newer-data'
   | 'may-be-newer'
   | 'not-declared-lost'
+  | 'held-during-restore'
   | 'other-ensemble'
   | 'waits-too';
 

@@ -17,7 +17,7 @@ export const bootstrap = {
       '- "unexpected reply", "connected, but no reply", "is server N": check the hosts and ports in the member list, and what is listening there.',
       '- "is running as a standalone server": restart that peer with the same member list; its data is kept and replicated.',
       '- "serves with the voters", "runs with the voters": the member lists differ too much. Change one voter per rolling restart. To add several servers without downtime, scale back and roll out ZK_MEMBERSHIP=dynamic first.',
-      '- "lacks this volume\'s data": choose the data to keep, and run zk-member resync --force on the other servers to set theirs aside.',
+      '- "lacks this volume\'s data": to keep the serving ensemble, run zk-member resync on this server. To complete a rename or a restore, restart all other members.',
       '- "its last member list excludes this server": start the members of that list. This server joins when they are serving.',
       '- "has data and waits", when adding several servers: add one at a time, or set their old data aside with zk-member resync --force.',
       '- "is waiting with newer data": run zk-member recover on that server instead.',

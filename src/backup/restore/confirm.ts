@@ -40,8 +40,14 @@ export function confirmedRequest(
   return replaces || lost ? { replaces, lost } : undefined;
 }
 
-export function nextSteps({ replaces, lost }: RecoveryRequest): string {
+export function nextSteps({ replaces, lost }: RecoveryRequest, peers: PeerStates): string {
+  const held = [...peers].filter(
+    ([id, state]) => state.kind === 'absent' && state.obstacle === 'held' && !lost?.includes(id),
+  );
   const steps = [
+    replaces &&
+      held.length > 0 &&
+      `run zk-member resync --force on the members that are on hold (${held.map(([id]) => id).join(', ')})`,
     lost && `fence the lost members (${lost.join(', ')}): stop them and delete or detach their volumes`,
     replaces && 'restart this server, wait until zk-ok succeeds on it, then restart all other members',
   ];

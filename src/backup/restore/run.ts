@@ -77,7 +77,7 @@ export async function runRestore(path: string | undefined, options: Options, ser
   const approval = source && (await approve(options, server));
   if (approval) await stage(source, target, approval, server);
   if (isOrdered(folders)) apply(folders);
-  if (approval?.request) logInfo(name, nextSteps(approval.request));
+  if (approval?.request) logInfo(name, nextSteps(approval.request, approval.peers));
 }
 
 function targetOf(options: Options): Target | undefined {

@@ -93,11 +93,16 @@ export function recoveryObstacles(self: Self, peers: PeerStates): readonly Await
       case 'waits':
         return waitingObstacle(self, state.peer).map((obstacle) => ({ id, ...obstacle }));
       default:
-        return self.required.includes(id) && !self.lost?.includes(id)
-          ? [{ ...whyWaiting(self, id, state), obstacle: 'not-declared-lost' }]
-          : [];
+        return self.required.includes(id) && !self.lost?.includes(id) ? [absence(self, id, state)] : [];
     }
   });
+}
+
+/** The fix that a server on hold prints needs a quorum, and the other members are waiting for the restore. */
+function absence(self: Self, id: number, state: PeerState | undefined): Awaited {
+  const awaited = whyWaiting(self, id, state);
+  const blocksRestore = self.replaces !== undefined && awaited.obstacle === 'held';
+  return { ...awaited, obstacle: blocksRestore ? 'held-during-restore' : 'not-declared-lost' };
 }
 
 function waitingObstacle(self: Self, peer: Candidate): readonly Omit<Awaited, 'id'>[] {

@@ -62,7 +62,8 @@ export const recover: RequestCommand = {
     writeStdout(tableOf(self, peers, others));
     if (await ownServing(own)) throw refusal('needs no recovery: this server is serving', startOthers);
     const obstacles = recoveryObstacles(self, relevantPeers(self, peers));
-    for (const obstacle of obstacles) {
+    // On a restored volume, the command only adds --lost to the restore.
+    for (const obstacle of self.replaces ? [] : obstacles) {
       const objection = objectionOf(obstacle, others);
       if (objection) throw refusal(...objection);
     }

@@ -439,7 +439,7 @@ describe('the advice while waiting', () => {
   ]);
 });
 
-describe('the advice never sets data aside, or changes a list, where waiting is enough', () => {
+describe('the advice fits the state', () => {
   const restoring = { ...member, last: list(1), isChosen: true, isRestored: true, identity: undefined };
   decides({}, [
     [
@@ -459,6 +459,12 @@ describe('the advice never sets data aside, or changes a list, where waiting is 
       { ...restoring, replaces: original.id },
       [runs(original), hasData({ identity: original })],
       waitsFor('serves-without-choice', 2),
+    ],
+    [
+      'a member that a restore replaces is on hold',
+      { ...restoring, replaces: original.id },
+      [{ kind: 'absent', reason: 'is on hold', obstacle: 'held' }, hasData({ identity: original })],
+      waitsFor('held-during-restore', 2),
     ],
     [
       'a lost volume with a bootstrap size of 1 names the peers',

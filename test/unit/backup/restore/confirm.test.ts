@@ -1,5 +1,5 @@
 import { expect, it } from 'vitest';
-import { confirmedRequest, peerEpochs } from '../../../../src/backup/restore/confirm.ts';
+import { confirmedRequest, nextSteps, peerEpochs } from '../../../../src/backup/restore/confirm.ts';
 import type { PeerState } from '../../../../src/bootstrap/states.ts';
 
 const identity = { id: '3f9c2a7b5d1e4c08', createdMs: 0, epoch: 5, ancestors: [] };
@@ -40,6 +40,12 @@ it('names the serving ensemble, and rejects the ID of a volume that is not part 
   expect(() => confirmedRequest(flags({ 'replace-ensemble': 'none' }), otherData, peers)).toThrow(
     identity.id,
   );
+});
+
+it('a member on hold, which would stall the restore, is named before the restart', () => {
+  const held = new Map(peers).set(4, { kind: 'absent', reason: 'is on hold', obstacle: 'held' });
+  expect(nextSteps({ replaces: identity.id }, held)).toMatch(/resync --force .*\(4\); restart/);
+  expect(nextSteps({ replaces: identity.id }, peers)).not.toContain('resync');
 });
 
 it('only other members can be declared lost', () => {
