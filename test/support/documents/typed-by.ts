@@ -48,7 +48,7 @@ export const typedBy: Readonly<Record<string, Readonly<Record<string, readonly s
     Restore: ['test/program/backup.test.ts'],
     'Restore onto empty volumes': [clientSide],
     'Restore over a serving ensemble': [plain, plain, plain, plain],
-    'Point-in-time recovery': [clientSide, clientSide],
+    'Point-in-time recovery': [clientSide, clientSide, clientSide],
     'Recover only the deleted znodes': ['the commands of "Test a backup", with a target zxid'],
     'Test a backup': [backup, compose],
   },
