@@ -7,6 +7,7 @@ import { logConfiguration } from '../config/files/logging.ts';
 import { zooCfgFile, zooCfgLines } from '../config/files/zoo-cfg.ts';
 import type { ServerHeap } from '../config/heap.ts';
 import { type Situation, versionOf } from '../config/situation.ts';
+import { syncFlags } from '../config/sync-flags.ts';
 import { loginFlags, securityLines, withLoopback } from '../config/tls.ts';
 import type { Ensemble } from '../ensemble/ensemble.ts';
 import { rolesOf } from '../ensemble/roles.ts';
@@ -73,11 +74,14 @@ export function renderPlan(
     membershipMode: facts.mode,
     identity: identityAfter(state, outcome),
   };
+  const isStatic = facts.mode === 'static';
+  const hasPeers = !isStatic || ensemble.members.length > 1;
   // The flags of the operator come last, where they win.
   const jvmFlags = [
     ...names.flags,
     ...(archive.flag ? [archive.flag] : []),
     ...runtimeFlags,
+    ...(hasPeers ? syncFlags(version) : []),
     ...loginFlags(values),
     ...(values.jvmFlags ?? []),
     ...extra.jvmFlags,
@@ -88,8 +92,6 @@ export function renderPlan(
     return { keyStore, trustStore: hasAuthorities ? trustStore : undefined };
   });
   const logins = loginFile(values);
-  const isStatic = facts.mode === 'static';
-  const hasPeers = !isStatic || ensemble.members.length > 1;
   const own = withReplay({ ...values, initLimit }, volume);
   const written = withLoopback(hasPeers ? withPeerWords(own) : own);
   const lines = isStatic
