@@ -78,10 +78,10 @@ export function renderPlan(
   const hasPeers = !isStatic || ensemble.members.length > 1;
   // The flags of the operator come last, where they win.
   const jvmFlags = [
+    ...(hasPeers ? syncFlags(version) : []),
     ...names.flags,
     ...(archive.flag ? [archive.flag] : []),
     ...runtimeFlags,
-    ...(hasPeers ? syncFlags(version) : []),
     ...loginFlags(values),
     ...(values.jvmFlags ?? []),
     ...extra.jvmFlags,
