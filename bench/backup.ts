@@ -1,20 +1,17 @@
-// Measures zk-backup beside `tar | sha256sum` of the same folder, in turns, at two sizes; writes
-// BACKUP.md. Needs a C compiler.
-//
-//   ROUNDS=10
+// Measures the throughput of zk-backup against `tar | sha256sum` on the same directory. Needs a C compiler.
 import { execFileSync } from 'node:child_process';
-import { appendFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { appendFileSync, mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { adler32 } from '../src/zookeeper/data/adler32.ts';
 import { long, snapshotWith, text } from '../test/support/process/snapshot.ts';
 import { logOf, operations } from '../test/support/process/transaction-log.ts';
-import { describeMachine, noteIfBusy } from './machine.ts';
 import { median } from './median.ts';
-import { inTurns, ratioOf, ratioText } from './pairs.ts';
+import { writeSection } from './page.ts';
+import { inTurns, ratioText } from './pairs.ts';
 
-const rounds = Number(process.env.ROUNDS ?? 10);
+const rounds = Number(process.env.ROUNDS ?? 5);
 const sizesMib = [64, 2048];
 const ways = ['tar | sha256sum', 'zk-backup'] as const;
 type Way = (typeof ways)[number];
@@ -73,7 +70,7 @@ function run(way: Way, dataDir: string): Cost {
 
 try {
   execFileSync('cc', ['-O2', '-o', measure, here('measure.c')]);
-  const rows: string[] = [];
+  const rows: string[][] = [];
   for (const size of sizesMib) {
     const dataDir = join(folder, String(size));
     writeData(dataDir, size);
@@ -85,28 +82,15 @@ try {
         `${size} MiB`,
         `\`${way.replace('|', '\\|')}\``,
         median(speeds(way)).toFixed(0),
-        ratioText(ratioOf(speeds(way), speeds('tar | sha256sum'))),
+        ratioText(speeds(way), speeds('tar | sha256sum')),
         median(all.map(({ cpuSeconds }) => cpuSeconds)).toFixed(2),
         Math.max(...all.map(({ mebibytes }) => mebibytes)).toFixed(0),
       ];
-      rows.push(`| ${cells.join(' | ')} |`);
+      rows.push(cells);
     }
     rmSync(dataDir, { recursive: true });
   }
-  const report = `# Backups
-
-Written by \`node bench/backup.ts\`: \`zk-backup\` into a pipe beside \`tar | sha256sum\` of the same folder, ${rounds} rounds in
-turns, with the page cache warm. \`zk-backup\` reads the data twice: it parses every znode and transaction before it writes the first
-byte. Medians; of the ratios the quartiles too; of the memory the most that a process took.
-
-${describeMachine()}.${noteIfBusy()}
-
-| data | command | MiB/s | throughput, of \`tar\` | CPU seconds | MiB of memory |
-| ---- | ------- | ----- | -------------------- | ----------- | ------------- |
-${rows.join('\n')}
-`;
-  writeFileSync(here('BACKUP.md'), report);
-  process.stdout.write(report);
+  writeSection('backup', rounds, ['Data', 'Command', 'MiB/s', 'Ratio', 'CPU, s', 'Peak memory, MiB'], rows);
 } finally {
   rmSync(folder, { recursive: true, force: true });
 }

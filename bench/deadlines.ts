@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { fakeServer, frozenServer } from '../test/support/process/fake-server.ts';
+import { writeSection } from './page.ts';
 
 const program = join(fileURLToPath(new URL('./', import.meta.url)), '..', 'bin', 'zk-ok');
 /** The default of zk-ok. */
@@ -14,31 +15,27 @@ const drip = (socket: Socket) => {
   socket.on('close', () => clearInterval(timer));
 };
 
-/** A table in Markdown: for each kind of silent server, the largest delay after the deadline. */
-export async function measureDeadlines(runs: number): Promise<string> {
-  const rows: string[] = [];
+export async function measureDeadlines(runs: number): Promise<void> {
+  const rows: string[][] = [];
   const measure = async (name: string, port: number) => {
     const late = [
       await latest(['--timeout', '500', String(port)], 500, runs),
       await latest([String(port)], defaultDeadlineMs, Math.ceil(runs / 5)),
       await latest(['--ready', String(port)], defaultDeadlineMs, Math.ceil(runs / 5)),
     ];
-    rows.push(`| ${[name, ...late.map((ms) => ms.toFixed(0))].join(' | ')} |`);
+    rows.push([name, ...late.map((ms) => ms.toFixed(0))]);
   };
   for (const [name, behave] of [
-    ['accepts and sends nothing', () => {}],
-    ['one byte a second', drip],
-    ['half a reply, then nothing', (socket: Socket) => void socket.write('im')],
+    ['Accepts and sends nothing', () => {}],
+    ['Sends one byte per second', drip],
+    ['Sends half a reply', (socket: Socket) => void socket.write('im')],
   ] as const) {
     await using server = await fakeServer(behave);
     await measure(name, server.port);
   }
   await using frozen = await frozenServer();
-  await measure('stopped, its queue of connections full', frozen.port);
-  return `| the server | --timeout 500 | default timeout | default timeout, --ready |
-|---|---|---|---|
-${rows.join('\n')}
-`;
+  await measure('Frozen, with a full backlog', frozen.port);
+  writeSection('deadlines', runs, ['Server', '`--timeout 500`', 'Default timeout', '`--ready`'], rows);
 }
 
 /** Milliseconds past the deadline of the slowest run. */

@@ -1,10 +1,9 @@
-// Measures the cost of a large ensemble for zk-gen-config: whole processes in turns, medians. Writes MEMBERS.md.
-// An ensemble has at most 255 members, because an id is one byte; a list of 1,000 is parsed, checked and refused.
+// Measures the wall time of zk-gen-config for large ensembles. The maximum is 255 members, so 1,000 are refused.
 import { spawnSync } from 'node:child_process';
-import { writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
-import { describeMachine } from './machine.ts';
 import { median } from './median.ts';
+import { writeSection } from './page.ts';
+import { ratioText } from './pairs.ts';
 
 const program = fileURLToPath(new URL('../bin/zk-gen-config', import.meta.url));
 const rounds = Number(process.env.ROUNDS ?? 40);
@@ -34,18 +33,8 @@ for (let round = 0; round < rounds; round++) {
   }
 }
 
-const medians = times.map(median);
-const lines = contenders.map(
-  ({ name }, index) =>
-    `| ${name} | ${((medians[index] ?? Number.NaN) / (medians[0] ?? Number.NaN)).toFixed(2)} x |`,
-);
-writeFileSync(
-  new URL('MEMBERS.md', import.meta.url),
-  `# The cost of a large ensemble\n
-Wall time of whole \`zk-gen-config\` processes, medians of ${rounds} runs in turns, as a ratio to the median for three members.
-Made by \`npm run bench\` on ${describeMachine()}, Node ${process.version}.\n
-| ensemble | against 3 members |
-| -------- | ----------------- |
-${lines.join('\n')}
-`,
-);
+const rows = contenders.map(({ name }, index) => {
+  const own = times[index] ?? [];
+  return [name, median(own).toFixed(0), ratioText(own, times[0] ?? [])];
+});
+writeSection('members', rounds, ['Ensemble', 'Time, ms', 'Ratio'], rows);

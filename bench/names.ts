@@ -1,18 +1,13 @@
-// Measures how long servers need when their names come late, with the settings of the toolkit and with those of a plain
-// ZooKeeper and JDK, in turns; writes NAMES.md. The names are those of a name server of the benchmark. Needs root.
-//
-//   ROUNDS=5
-import { writeFileSync } from 'node:fs';
+// Measures how long servers take to serve when their DNS records are late, against the defaults of ZooKeeper and the JDK.
 import { setTimeout as pause } from 'node:timers/promises';
 import { NamedServers } from '../test/support/server/named-servers.ts';
 import { current } from '../test/support/server/zookeeper-jars.ts';
-import { describeMachine, noteIfBusy } from './machine.ts';
-import { median } from './median.ts';
-import { inTurns } from './pairs.ts';
+import { writeSection } from './page.ts';
+import { inTurns, rangeText } from './pairs.ts';
 
 const release = current;
 const lateMs = 3_000;
-const rounds = Number(process.env.ROUNDS ?? 5);
+const rounds = Number(process.env.ROUNDS ?? 3);
 
 const ways = {
   'zk-entrypoint': {},
@@ -31,23 +26,8 @@ interface Situation {
 }
 
 const situations: readonly Situation[] = [
-  { what: 'all servers restart, the names known after 3 s, until all serve', run: restartAll },
-  {
-    what: 'server 1 restarts with another address, its name unknown for 3 s',
-    run: (given) => restart(1, 'unknown', given),
-  },
-  {
-    what: 'server 2 restarts with another address, its name unknown for 3 s',
-    run: (given) => restart(2, 'unknown', given),
-  },
-  {
-    what: 'server 2 restarts with another address, its old one for 3 s',
-    run: (given) => restart(2, 'old', given),
-  },
-  {
-    what: 'server 2 restarts with another address, no answer for 3 s',
-    run: (given) => restart(2, 'silence', given),
-  },
+  { what: 'All servers restart', run: restartAll },
+  { what: 'One server restarts with a new address', run: (given) => restart(2, given) },
 ];
 
 async function restartAll(given: Readonly<Record<string, string>>): Promise<number> {
@@ -70,47 +50,24 @@ async function startedEnsemble(given: Readonly<Record<string, string>>): Promise
   return ensemble;
 }
 
-async function restart(
-  id: number,
-  meanwhile: 'unknown' | 'silence' | 'old',
-  given: Readonly<Record<string, string>>,
-): Promise<number> {
+async function restart(id: number, given: Readonly<Record<string, string>>): Promise<number> {
   await using ensemble = await startedEnsemble(given);
   const server = ensemble.server(id);
   await server.kill();
-  if (meanwhile !== 'old') ensemble.nameServer.set(server.name, meanwhile);
+  ensemble.nameServer.set(server.name, 'unknown');
   server.moveTo(20 + id);
   const start = performance.now();
   server.start(given);
   await pause(lateMs);
   ensemble.publish(server);
-  // Those who never come back within a minute and a half count as that.
+  // A server that does not rejoin counts as 90 s.
   await server.untilServing(90_000).catch(() => {});
   return (performance.now() - start) / 1_000;
 }
 
-const rows: string[] = [];
+const rows: string[][] = [];
 for (const { what, run } of situations) {
-  const seconds = await inTurns(Object.keys(ways) as Way[], rounds, (way) => run(ways[way]));
-  const cell = (way: Way) => {
-    const all = seconds.get(way) ?? [];
-    const [least, most] = [Math.min(...all), Math.max(...all)].map((value) => value.toFixed(1));
-    return `${median(all).toFixed(1)} (${least} to ${most})`;
-  };
-  rows.push(`| ${what} | ${cell('plain')} | ${cell('zk-entrypoint')} |`);
-  console.error(rows.at(-1));
+  const seconds = await inTurns(['plain', 'zk-entrypoint'] satisfies Way[], rounds, (way) => run(ways[way]));
+  rows.push([what, ...[...seconds.values()].map((values) => rangeText(values, 1))]);
 }
-const report = `# Names that come late
-
-Written by \`node bench/names.ts\`: three servers of ZooKeeper ${release} with names of a name server that does not know them
-for 3 seconds, or has an old address, or gives no answer. Seconds until they serve, counted from the start: the median
-of ${rounds} rounds in turns, the shortest and the longest. Plain is with the defaults of ZooKeeper and the JDK.
-
-${describeMachine()}.${noteIfBusy()}
-
-| situation | plain | zk-entrypoint |
-| --------- | ----- | ------------- |
-${rows.join('\n')}
-`;
-writeFileSync(new URL('NAMES.md', import.meta.url), report);
-process.stdout.write(report);
+writeSection('names', rounds, ['Event', 'ZooKeeper and JDK defaults, s', '`zk-entrypoint`, s'], rows);

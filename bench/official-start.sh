@@ -1,9 +1,7 @@
 #!/usr/bin/env bash
-# What the entrypoint of the official ZooKeeper image does with its documented variables (ZOO_MY_ID, ZOO_SERVERS), and
-# its defaults, in the folders of this image.
+# The baseline for a running ensemble: zkServer.sh with the documented defaults of the official ZooKeeper image.
 data=/var/lib/zookeeper/data log=/var/lib/zookeeper/log conf=/opt/zookeeper/conf
 mkdir -p $data $log
-chown -R zookeeper:zookeeper $data $log
 {
   echo "dataDir=$data"
   echo "dataLogDir=$log"
@@ -15,9 +13,9 @@ chown -R zookeeper:zookeeper $data $log
   echo "maxClientCnxns=60"
   echo "standaloneEnabled=true"
   echo "admin.enableServer=true"
-  for server in $ZOO_SERVERS; do echo "$server"; done
+  for ((id = 1; id <= ZK_REPLICAS; id++)); do echo "server.$id=zk-$((id - 1)):2888:3888;2181"; done
   echo "4lw.commands.whitelist=srvr"
 } >$conf/zoo.cfg
-[ -f $data/myid ] || echo "${ZOO_MY_ID:-1}" >$data/myid
+echo $((${HOSTNAME##*-} + 1)) >$data/myid
 export ZOO_LOG_DIR=/var/log/zookeeper ZOOCFGDIR=$conf
-exec setpriv --reuid zookeeper --regid zookeeper --init-groups zkServer.sh start-foreground
+exec zkServer.sh start-foreground

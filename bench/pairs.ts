@@ -1,5 +1,4 @@
-// Compares ways to do the same: each once, in turns, so that what else the machine does affects all alike; and the
-// median and the spread of their ratios.
+// Interleaves the variants of a benchmark, so that other load affects them equally, and summarizes the results.
 import { median } from './median.ts';
 
 /** Runs every way once a round, in alternating order. */
@@ -14,21 +13,26 @@ export async function inTurns<W extends string, T>(
   return results;
 }
 
-export interface Ratio {
-  readonly median: number;
-  /** The quartiles. */
-  readonly from: number;
-  readonly to: number;
+const minForQuartiles = 5;
+
+/** The median and quartiles of the ratios to the baseline in the same round: `0.64 (0.61 to 0.68)`. */
+export function ratioText(values: readonly number[], baseline: readonly number[]): string {
+  const ratios = values.map((value, round) => value / (baseline[round] ?? Number.NaN)).sort((a, b) => a - b);
+  const at = (share: number) => ratios[Math.round(share * (ratios.length - 1))]?.toFixed(2);
+  return ratios.length < minForQuartiles
+    ? median(ratios).toFixed(2)
+    : `${at(0.5)} (${at(0.25)} to ${at(0.75)})`;
 }
 
-/** The ratios of the values to those of the same round. */
-export function ratioOf(values: readonly number[], base: readonly number[]): Ratio {
-  const ratios = values.map((value, round) => value / (base[round] ?? Number.NaN)).sort((a, b) => a - b);
-  const at = (share: number) => ratios[Math.round(share * (ratios.length - 1))] ?? Number.NaN;
-  return { median: median(ratios), from: at(0.25), to: at(0.75) };
+/** The median, minimum and maximum: `3.8 (3.7 to 4.1)`. */
+export function rangeText(values: readonly number[], digits: number): string {
+  const [middle, least, most] = [median(values), Math.min(...values), Math.max(...values)].map((value) =>
+    value.toFixed(digits),
+  );
+  return values.length === 1 ? `${middle}` : `${middle} (${least} to ${most})`;
 }
 
-/** A ratio with its spread: `0.64 (0.61 to 0.68)`. */
-export function ratioText({ median: middle, from, to }: Ratio): string {
-  return `${middle.toFixed(2)} (${from.toFixed(2)} to ${to.toFixed(2)})`;
+/** Three cells: the median of the baseline, the median of the values, and their ratio. */
+export function comparison(values: readonly number[], baseline: readonly number[]): readonly string[] {
+  return [median(baseline).toFixed(0), median(values).toFixed(0), ratioText(values, baseline)];
 }

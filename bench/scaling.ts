@@ -1,17 +1,13 @@
-// Measures for how long no write gets through while an ensemble with dynamic membership grows and shrinks, also when the
-// leader is among those that leave, beside a rolling restart of the same ensemble; writes SCALING.md.
-//
-//   ROUNDS=5
-import { writeFileSync } from 'node:fs';
+// Measures the write pause while an ensemble with dynamic membership grows and shrinks.
 import { setTimeout as pause } from 'node:timers/promises';
 import { type StartedEnsemble, startEnsemble } from 'zk-bootstrap';
-import { describeMachine, noteIfBusy } from './machine.ts';
-import { median } from './median.ts';
+import { writeSection } from './page.ts';
+import { rangeText } from './pairs.ts';
 import { startWriters } from './writers.ts';
 
 const rounds = Number(process.env.ROUNDS ?? 5);
 /** Before and after each step. */
-const calmMs = 2_000;
+const calmMs = 1_000;
 
 interface Measured {
   readonly gapMs: number;
@@ -53,14 +49,6 @@ async function leadFrom(ensemble: StartedEnsemble, names: readonly string[]): Pr
     await ensemble.restart(leader);
 }
 
-async function restartAll(ensemble: StartedEnsemble): Promise<void> {
-  const leader = await leaderOf(ensemble);
-  const { servers } = await ensemble.describe();
-  // The leader last, as ZooKeeper's documents have it.
-  for (const { name } of servers) if (name !== leader) await ensemble.restart(name);
-  await ensemble.restart(leader);
-}
-
 for (let round = 0; round < rounds; round += 1) {
   // The first server leads, until it is restarted.
   await using ensemble = await startEnsemble({ servers: 1, membership: 'dynamic' });
@@ -74,26 +62,17 @@ for (let round = 0; round < rounds; round += 1) {
   await scale('5 to 3, the leader leaves', 3);
   await leadFrom(ensemble, ['zk-1', 'zk-2']);
   await scale('3 to 1, the leader leaves', 1);
-  await ensemble.scale(3);
-  await measure(ensemble, 'rolling restart of 3', () => restartAll(ensemble));
 }
 
-const rows = [...results].map(([name, all]) => {
-  const cell = (values: readonly number[]) =>
-    `${(median(values) / 1000).toFixed(2)} (${(Math.min(...values) / 1000).toFixed(2)} to ${(Math.max(...values) / 1000).toFixed(2)})`;
-  return `| ${name} | ${cell(all.map(({ gapMs }) => gapMs))} | ${cell(all.map(({ takenMs }) => takenMs))} |`;
-});
-const report = `# Another number of servers
-
-Written by \`node bench/scaling.ts\`: an ensemble of \`zk-local --membership dynamic\`, with a client at each server. Seconds
-in which none of them gets a write through, and until the step is done. The median of ${rounds} rounds, the shortest and
-the longest.
-
-${describeMachine()}.${noteIfBusy()}
-
-| step | no write | done after |
-| ---- | -------- | ---------- |
-${rows.join('\n')}
-`;
-writeFileSync(new URL('SCALING.md', import.meta.url), report);
-process.stdout.write(report);
+const rows = [...results].map(([name, all]) => [
+  name,
+  rangeText(
+    all.map(({ gapMs }) => gapMs),
+    0,
+  ),
+  rangeText(
+    all.map(({ takenMs }) => takenMs / 1000),
+    1,
+  ),
+]);
+writeSection('scaling', rounds, ['Servers', 'Write pause, ms', 'Duration, s'], rows);

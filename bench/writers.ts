@@ -1,29 +1,31 @@
 // Clients that write without end, to find the longest time in which none of them got a write through.
 import zookeeper from 'node-zookeeper-client';
+import { until } from '../test/support/process/poll.ts';
 
 export interface Writers {
   /** Milliseconds between two acknowledged writes, of whichever client, at most, since this was last asked. */
   longestGap(): number;
+  /** Resolves when every client has completed a new write. Closing one while it connects crashes the library. */
+  nextWrite(): Promise<void>;
   stop(): void;
 }
 
-/**
- * A client at each server, which writes one node again and again. One client with all addresses would measure what it
- * does to find another server, and with containers Docker's proxy: that accepts the connection to one that has just
- * ended, and lets the client wait for a second.
- */
+/** One client per server, because a client with all addresses would add the time that it takes to find another server. */
 export function startWriters(addresses: readonly string[]): Writers {
   let last = performance.now();
+  const lastSent = addresses.map(() => 0);
   let longest = 0;
   let isOver = false;
-  const clients = addresses.map((address) => {
+  const clients = addresses.map((address, index) => {
     const client = zookeeper.createClient(address, { sessionTimeout: 30_000, spinDelay: 50, retries: 0 });
     const write = () => {
       if (isOver) return;
+      const sent = performance.now();
       client.setData('/', Buffer.from(address), -1, (error) => {
         if (!error) {
           longest = Math.max(longest, performance.now() - last);
           last = performance.now();
+          lastSent[index] = sent;
         }
         setTimeout(write, 20);
       });
@@ -37,6 +39,10 @@ export function startWriters(addresses: readonly string[]): Writers {
       const gap = Math.max(longest, performance.now() - last);
       longest = 0;
       return gap;
+    },
+    async nextWrite() {
+      const now = performance.now();
+      await until('a write by every client', () => Math.min(...lastSent) > now);
     },
     stop() {
       isOver = true;

@@ -36,7 +36,6 @@ export const typedBy: Readonly<Record<string, Readonly<Record<string, readonly s
     'What it prevents': [programs],
     'Test your application': [installed],
   },
-  'bench/README.md': { '': ['a benchmark against an older commit'] },
   'deploy/helm/zk-bootstrap/README.md': { '': [clientSide] },
   'deploy/monitoring/README.md': {
     'Set up': ['edits files in the clone', clientSide, clientSide],

@@ -1,4 +1,4 @@
-// Measures the cost of a probe: whole processes, in turns, against one real server. Writes RESULTS.md and the chart.
+// Measures the cost of probes, as whole processes, against one real server. Also draws probe-cpu.svg.
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, rmdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -9,8 +9,8 @@ import { findProgram } from '../src/system/find-program.ts';
 import { closedPort } from '../test/support/process/fake-server.ts';
 import { renderChart } from './chart.ts';
 import { measureDeadlines } from './deadlines.ts';
-import { describeMachine, noteIfBusy } from './machine.ts';
 import { median } from './median.ts';
+import { writeSection } from './page.ts';
 
 interface Contender {
   readonly name: string;
@@ -54,12 +54,12 @@ try {
   const tools = buildTools();
   const contenders = await listContenders(port, tools.ask);
   const free = measureInTurns(contenders, tools.measure, '', 1);
-  const limited = underQuota((group) => measureInTurns(contenders, tools.measure, group, 0.1));
-  const deadlines = await measureDeadlines(Math.ceil(rounds / 10));
-  const report = renderReport(free, limited, deadlines);
-  writeFileSync(join(here, 'RESULTS.md'), report);
+  writeResults('probes', rounds, free);
   writeFileSync(join(here, 'probe-cpu.svg'), chartOf(free));
-  process.stdout.write(report);
+  const limited = underQuota((group) => measureInTurns(contenders, tools.measure, group, 0.1));
+  if (limited) writeResults('throttled-probes', Math.ceil(rounds / 10), limited);
+  await measureDeadlines(Math.ceil(rounds / 20));
+  for (const what of missing) console.error(`not measured: ${what}`);
 } finally {
   local.kill('SIGINT');
   await local;
@@ -105,12 +105,12 @@ async function listContenders(port: string, ask: string | undefined): Promise<re
     { name: 'bash, /dev/tcp alone', command: [join(here, 'bash-alone.sh'), port], ...healthy },
     { name: 'node -e 0', command: [process.execPath, '-e', '0'], expected: 0, ...slow },
     { name: 'zk-ok --json', command: [zkOk, '--json', port], expected: 0, ...slow, isOwn: true },
-    { name: 'zk-ok, refused', command: [zkOk, closed], expected: 1, ...slow, isOwn: true },
+    { name: 'zk-ok, connection refused', command: [zkOk, closed], expected: 1, ...slow, isOwn: true },
   ];
   if (findProgram('nc', process.env.PATH))
     all.unshift({ name: base, command: [join(here, 'old-probe.sh'), port], ...healthy });
   else missing.push('`bash + nc` and the ratios to it: no nc (netcat-openbsd) on PATH');
-  if (ask) all.push({ name: 'static C, the limit', command: [ask, port], ...healthy });
+  if (ask) all.push({ name: 'static C client', command: [ask, port], ...healthy });
   const server = join(folder, 'zk', 'zookeeper', 'bin', 'zkServer.sh');
   const configuration = join(folder, 'zk', 'zk-0', 'conf', 'zoo.cfg');
   if (existsSync(server))
@@ -178,14 +178,14 @@ function medians({ runs }: Result) {
   };
 }
 
-function renderTable(results: readonly Result[]): string {
+function writeResults(section: string, count: number, results: readonly Result[]): void {
   const reference = results.find(({ contender }) => contender.name === base);
   const old = reference && medians(reference);
   const ratio = (value: number, of: number | undefined) => (of === undefined ? '-' : (value / of).toFixed(2));
-  const lines = results.map((result) => {
+  const rows = results.map((result) => {
     const { wallMs, cpuMs, peakMiB } = medians(result);
     const wrong = result.runs.filter((run) => run.status !== result.contender.expected).length;
-    const cells = [
+    return [
       result.contender.name,
       wallMs.toFixed(1),
       cpuMs.toFixed(1),
@@ -194,51 +194,17 @@ function renderTable(results: readonly Result[]): string {
       peakMiB.toFixed(1),
       `${wrong} of ${result.runs.length}`,
     ];
-    return `| ${cells.join(' | ')} |`;
   });
-  return `| program | wall ms | CPU ms | wall, ratio | CPU, ratio | peak MiB | wrong |
-|---|---|---|---|---|---|---|
-${lines.join('\n')}
-`;
-}
-
-function renderReport(
-  free: readonly Result[],
-  limited: readonly Result[] | undefined,
-  deadlines: string,
-): string {
-  const cgroup = existsSync('/sys/fs/cgroup/cgroup.controllers') ? 'v2' : 'v1';
-  const bash = /version (\S+)/.exec(spawnSync('bash', ['--version'], { encoding: 'utf8' }).stdout)?.[1];
-  const quota = limited ? `## With a tenth of one core\n\n${renderTable(limited)}\n` : '';
-  const node = free.find(({ contender }) => contender.name === 'node -e 0');
-  const detailed = (['zk-ok --json', 'zk-ok, refused'] as const).flatMap((name) => {
-    const result = free.find(({ contender }) => contender.name === name);
-    if (!node || !result) return [];
-    const [probe, bare] = [medians(result), medians(node)];
-    const [wall, cpu] = [probe.wallMs / bare.wallMs, probe.cpuMs / bare.cpuMs];
-    return [`\`${name}\` ${wall.toFixed(2)} in wall time and ${cpu.toFixed(2)} in CPU`];
-  });
-  const ratios = `The path that prints a reason against \`node -e 0\`: ${detailed.join('; ')}.\n\n`;
-  return (
-    `# What a probe costs
-
-Written by \`npm run bench\`: whole processes, in turns, against one healthy standalone server on the same machine;
-medians, and the highest peak. Ratios are to \`${base}\`, the probe that images have used for years
-(\`bench/old-probe.sh\`). Wrong is how often a program ended with a wrong status.
-
-${describeMachine()}; bash ${bash}, Node ${process.version}, cgroups ${cgroup}.${noteIfBusy()}
-
-![CPU time of one probe](probe-cpu.svg)
-
-${renderTable(free)}
-${ratios}${quota}## A server that never answers
-
-Milliseconds after its deadline at which the slowest probe ended, Node's start and end included.
-
-${deadlines}
-${missing.length > 0 ? `Not measured here:\n\n${missing.map((text) => `- ${text}\n`).join('')}` : ''}`.trimEnd() +
-    '\n'
-  );
+  const heads = [
+    'Probe',
+    'Time, ms',
+    'CPU, ms',
+    'Time ratio',
+    'CPU ratio',
+    'Peak memory, MiB',
+    'Wrong exit code',
+  ];
+  writeSection(section, count, heads, rows);
 }
 
 function chartOf(results: readonly Result[]): string {

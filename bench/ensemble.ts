@@ -1,0 +1,208 @@
+// An ensemble in containers, with timed starts. Every start uses a new container on the same volume, as a pod does. The
+// container waits in gate.sh until the clock starts, so Docker's own work is not measured.
+import { chownSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
+import { execa } from 'execa';
+import { ask } from '../src/zookeeper/four-letter.ts';
+import { cachePath } from '../test/support/cache.ts';
+import {
+  type Container,
+  createNetwork,
+  type Network,
+  startContainer,
+} from '../test/support/container/containers.ts';
+import { until } from '../test/support/process/poll.ts';
+
+const entrypoints = {
+  toolkit: 'zk-entrypoint',
+  plain: '/bench/plain-start.sh',
+  official: '/bench/official-start.sh',
+} as const;
+export type Way = keyof typeof entrypoints;
+
+type Settings = Readonly<Record<string, string>>;
+
+export interface Start {
+  /** Until all started servers serve. */
+  readonly wallMs: number;
+  /** Of all processes in their containers until then. */
+  readonly cpuMs: number;
+  /** Of the entrypoints, until they execute zkServer.sh. */
+  readonly entrypointCpuMs: number;
+}
+
+interface Server {
+  readonly container: Container;
+  readonly host: string;
+  readonly pid: number;
+  readonly gate: string;
+}
+
+export const serverUid = 1000;
+/** Docker is still busy when it reports that a container runs. */
+const settleMs = 200;
+const pollIntervalMs = 10;
+const startTimeoutMs = 300_000;
+
+export class Ensemble {
+  readonly ordinals: readonly number[];
+  readonly image: string;
+  readonly #network: Network;
+  readonly #settings: Settings;
+  readonly #directory: string;
+  readonly #servers = new Map<number, Server>();
+
+  static async create(image: string, size: number, settings: Settings = {}): Promise<Ensemble> {
+    return new Ensemble(image, await createNetwork(), size, settings);
+  }
+
+  private constructor(image: string, network: Network, size: number, settings: Settings) {
+    this.ordinals = Array.from({ length: size }, (_, ordinal) => ordinal);
+    this.image = image;
+    this.#network = network;
+    this.#settings = {
+      ZK_REPLICAS: String(size),
+      // The default of zkServer.sh.
+      ZK_HEAP_SIZE: '1000m',
+      // A purge would change the volume between rounds.
+      ZK_PURGE_INTERVAL: '0',
+      ...settings,
+    };
+    // On the file system of the cached data, which is hard-linked.
+    mkdirSync(cachePath('bench'), { recursive: true });
+    this.#directory = mkdtempSync(cachePath('bench', 'ensemble-'));
+    for (const ordinal of this.ordinals) serverDirectory(this.volume(ordinal));
+    // Without an upstream server, Docker's DNS takes 20 s to fail for a container that does not run.
+    writeFileSync(join(this.#directory, 'nsswitch.conf'), 'hosts: files\n');
+    writeFileSync(join(this.#directory, 'hosts'), '');
+  }
+
+  volume(ordinal: number): string {
+    return join(this.#directory, `zk-${ordinal}`);
+  }
+
+  server(ordinal: number): Server {
+    const server = this.#servers.get(ordinal);
+    if (!server) throw new Error(`zk-${ordinal} is not running`);
+    return server;
+  }
+
+  get hosts(): readonly string[] {
+    return this.ordinals.map((ordinal) => this.server(ordinal).host);
+  }
+
+  /** Starts these servers at the same moment, and waits until they serve. */
+  async start(way: Way, ordinals = this.ordinals, settings: Settings = {}): Promise<Start> {
+    const servers = await Promise.all(ordinals.map((ordinal) => this.#create(way, ordinal, settings)));
+    await pause(settleMs);
+    const sum = (of: (server: Server) => number) => servers.reduce((total, server) => total + of(server), 0);
+    const cpuBefore = sum(containerCpuMs);
+    const begin = performance.now();
+    await Promise.all(servers.map(({ gate }) => writeFile(gate, '')));
+    await Promise.all(servers.map(untilServing));
+    return {
+      wallMs: performance.now() - begin,
+      cpuMs: sum(containerCpuMs) - cpuBefore,
+      entrypointCpuMs: sum(({ gate }) => shellCpuMs(`${gate}.hand-over`) - shellCpuMs(`${gate}.waiting`)),
+    };
+  }
+
+  /** Kills these servers and removes their containers. */
+  async remove(ordinals = this.ordinals): Promise<void> {
+    await Promise.all(
+      ordinals.map((ordinal) => this.#servers.get(ordinal)?.container[Symbol.asyncDispose]()),
+    );
+    for (const ordinal of ordinals) this.#servers.delete(ordinal);
+    this.#publishNames();
+  }
+
+  async leader(): Promise<number> {
+    return until('a leader', async () => {
+      const modes = await Promise.all(this.hosts.map(modeOf));
+      return this.ordinals.find((ordinal) => modes[ordinal] === 'leader');
+    });
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.remove();
+    await this.#network[Symbol.asyncDispose]();
+    rmSync(this.#directory, { recursive: true });
+  }
+
+  /** Overwrites the file in place, because running servers read it. */
+  #publishNames(): void {
+    const lines = [...this.#servers].map(([ordinal, { host }]) => `${host} zk-${ordinal}\n`);
+    const text = `127.0.0.1 localhost\n${lines.join('')}`.padEnd(200);
+    writeFileSync(join(this.#directory, 'hosts'), text, { flag: 'r+' });
+  }
+
+  async #create(way: Way, ordinal: number, settings: Settings): Promise<Server> {
+    const gates = serverDirectory(mkdtempSync(join(this.#directory, 'gate-')));
+    const gate = join(gates, 'pipe');
+    await execa('mkfifo', [gate]);
+    const container = await startContainer({
+      image: this.image,
+      network: this.#network,
+      hostname: `zk-${ordinal}`,
+      user: `${serverUid}:${serverUid}`,
+      env: { ...this.#settings, ...settings },
+      volumes: [
+        `${this.volume(ordinal)}:/var/lib/zookeeper`,
+        `${gates}:/gate`,
+        ...['hosts', 'nsswitch.conf'].map((name) => `${this.#directory}/${name}:/etc/${name}:ro`),
+        `${import.meta.dirname}:/bench:ro`,
+      ],
+      flags: ['--no-healthcheck'],
+      entrypoint: '/bench/gate.sh',
+      command: ['/gate/pipe', entrypoints[way]],
+    });
+    const { Pid: pid, addresses } = await container.inspect();
+    const server = { container, host: addresses[this.#network.name] ?? '', pid, gate };
+    this.#servers.set(ordinal, server);
+    this.#publishNames();
+    await until('the container at its gate', () => existsSync(`${gate}.waiting`));
+    return server;
+  }
+}
+
+/** Creates a directory that servers can write to. */
+export function serverDirectory(path: string): string {
+  mkdirSync(path, { recursive: true });
+  chownSync(path, serverUid, serverUid);
+  return path;
+}
+
+/** Polled from outside, because a probe in the container would slow the start. */
+async function untilServing({ container, host, pid }: Server): Promise<void> {
+  const deadline = Date.now() + startTimeoutMs;
+  while ((await modeOf(host)) === undefined) {
+    if (Date.now() > deadline || !existsSync(`/proc/${pid}`))
+      throw new Error(`the server did not start:\n${await container.logs()}`);
+    await pause(pollIntervalMs);
+  }
+}
+
+async function modeOf(host: string): Promise<string | undefined> {
+  // A starting server may never reply.
+  const reply = await ask({ host, port: 2181, word: 'srvr', timeoutMs: 100 });
+  return reply.kind === 'answer' ? /^Mode: (\w+)/m.exec(reply.text)?.[1] : undefined;
+}
+
+/** From the container's control group, version 1 or 2. */
+function containerCpuMs({ pid }: Server): number {
+  const group = `/proc/${pid}/root/sys/fs/cgroup`;
+  return existsSync(`${group}/cpuacct`)
+    ? Number(readFileSync(`${group}/cpuacct/cpuacct.usage`, 'utf8')) / 1e6
+    : Number(/^usage_usec (\d+)/.exec(readFileSync(`${group}/cpu.stat`, 'utf8'))?.[1]) / 1e3;
+}
+
+/** Adds up the output of bash's `times`: user and system time, of the process and of its children. */
+function shellCpuMs(file: string): number {
+  const times = [...readFileSync(file, 'utf8').matchAll(/(\d+)m([\d.]+)s/g)];
+  return times.reduce(
+    (sum, [, minutes, seconds]) => sum + (60 * Number(minutes) + Number(seconds)) * 1000,
+    0,
+  );
+}

@@ -1,0 +1,45 @@
+// Measures the write pause when the leader restarts, against the defaults of the official image.
+import { setTimeout as pause } from 'node:timers/promises';
+import { Ensemble, type Way } from './ensemble.ts';
+import { withImage } from './image.ts';
+import { writeSection } from './page.ts';
+import { comparison, inTurns } from './pairs.ts';
+import { startWithData, type Volume, volumes } from './volumes.ts';
+import { startWriters } from './writers.ts';
+
+const rounds = Number(process.env.ROUNDS ?? 5);
+const restartsPerRound = 4;
+/** Lets the servers finish their startup work. */
+const calmMs = 300;
+
+async function measure(image: string, way: Way, volume: Volume): Promise<readonly number[]> {
+  await using ensemble = await Ensemble.create(image, 3);
+  await startWithData(ensemble, way, volume);
+  const pauses: number[] = [];
+  while (pauses.length < restartsPerRound) {
+    const leader = await ensemble.leader();
+    const followers = ensemble.hosts.filter((_, ordinal) => ordinal !== leader);
+    const writers = startWriters(followers.map((host) => `${host}:2181`));
+    await writers.nextWrite();
+    await pause(calmMs);
+    writers.longestGap();
+    await ensemble.server(leader).container.stop();
+    await writers.nextWrite();
+    pauses.push(writers.longestGap());
+    writers.stop();
+    // Only now, because in a cluster the replacement does not compete with the election for CPU.
+    await ensemble.remove([leader]);
+    await ensemble.start(way, [leader]);
+  }
+  return pauses;
+}
+
+await withImage(async (image) => {
+  const rows: (readonly string[])[] = [];
+  for (const volume of [volumes.empty, volumes.small]) {
+    const pauses = await inTurns(['official', 'toolkit'], rounds, (way) => measure(image, way, volume));
+    const of = (way: 'official' | 'toolkit') => (pauses.get(way) ?? []).flat();
+    rows.push([volume.name, ...comparison(of('toolkit'), of('official'))]);
+    writeSection('leader', rounds, ['Volume', 'Official defaults, ms', '`zk-entrypoint`, ms', 'Ratio'], rows);
+  }
+});

@@ -1,0 +1,64 @@
+// Measures the restart of a follower against plain zkServer.sh on the same volume, and the toolkit's share of it.
+import { Ensemble, type Start } from './ensemble.ts';
+import { withImage } from './image.ts';
+import { median } from './median.ts';
+import { writeSection } from './page.ts';
+import { comparison, inTurns, ratioText } from './pairs.ts';
+import { formats, startWithData, useSnapshot, type Volume, volumes } from './volumes.ts';
+
+const rounds = Number(process.env.ROUNDS ?? 9);
+const modes = (process.env.MODES ?? 'static dynamic').split(' ');
+const follower = 2;
+
+const restartRows: (readonly string[])[] = [];
+const toolkitRows: (readonly string[])[] = [];
+
+async function measure(image: string, volume: Volume): Promise<void> {
+  await using stack = new AsyncDisposableStack();
+  const variants = new Map<string, () => Promise<Start>>();
+  const compressed = volume === volumes.large ? formats.slice(1) : [];
+  // The ensembles of all modes run at once, so that their restarts can be interleaved. Idle servers use almost no CPU.
+  for (const mode of modes) {
+    const ensemble = stack.use(
+      await Ensemble.create(image, 3, { ZK_MEMBERSHIP: mode, ZK_HEAP_SIZE: '1536m' }),
+    );
+    await startWithData(ensemble, 'toolkit', volume);
+    const restart = async (way: 'plain' | 'toolkit', format: (typeof formats)[number] = 'checked') => {
+      await ensemble.remove([follower]);
+      if (compressed.length > 0) await useSnapshot(ensemble, follower, volume, format);
+      return ensemble.start(way, [follower]);
+    };
+    variants.set(`${mode} plain`, () => restart('plain')).set(mode, () => restart('toolkit'));
+    if (mode === modes[0])
+      for (const format of compressed) variants.set(format, () => restart('toolkit', format));
+  }
+  const starts = await inTurns([...variants.keys()], rounds, async (name) => variants.get(name)?.());
+  const of = (name: string, field: keyof Start) =>
+    (starts.get(name) ?? []).map((start) => start?.[field] ?? Number.NaN);
+
+  for (const mode of modes)
+    restartRows.push([
+      volume.name,
+      mode,
+      ...comparison(of(mode, 'wallMs'), of(`${mode} plain`, 'wallMs')),
+      ratioText(of(mode, 'cpuMs'), of(`${mode} plain`, 'cpuMs')),
+    ]);
+  const [first = ''] = modes;
+  for (const name of [...modes, ...compressed]) {
+    const cpu = of(name, 'entrypointCpuMs');
+    toolkitRows.push([
+      ...(modes.includes(name) ? [volume.name, name] : [`${volume.name}, ${name}`, first]),
+      median(cpu).toFixed(0),
+      name === first ? '' : ratioText(cpu, of(first, 'entrypointCpuMs')),
+    ]);
+  }
+}
+
+await withImage(async (image) => {
+  for (const volume of Object.values(volumes)) {
+    await measure(image, volume);
+    const heads = ['Volume', 'Membership', 'Plain, ms', '`zk-entrypoint`, ms', 'Time ratio', 'CPU ratio'];
+    writeSection('restart', rounds, heads, restartRows);
+    writeSection('toolkit', rounds, ['Volume', 'Membership', 'CPU, ms', 'Ratio'], toolkitRows);
+  }
+});

@@ -1,0 +1,78 @@
+// Measures the bootstrap of new servers against plain zkServer.sh, and the toolkit's footprint in memory and in the image.
+import { startContainer } from '../test/support/container/containers.ts';
+import { Ensemble, type Start, type Way } from './ensemble.ts';
+import { withImage } from './image.ts';
+import { writeSection } from './page.ts';
+import { comparison, inTurns, ratioText } from './pairs.ts';
+
+const rounds = Number(process.env.ROUNDS ?? 15);
+const modes = ['static', 'dynamic'] as const;
+
+async function bootstrap(image: string, size: number, way: Way, mode: string): Promise<Start> {
+  await using ensemble = await Ensemble.create(image, size, { ZK_MEMBERSHIP: mode });
+  return await ensemble.start(way);
+}
+
+/** The resident memory of all processes other than the JVM, and of the toolkit's files that the JVM maps. */
+async function residentKiB(image: string): Promise<number> {
+  await using ensemble = await Ensemble.create(image, 1);
+  await ensemble.start('toolkit');
+  const script = `
+    [ "$(cat /proc/1/comm)" = java ] || exit 1
+    for process in /proc/[0-9]*; do
+      [ $process = /proc/1 ] || [ $process = /proc/$$ ] || sed -n 's/^VmRSS: *\\([0-9]*\\) kB/\\1/p' $process/status
+    done
+    sed -n '/\\/opt\\/zk-bootstrap\\//,/^Rss:/s/^Rss: *\\([0-9]*\\) kB/\\1/p' /proc/1/smaps`;
+  const { status, stdout, stderr } = await ensemble.server(0).container.exec(['sh', '-c', script]);
+  if (status !== 0) throw new Error(`process 1 is not java\n${stdout}${stderr}`);
+  return stdout.split(/\s+/).reduce((sum, size) => sum + Number(size), 0);
+}
+
+/** The size of each part of the image in bytes. */
+async function sizes(image: string): Promise<readonly (readonly [part: string, bytes: number])[]> {
+  await using container = await startContainer({ image, command: ['sleep', 'infinity'] });
+  const size = async (path: string, ...flags: readonly string[]) =>
+    Number.parseInt((await container.exec(['du', '-sbx', ...flags, path])).stdout, 10);
+  const node = await size('/opt/zk-bootstrap/node');
+  const rest = await size('/opt/zk-bootstrap', '--exclude=node');
+  const release = await size('/opt/zookeeper');
+  const all = await size('/');
+  return [
+    ['JRE base', all - node - rest - release],
+    ['ZooKeeper release', release],
+    ['Toolkit: Node', node],
+    ['Toolkit: everything else', rest],
+    ['Whole image', all],
+  ];
+}
+
+await withImage(async (image) => {
+  const rows: (readonly string[])[] = [];
+  for (const size of [1, 3]) {
+    const starts = await inTurns(['plain', ...modes], rounds, (variant) =>
+      variant === 'plain'
+        ? bootstrap(image, size, 'plain', 'static')
+        : bootstrap(image, size, 'toolkit', variant),
+    );
+    const of = (variant: 'plain' | (typeof modes)[number], field: keyof Start) =>
+      (starts.get(variant) ?? []).map((start) => start[field]);
+    for (const mode of modes)
+      rows.push([
+        String(size),
+        mode,
+        ...comparison(of(mode, 'wallMs'), of('plain', 'wallMs')),
+        ratioText(of(mode, 'cpuMs'), of('plain', 'cpuMs')),
+      ]);
+  }
+  const heads = ['Servers', 'Membership', 'Plain, ms', '`zk-entrypoint`, ms', 'Time ratio', 'CPU ratio'];
+  writeSection('bootstrap', rounds, heads, rows);
+  writeSection(
+    'footprint',
+    undefined,
+    ['Part', 'MiB'],
+    [
+      ...(await sizes(image)).map(([part, bytes]) => [part, (bytes / 1024 ** 2).toFixed(1)]),
+      ['Toolkit: resident memory after startup', ((await residentKiB(image)) / 1024).toFixed(1)],
+    ],
+  );
+});

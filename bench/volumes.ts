@@ -1,0 +1,132 @@
+// The data of the benchmarks, generated once in .cache/bench. The transaction logs are written here, and a real server
+// replays them to write the snapshot in each format.
+import { randomBytes, randomInt } from 'node:crypto';
+import { linkSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { DataFile } from '../src/zookeeper/data/data-set.ts';
+import { listDataFiles } from '../src/zookeeper/data/files.ts';
+import { zxidOf } from '../src/zookeeper/data/zxid.ts';
+import { cachePath, fillOnce } from '../test/support/cache.ts';
+import { int, text } from '../test/support/process/snapshot.ts';
+import { type LogRecord, logOf, operations } from '../test/support/process/transaction-log.ts';
+import { Ensemble, serverDirectory, type Way } from './ensemble.ts';
+import { startWriters } from './writers.ts';
+
+export interface Volume {
+  readonly name: string;
+  readonly znodes: number;
+  /** Up to the snapshot, including the creation of the znodes. */
+  readonly transactions: number;
+}
+
+export const volumes = {
+  empty: { name: 'Empty', znodes: 0, transactions: 0 },
+  small: { name: '100,000 znodes', znodes: 100_000, transactions: 150_000 },
+  logs: { name: '100,000 znodes, 1.8 GB of logs', znodes: 100_000, transactions: 3_600_000 },
+  large: { name: '1 million znodes', znodes: 1_000_000, transactions: 1_050_000 },
+} as const satisfies Readonly<Record<string, Volume>>;
+
+/** Values of `snapshot.compression.method`. */
+export const formats = ['checked', 'gz', 'snappy'] as const;
+type Format = (typeof formats)[number];
+
+/** The average with the default snapCount. */
+const transactionsPerLog = 75_000;
+const parents = 100;
+const setData = 5;
+export const valueBytes = 410;
+
+export function pathOf(znode: number): string {
+  return znode < parents ? `/service-${znode}` : `/service-${znode % parents}/instance-${znode}`;
+}
+
+/** Bootstraps three servers, then restarts them with the data. The last one starts late, so it is a follower. */
+export async function startWithData(ensemble: Ensemble, way: Way, volume: Volume): Promise<void> {
+  await ensemble.start(way);
+  // Otherwise the volumes would count as never used.
+  const writers = startWriters(ensemble.hosts.map((host) => `${host}:2181`));
+  await writers.nextWrite();
+  writers.stop();
+  await ensemble.remove();
+  for (const ordinal of volume.znodes > 0 ? ensemble.ordinals : []) {
+    replaceFiles(join(ensemble.volume(ordinal), 'log'), 'log', await logsOf(volume));
+    await useSnapshot(ensemble, ordinal, volume, 'checked');
+  }
+  await ensemble.start(way, [0, 1]);
+  await ensemble.start(way, [2]);
+}
+
+/** Replaces the snapshots of a stopped server. */
+export async function useSnapshot(
+  ensemble: Ensemble,
+  ordinal: number,
+  volume: Volume,
+  format: Format,
+): Promise<void> {
+  replaceFiles(
+    join(ensemble.volume(ordinal), 'data'),
+    'snapshot',
+    await snapshotsOf(ensemble.image, volume, format),
+  );
+}
+
+/** Hard links suffice, because a server never reopens an existing data file for writing. */
+function replaceFiles(directory: string, kind: DataFile['kind'], files: readonly DataFile[]): void {
+  for (const { path } of listDataFiles(directory, kind)) rmSync(path);
+  const target = serverDirectory(join(serverDirectory(directory), 'version-2'));
+  for (const { path, name } of files) linkSync(path, join(target, name));
+}
+
+function cacheOf({ znodes, transactions }: Volume, part: 'logs' | Format): string {
+  return cachePath('bench', `${znodes}-${transactions}`, part);
+}
+
+async function logsOf(volume: Volume): Promise<readonly DataFile[]> {
+  const directory = await fillOnce(cacheOf(volume, 'logs'), async (target) => {
+    const logs = serverDirectory(join(target, 'version-2'));
+    for (let first = 0; first < volume.transactions; first += transactionsPerLog)
+      writeLog(logs, volume, first, transactionsPerLog);
+    // On average, a restarting server finds half a log after its snapshot.
+    writeLog(logs, volume, volume.transactions, transactionsPerLog / 2);
+  });
+  return listDataFiles(directory, 'log');
+}
+
+/** A standalone server writes a snapshot when it starts. */
+async function snapshotsOf(image: string, volume: Volume, format: Format): Promise<readonly DataFile[]> {
+  const directory = await fillOnce(cacheOf(volume, format), async (target) => {
+    await using server = await Ensemble.create(image, 1, {
+      ZK_HEAP_SIZE: '2g',
+      ZK_JVM_FLAGS: `-Dzookeeper.snapshot.trust.empty=true -Dzookeeper.snapshot.compression.method=${format}`,
+    });
+    replaceFiles(join(server.volume(0), 'log'), 'log', (await logsOf(volume)).slice(0, -1));
+    await server.start('plain');
+    replaceFiles(target, 'snapshot', listDataFiles(join(server.volume(0), 'data'), 'snapshot').slice(-1));
+  });
+  return listDataFiles(directory, 'snapshot');
+}
+
+function writeLog(directory: string, { znodes }: Volume, first: number, count: number): void {
+  const values = Array.from({ length: 1000 }, randomValue);
+  const records = Array.from({ length: count }, (_, offset): LogRecord => {
+    const index = first + offset;
+    const value = values[randomInt(values.length)] ?? '';
+    const operation =
+      index < znodes
+        ? operations.create(pathOf(index), value)
+        : { type: setData, fields: [text(pathOf(randomInt(znodes))), text(value), int(index)] };
+    return { zxid: zxidOf(1, index + 1), timeMs: Date.now(), ...operation };
+  });
+  writeFileSync(join(directory, `log.${zxidOf(1, first + 1).toString(16)}`), logOf(...records));
+}
+
+/** JSON with random fields, so that it compresses like real data. */
+function randomValue(): string {
+  const endpoints = Array.from({ length: 6 }, () => ({
+    session: randomBytes(8).toString('hex'),
+    address: `10.0.${randomInt(256)}.${randomInt(256)}`,
+    port: randomInt(65_536),
+    isHealthy: true,
+  }));
+  return JSON.stringify(endpoints).slice(0, valueBytes);
+}
