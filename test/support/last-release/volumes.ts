@@ -14,10 +14,10 @@ import { current } from '../server/zookeeper-jars.ts';
 import { buildRelease } from './build.ts';
 
 /** The first one kept the starts of a server in another form, and had another word in the marker. */
-export const volumeCommits = ['f2a7b08', 'da00a23', '6a9705f'] as const;
+export const volumeCommits = ['f2a7b08', 'da00a23', '6a9705f', '1226270'] as const;
 
 /** Those of them that know dynamic membership and backups. */
-export const dynamicCommits = ['6a9705f'] as const;
+export const dynamicCommits = ['6a9705f', '1226270'] as const;
 
 type Kind = 'served' | 'start-failed' | 'dynamic';
 
