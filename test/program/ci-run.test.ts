@@ -1,5 +1,5 @@
 // .ci/run with a stand-in for npm, and the result line that it gets from each tier.
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { execa } from 'execa';
 import { expect, it } from 'vitest';
@@ -27,17 +27,34 @@ if [ "$2" = test:server ]; then ${script}; else report '1 passed, 0 failed'; fi`
   expect(stdout.includes('  a.test.ts > fails')).toBe(script.includes('a.test.ts'));
 });
 
-it.each([
-  [undefined, 0, '1 passed, 0 failed, 1 skipped'],
-  ['true', 1, '1 passed, 1 failed'],
-])('a skipped test with CI=%s exits with code %i', async (CI, code, line) => {
+async function runTests(source: string, env: Record<string, string | undefined>) {
   using project = temporaryFolder();
   const files = {
-    'a.test.mjs': "it('runs', () => {}); it('does not run', ({ skip }) => skip());",
+    'a.test.mjs': source,
     'vitest.config.mjs': `import { PlainLineReporter } from '${resolve('test/support/plain-line-reporter.ts')}';
       export default { test: { globals: true, reporters: [new PlainLineReporter()] } };`,
   };
   for (const [name, text] of Object.entries(files)) writeFileSync(join(project.path, name), text);
-  const options = { cwd: project.path, env: { PATH: process.env.PATH, CI }, extendEnv: false, reject: false };
-  expect(await execa('vitest', ['run'], options)).toMatchObject({ exitCode: code, stdout: line });
+  const options = { cwd: project.path, extendEnv: false, reject: false };
+  return await execa('vitest', ['run'], { ...options, env: { PATH: process.env.PATH, ...env } });
+}
+
+it.each([
+  [undefined, 0, '1 passed, 0 failed, 1 skipped'],
+  ['true', 1, '1 passed, 1 failed'],
+])('a skipped test with CI=%s exits with code %i', async (CI, code, line) => {
+  const source = "it('runs', () => {}); it('does not run', ({ skip }) => skip());";
+  expect(await runTests(source, { CI })).toMatchObject({ exitCode: code, stdout: line });
+});
+
+it('reports where and why a test failed, without the middle of a long message', async () => {
+  using directory = temporaryFolder();
+  const file = join(directory.path, 'result');
+  const source = `it('fails', () => {
+    throw new Error([...Array(100).keys()].join('\\n'), { cause: new Error('timed out') });
+  });`;
+  await runTests(source, { ZK_TEST_RESULT_FILE: file });
+  expect(readFileSync(file, 'utf8').trim().split(/\n */).join('|')).toBe(
+    '0 passed, 1 failed|a.test.mjs > fails|a.test.mjs:2:|timed out|0|1|2|3|4|...|91|92|93|94|95|96|97|98|99',
+  );
 });

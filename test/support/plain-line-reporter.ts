@@ -2,15 +2,17 @@
 import { writeFileSync } from 'node:fs';
 import type { Reporter, TestCase, TestModule, TestSuite } from 'vitest/node';
 
+type Entity = TestModule | TestSuite | TestCase;
+
 export class PlainLineReporter implements Reporter {
   onTestRunEnd(modules: readonly TestModule[], unhandledErrors: readonly unknown[]): void {
     const suites = modules.flatMap((module) => [module, ...module.children.allSuites()]);
-    const failures = suites.filter((suite) => suite.errors().length > 0).map(nameOf);
+    const failures: Entity[] = suites.filter((suite) => suite.errors().length > 0);
     const counts = { passed: 0, skipped: 0 };
     for (const test of modules.flatMap((module) => [...module.children.allTests()])) {
       const { state } = test.result();
       if (state === 'passed' || (state === 'skipped' && maySkip())) counts[state] += 1;
-      else failures.push(nameOf(test));
+      else failures.push(test);
       if (state === 'skipped' && !maySkip()) {
         console.error(`skipped in CI: ${nameOf(test)}`);
         process.exitCode = 1;
@@ -23,13 +25,25 @@ export class PlainLineReporter implements Reporter {
       const line = `${counts.passed} passed, ${failed} failed${skipped}\n`;
       // .ci/run adds up the tiers, and repeats the failures at the end of its output.
       const file = process.env.ZK_TEST_RESULT_FILE;
-      if (file) writeFileSync(file, line + failures.map((name) => `  ${name}\n`).join(''));
+      const details = [...failures.map(nameOf), ...failures.flatMap(reasonOf)];
+      if (file) writeFileSync(file, line + details.map((detail) => `  ${detail}\n`).join(''));
       else process.stdout.write(line);
     });
   }
 }
 
-function nameOf(entity: TestModule | TestSuite | TestCase): string {
+/** Where and why it failed. Messages can contain whole server logs, so only their first and last lines are kept. */
+function reasonOf(entity: Entity): readonly string[] {
+  const [error] = (entity.type === 'test' ? entity.result().errors : entity.errors()) ?? [];
+  if (!error) return [];
+  const place = /[^/\s]+\.test\.\w+:\d+/.exec(error.stack ?? '')?.[0] ?? nameOf(entity);
+  const lines = error.message.trim().split('\n');
+  const kept = lines.length > 15 ? [...lines.slice(0, 5), '...', ...lines.slice(-9)] : lines;
+  const cause = error.cause?.message?.split('\n', 1) ?? [];
+  return [`${place}:`, ...[...cause, ...kept].map((line) => `  ${line.slice(0, 200)}`)];
+}
+
+function nameOf(entity: Entity): string {
   if (entity.type === 'module') return entity.relativeModuleId;
   return `${entity.module.relativeModuleId} > ${entity.fullName}`;
 }
