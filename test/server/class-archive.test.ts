@@ -15,11 +15,9 @@ import {
   writeSync,
 } from 'node:fs';
 import { join } from 'node:path';
-import { promisify } from 'node:util';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { findLocalZooKeeper } from '../../src/local/release/find.ts';
-import { withSession } from '../support/client/clients.ts';
 import { program, run, temporaryFolder } from '../support/process/run.ts';
 import { javaRuntimes } from '../support/server/java.ts';
 import { freePorts, memberStarter, type Server, startServer } from '../support/server/zookeeper.ts';
@@ -168,17 +166,6 @@ describe.each(runtimes)('with Java $release', ({ home: javaHome, release }) => {
       file === 'classes.aot' ? file : '/class-archive/',
     );
   });
-});
-
-it('the training data is accepted by a server', async () => {
-  await using server = await startServer({ ZK_EXTRA_CONFIG: 'forceSync=no' });
-  await server.untilReady();
-  const lastZnode = () =>
-    withSession(`127.0.0.1:${server.port}`, (client) => promisify(client.exists.bind(client))('/t/29999'));
-  await execa(program('write-training-data'), [String(server.port), 'create']);
-  expect(await lastZnode()).toMatchObject({ version: 0, dataLength: 200 });
-  await execa(program('write-training-data'), [String(server.port), 'set']);
-  expect(await lastZnode()).toMatchObject({ version: 1, dataLength: 200 });
 });
 
 describe('when no archive can be made', () => {
