@@ -252,6 +252,8 @@ describe.each(releases)('the parser of ZooKeeper %s', (release) => {
   /** Writes the files of a plan, asks the real parser, and gives the text of zoo.cfg with the answer. */
   async function parsePlan(plan: Plan) {
     for (const file of plan.files) {
+      // The default directories may belong to a real server.
+      if (!file.path.startsWith(`${folder.path}/`)) throw new Error(`${file.path} is not a temporary file`);
       mkdirSync(dirname(file.path), { recursive: true });
       writeFileSync(file.path, file.text);
     }
@@ -479,7 +481,12 @@ describe.each(releases)('the parser of ZooKeeper %s', (release) => {
         for (const value of values) {
           const answer = await parseText(`${old}${members}${needed.join('')}${key}=${value}\n`, 1);
           if (answer?.accepted) continue;
-          const given = { ...ensemble, ZK_EXTRA_CONFIG: `${key}=${value}` };
+          const given = {
+            ...ensemble,
+            ZK_EXTRA_CONFIG: `${key}=${value}`,
+            ZK_DATA_DIR: `${folder.path}/values`,
+            ZK_CONF_DIR: `${folder.path}/values-conf`,
+          };
           const { problems, plan } = makePlan(factsOf(given, pod, { version: release }));
           const ids = problems.map(({ id }) => id);
           if (ids.includes('invalid-value') || ids.includes('managed-key')) continue;
