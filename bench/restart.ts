@@ -6,7 +6,7 @@ import { writeSection } from './page.ts';
 import { comparison, inTurns, ratioText } from './pairs.ts';
 import { formats, startWithData, useSnapshot, type Volume, volumes } from './volumes.ts';
 
-const rounds = Number(process.env.ROUNDS ?? 9);
+const rounds = Number(process.env.ROUNDS ?? 7);
 const modes = (process.env.MODES ?? 'static dynamic').split(' ');
 const follower = 2;
 

@@ -5,7 +5,7 @@ import { withImage } from './image.ts';
 import { writeSection } from './page.ts';
 import { comparison, inTurns, ratioText } from './pairs.ts';
 
-const rounds = Number(process.env.ROUNDS ?? 15);
+const rounds = Number(process.env.ROUNDS ?? 9);
 const modes = ['static', 'dynamic'] as const;
 
 async function bootstrap(image: string, size: number, way: Way, mode: string): Promise<Start> {

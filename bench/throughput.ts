@@ -8,7 +8,7 @@ import { writeSection } from './page.ts';
 import { comparison, inTurns } from './pairs.ts';
 import { pathOf, startWithData, valueBytes, volumes } from './volumes.ts';
 
-const rounds = Number(process.env.ROUNDS ?? 7);
+const rounds = Number(process.env.ROUNDS ?? 5);
 const requests = 200_000;
 const sessionsPerServer = 4;
 const inFlightPerSession = 4;
