@@ -33,7 +33,8 @@ function addBytes(before: number, bytes: Uint8Array, start: number, end: number)
 /** Node exposes this checksum only as the trailer of a zlib stream, written here without compression. */
 function addByZlib(before: number, bytes: Uint8Array): number {
   const { deflateSync } = process.getBuiltinModule('node:zlib');
-  const written = deflateSync(bytes, { level: 0, chunkSize: blockBytes + 1024 });
+  // The default window and hash table take longer to allocate than the block takes to sum.
+  const written = deflateSync(bytes, { level: 0, windowBits: 9, memLevel: 1, chunkSize: blockBytes + 1024 });
   const checksum = written.readUInt32BE(written.length - 4);
   // Frees the memory immediately, so that the next block reuses it.
   written.buffer.transfer(0);
