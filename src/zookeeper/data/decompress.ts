@@ -36,13 +36,15 @@ export const snappyMagic = Buffer.from('\x82SNAPPY\0', 'latin1');
 const snappyHeaderBytes = 16;
 /** The server writes blocks of 32 KiB. */
 const maxBlockBytes = 16 * 1024 ** 2;
-/** Below this length, a loop is faster than a native copy. */
-const nativeCopyBytes = 32;
+/** Copies move this many bytes at a time, so they can run past their end. */
+const wordBytes = 8;
+/** By the number of bytes. */
+const operandMasks = Int32Array.of(0, 0xff, 0xffff, 0xff_ffff, -1);
 
 export function* unsnappy(input: Input, write: Write): Parser<void> {
   yield* input.need(snappyHeaderBytes);
   if (input.take(snappyHeaderBytes).indexOf(snappyMagic) !== 0) throw corruptSnappy();
-  let output = Buffer.alloc(0);
+  let work = Buffer.alloc(0);
   while (yield* input.fill(1)) {
     yield* input.need(4);
     const length = input.int();
@@ -52,39 +54,41 @@ export function* unsnappy(input: Input, write: Write): Parser<void> {
     const sizeBytes = block.findIndex((byte) => byte < 128) + 1;
     const size = block.subarray(0, sizeBytes).reduceRight((sum, byte) => sum * 128 + (byte & 127), 0);
     if (size > maxBlockBytes) throw corruptSnappy();
-    if (output.length !== size) output = Buffer.alloc(size);
-    expandBlock(block, sizeBytes, output);
-    write(output);
+    const start = size + wordBytes;
+    if (work.length < start + length + wordBytes) work = Buffer.alloc(2 * (start + length + wordBytes));
+    expandBlock(new DataView(work.buffer), size, start, start + block.copy(work, start, sizeBytes));
+    write(work.subarray(0, size));
   }
 }
 
-/** A block is a sequence of literals and of copies from earlier output. */
-function expandBlock(block: Buffer, start: number, output: Buffer): void {
+/**
+ * A block is a sequence of literals and of copies from earlier output. The output is the first `size` bytes of `work`,
+ * and the block lies behind it, so that one loop serves both kinds. Each is followed by a spare word.
+ */
+function expandBlock(work: DataView, size: number, start: number, limit: number): void {
   let end = 0;
-  for (let at = start; at < block.length; ) {
-    const tag = block[at++] ?? 0;
+  let at = start;
+  while (at < limit) {
+    const tag = work.getUint8(at);
     const kind = tag & 3;
     const high = tag >> 2;
     const operandBytes = kind === 0 ? Math.max(0, high - 59) : kind === 3 ? 4 : kind;
-    let operand = 0;
-    for (let shift = 0; shift < 8 * operandBytes; shift += 8) operand |= (block[at++] ?? 0) << shift;
+    const operand = work.getInt32(at + 1, true) & (operandMasks[operandBytes] ?? 0);
+    at += 1 + operandBytes;
     const length = kind === 1 ? 4 + (high & 7) : 1 + (kind === 0 && high >= 60 ? operand : high);
     const stop = end + length;
-    if (operand < 0 || stop > output.length) throw corruptSnappy();
-    if (kind === 0) {
-      if (at + length > block.length) throw corruptSnappy();
-      if (length >= nativeCopyBytes) at += block.copy(output, end, at, at + length);
-      else while (end < stop) output[end++] = block[at++] ?? 0;
-    } else {
-      let from = end - (kind === 1 ? ((tag >> 5) << 8) | operand : operand);
-      if (from < 0 || from === end) throw corruptSnappy();
-      // A copy that overlaps its own output repeats it.
-      if (length >= nativeCopyBytes && from + length <= end) output.copyWithin(end, from, from + length);
-      else while (end < stop) output[end++] = output[from++] ?? 0;
-    }
+    let from = at;
+    if (kind === 0) at += length;
+    else from = end - (kind === 1 ? ((tag >> 5) << 8) | operand : operand);
+    if (operand < 0 || stop > size || at > limit || from < 0 || from === end) throw corruptSnappy();
+    // A copy that overlaps its own output repeats it.
+    if (from < end && end - from < wordBytes) while (end < stop) work.setUint8(end++, work.getUint8(from++));
+    else
+      for (; end < stop; end += wordBytes, from += wordBytes)
+        work.setBigInt64(end, work.getBigInt64(from, true), true);
     end = stop;
   }
-  if (end !== output.length) throw corruptSnappy();
+  if (end !== size) throw corruptSnappy();
 }
 
 function corruptSnappy(): FormatError {

@@ -1,0 +1,64 @@
+import { expect, it } from 'vitest';
+import { snappyMagic, unsnappy } from '../../../../src/zookeeper/data/decompress.ts';
+import { FormatError, scannerOf } from '../../../../src/zookeeper/data/scanner.ts';
+import { int } from '../../../support/process/snapshot.ts';
+
+const literal = (text: string) => [(text.length - 1) << 2, ...Buffer.from(text)];
+const copy1 = (distance: number, length: number) => [
+  ((distance >> 8) << 5) | ((length - 4) << 2) | 1,
+  distance & 255,
+];
+const copy2 = (distance: number, length: number) => [((length - 1) << 2) | 2, distance & 255, distance >> 8];
+const copy4 = (distance: number, length: number) => [((length - 1) << 2) | 3, ...int(distance).reverse()];
+const block = (size: number, ...elements: number[][]) => [(size & 127) | 128, size >> 7, ...elements.flat()];
+
+function expand(...blocks: number[][]): string {
+  const output: string[] = [];
+  const scanner = scannerOf((input) => unsnappy(input, (chunk) => output.push(chunk.toString())));
+  const framed = blocks.flatMap((bytes) => [int(bytes.length), Buffer.from(bytes)]);
+  scanner.write(Buffer.concat([snappyMagic, int(1), int(1), ...framed]));
+  scanner.end();
+  return output.join('');
+}
+
+const alphabet = 'abcdefghijklmnopqrstuvwxyz';
+
+it.each([1, 2, 7, 8, 9, 16, 26])('a snappy copy from %i bytes back repeats them', (distance) => {
+  for (let length = 1; length <= 64; length++)
+    for (const copy of length >= 4 && length <= 11 ? [copy1, copy2, copy4] : [copy2, copy4]) {
+      const expected = alphabet + ''.padEnd(length, alphabet.slice(-distance));
+      const elements = [literal(alphabet), copy(distance, length)];
+      expect(expand(block(expected.length, ...elements))).toBe(expected);
+      expect(expand(block(expected.length + 1, ...elements, literal('!')))).toBe(`${expected}!`);
+    }
+});
+
+it.each([2, 3, 4])('a snappy literal can have a length of %i bytes', (bytes) => {
+  const text = alphabet.repeat(20);
+  const long = [
+    (59 + bytes) << 2,
+    ...int(text.length - 1)
+      .reverse()
+      .subarray(0, bytes),
+    ...Buffer.from(text),
+  ];
+  expect(expand(block(text.length + 4, long, copy1(text.length, 4)))).toBe(`${text}abcd`);
+});
+
+it('snappy blocks can differ in size', () => {
+  const [short, long] = [block(1, literal('a')), block(65, literal('b'), copy2(1, 64))];
+  expect(expand(short, long, short)).toBe(`a${'b'.repeat(65)}a`);
+});
+
+it.each([
+  ['less output than its size', block(4, literal('abc'))],
+  ['more output than its size', block(2, literal('a'), copy2(1, 64))],
+  ['a truncated literal', block(3, literal('abc').slice(0, -1))],
+  ['a truncated copy', block(5, literal('a'), copy4(1, 4).slice(0, -1))],
+  ['a copy from before its start', block(5, literal('a'), copy1(2, 4))],
+  ['a copy from distance 0', block(5, literal('a'), copy1(0, 4))],
+  ['a distance of 2 GiB or more', block(5, literal('a'), copy4(-1, 4))],
+  ['a literal of 4 GiB', block(1, [63 << 2, ...int(-1)], literal('a'))],
+])('a snappy block with %s is corrupt', (_, bytes) => {
+  expect(() => expand(bytes)).toThrow(FormatError);
+});
