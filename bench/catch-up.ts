@@ -5,7 +5,8 @@ import { Ensemble } from './ensemble.ts';
 import { withImage } from './image.ts';
 import { writeSection } from './page.ts';
 import { comparison, inTurns } from './pairs.ts';
-import { pathOf, startWithData, type Volume, valueBytes, volumes } from './volumes.ts';
+import { startWithData, type Volume, volumes } from './volumes.ts';
+import { pathOf, valueBytes } from './workload.ts';
 
 const rounds = Number(process.env.ROUNDS ?? 5);
 /** More than the 500 that a leader keeps in memory. */

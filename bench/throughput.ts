@@ -6,7 +6,8 @@ import { Ensemble, type Way } from './ensemble.ts';
 import { withImage } from './image.ts';
 import { writeSection } from './page.ts';
 import { comparison, inTurns } from './pairs.ts';
-import { pathOf, startWithData, valueBytes, volumes } from './volumes.ts';
+import { startWithData, volumes } from './volumes.ts';
+import { pathOf, valueBytes } from './workload.ts';
 
 const rounds = Number(process.env.ROUNDS ?? 5);
 const requests = 200_000;

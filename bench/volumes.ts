@@ -1,15 +1,12 @@
-// The data of the benchmarks, generated once in .cache/bench. The transaction logs are written here, and a real server
-// replays them to write the snapshot in each format.
-import { randomBytes, randomInt } from 'node:crypto';
-import { linkSync, rmSync, writeFileSync } from 'node:fs';
+// The data of the benchmarks, generated once in .cache/bench. A real server replays the generated transaction logs to
+// write the snapshot in each format.
+import { linkSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { DataFile } from '../src/zookeeper/data/data-set.ts';
 import { listDataFiles } from '../src/zookeeper/data/files.ts';
-import { zxidOf } from '../src/zookeeper/data/zxid.ts';
 import { cachePath, fillOnce } from '../test/support/cache.ts';
-import { int, text } from '../test/support/process/snapshot.ts';
-import { type LogRecord, logOf, operations } from '../test/support/process/transaction-log.ts';
 import { Ensemble, serverDirectory, type Way } from './ensemble.ts';
+import { Workload } from './workload.ts';
 import { startWriters } from './writers.ts';
 
 export interface Volume {
@@ -32,13 +29,6 @@ type Format = (typeof formats)[number];
 
 /** The average with the default snapCount. */
 const transactionsPerLog = 75_000;
-const parents = 100;
-const setData = 5;
-export const valueBytes = 410;
-
-export function pathOf(znode: number): string {
-  return znode < parents ? `/service-${znode}` : `/service-${znode % parents}/instance-${znode}`;
-}
 
 /** Bootstraps three servers, then restarts them with the data. The last one starts late, so it is a follower. */
 export async function startWithData(ensemble: Ensemble, way: Way, volume: Volume): Promise<void> {
@@ -84,10 +74,11 @@ function cacheOf({ znodes, transactions }: Volume, part: 'logs' | Format): strin
 async function logsOf(volume: Volume): Promise<readonly DataFile[]> {
   const directory = await fillOnce(cacheOf(volume, 'logs'), async (target) => {
     const logs = serverDirectory(join(target, 'version-2'));
+    const workload = new Workload(volume.znodes);
     for (let first = 0; first < volume.transactions; first += transactionsPerLog)
-      writeLog(logs, volume, first, transactionsPerLog);
+      workload.writeLog(logs, transactionsPerLog);
     // On average, a restarting server finds half a log after its snapshot.
-    writeLog(logs, volume, volume.transactions, transactionsPerLog / 2);
+    workload.writeLog(logs, transactionsPerLog / 2);
   });
   return listDataFiles(directory, 'log');
 }
@@ -104,29 +95,4 @@ async function snapshotsOf(image: string, volume: Volume, format: Format): Promi
     replaceFiles(target, 'snapshot', listDataFiles(join(server.volume(0), 'data'), 'snapshot').slice(-1));
   });
   return listDataFiles(directory, 'snapshot');
-}
-
-function writeLog(directory: string, { znodes }: Volume, first: number, count: number): void {
-  const values = Array.from({ length: 1000 }, randomValue);
-  const records = Array.from({ length: count }, (_, offset): LogRecord => {
-    const index = first + offset;
-    const value = values[randomInt(values.length)] ?? '';
-    const operation =
-      index < znodes
-        ? operations.create(pathOf(index), value)
-        : { type: setData, fields: [text(pathOf(randomInt(znodes))), text(value), int(index)] };
-    return { zxid: zxidOf(1, index + 1), timeMs: Date.now(), ...operation };
-  });
-  writeFileSync(join(directory, `log.${zxidOf(1, first + 1).toString(16)}`), logOf(...records));
-}
-
-/** JSON with random fields, so that it compresses like real data. */
-function randomValue(): string {
-  const endpoints = Array.from({ length: 6 }, () => ({
-    session: randomBytes(8).toString('hex'),
-    address: `10.0.${randomInt(256)}.${randomInt(256)}`,
-    port: randomInt(65_536),
-    isHealthy: true,
-  }));
-  return JSON.stringify(endpoints).slice(0, valueBytes);
 }
