@@ -45,6 +45,10 @@ it.each([2, 3, 4])('a snappy literal can have a length of %i bytes', (bytes) => 
   expect(expand(block(text.length + 4, long, copy1(text.length, 4)))).toBe(`${text}abcd`);
 });
 
+it('the output of a snappy block does not overwrite its input', () => {
+  expect(expand(block(2, literal('a'), literal('b')))).toBe('ab');
+});
+
 it('snappy blocks can differ in size', () => {
   const [short, long] = [block(1, literal('a')), block(65, literal('b'), copy2(1, 64))];
   expect(expand(short, long, short)).toBe(`a${'b'.repeat(65)}a`);
