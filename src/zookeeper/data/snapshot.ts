@@ -80,37 +80,71 @@ function* parseAcls(input: Input): Parser<readonly string[]> {
 
 type Tree = Pick<ValidSnapshot, 'znodes' | 'config' | 'largestRecordBytes' | 'statZxid'>;
 
-/** Runs for every znode at every startup, so it decodes no path unless a visitor needs it. */
 function* parseTree(input: Input, visit: VisitZnode | undefined): Parser<Tree> {
-  const path = new DepthFirstPath();
+  const tree = new TreeParser(input, visit);
   let config: string | undefined;
-  let largestRecordBytes = 0;
-  let statZxid = 0n;
-  for (let znodes = 0; ; znodes += 1) {
-    if (!input.has(4)) yield* input.need(4);
-    const pathBytes = checkedLength(input.int());
-    if (!input.has(pathBytes + 4)) yield* input.need(pathBytes + 4);
-    if (pathBytes === 1 && input.bytes[input.at] === slash) {
-      input.at += 1;
-      return { znodes, config, largestRecordBytes, statZxid };
-    }
-    path.read(input, pathBytes);
-    const isConfig = path.equals(configPath);
-    if (isConfig) config = yield* parseString(input);
-    else {
+  for (let next = tree.advance(); next !== 'end'; next = tree.advance()) {
+    if (next === 'config') config = yield* parseString(input);
+    else yield* input.need(next);
+  }
+  return { ...tree.totals, config };
+}
+
+/**
+ * Runs for every znode at every startup, so it decodes no path unless a visitor needs it. It is not a generator,
+ * which V8 would recompile each time the input runs out at a new place.
+ */
+class TreeParser {
+  readonly totals = { znodes: 0, largestRecordBytes: 0, statZxid: 0n };
+  readonly #path = new DepthFirstPath();
+  readonly #input: Input;
+  readonly #visit: VisitZnode | undefined;
+  #isAtStat = false;
+
+  constructor(input: Input, visit: VisitZnode | undefined) {
+    this.#input = input;
+    this.#visit = visit;
+  }
+
+  /** Stops at the end of the tree, before the data of the configuration znode, or with the number of bytes that it needs. */
+  advance(): 'end' | 'config' | number {
+    const input = this.#input;
+    const { totals } = this;
+    for (;;) {
+      if (this.#isAtStat) {
+        if (!input.has(stat.bytes)) return stat.bytes;
+        this.#readStat();
+      }
+      if (!input.has(4)) return 4;
+      const pathBytes = checkedLength(input.view.getInt32(input.at));
+      // The path, its length, and the length of the data.
+      if (!input.has(pathBytes + 8)) return pathBytes + 8;
+      input.at += 4;
+      if (pathBytes === 1 && input.bytes[input.at] === slash) {
+        input.at += 1;
+        return 'end';
+      }
+      this.#path.read(input, pathBytes);
+      this.#isAtStat = true;
+      if (this.#path.equals(configPath)) return 'config';
       const dataBytes = checkedLength(input.int());
       input.at += dataBytes;
-      largestRecordBytes = Math.max(largestRecordBytes, dataBytes);
+      totals.largestRecordBytes = Math.max(totals.largestRecordBytes, dataBytes);
     }
-    if (!input.has(stat.bytes)) yield* input.need(stat.bytes);
-    const { view, at } = input;
+  }
+
+  #readStat(): void {
+    const { view, at } = this.#input;
+    const { totals } = this;
     const mzxid = view.getBigInt64(at + stat.mzxid);
     const pzxid = view.getBigInt64(at + stat.pzxid);
     // The server sets the configuration znode without a transaction.
-    if (mzxid > statZxid && !isConfig) statZxid = mzxid;
-    if (pzxid > statZxid) statZxid = pzxid;
-    visit?.(path.toString(), view.getInt32(at + stat.aversion));
-    input.at += stat.bytes;
+    if (mzxid > totals.statZxid && !this.#path.equals(configPath)) totals.statZxid = mzxid;
+    if (pzxid > totals.statZxid) totals.statZxid = pzxid;
+    this.#visit?.(this.#path.toString(), view.getInt32(at + stat.aversion));
+    totals.znodes += 1;
+    this.#input.at += stat.bytes;
+    this.#isAtStat = false;
   }
 }
 
