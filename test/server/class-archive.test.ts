@@ -15,9 +15,11 @@ import {
   writeSync,
 } from 'node:fs';
 import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { findLocalZooKeeper } from '../../src/local/release/find.ts';
+import { withSession } from '../support/client/clients.ts';
 import { program, run, temporaryFolder } from '../support/process/run.ts';
 import { javaRuntimes } from '../support/server/java.ts';
 import { freePorts, memberStarter, type Server, startServer } from '../support/server/zookeeper.ts';
@@ -166,6 +168,22 @@ describe.each(runtimes)('with Java $release', ({ home: javaHome, release }) => {
       file === 'classes.aot' ? file : '/class-archive/',
     );
   });
+});
+
+it('a server accepts the training requests', async () => {
+  await using server = await startServer({ ZK_EXTRA_CONFIG: 'forceSync=no' });
+  await server.untilReady();
+  const lastZnode = () =>
+    withSession(`127.0.0.1:${server.port}`, (client) => promisify(client.exists.bind(client))('/t/29999'));
+  const send = (operation: string) =>
+    execa(program('send-training-requests'), [String(server.port), operation]);
+  await send('create');
+  expect(await lastZnode()).toMatchObject({ version: 0, dataLength: 200 });
+  await send('update');
+  expect(await lastZnode()).toMatchObject({ version: 1, dataLength: 200 });
+  await send('get');
+  const { stdout } = await run('zk-metrics', [String(server.port)]);
+  expect(stdout).toMatch(/^zk_cnt_t_read_per_namespace\t2000[1-9]$/m);
 });
 
 describe('when no archive can be made', () => {
