@@ -3,13 +3,13 @@ import { randomBytes, randomInt } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { crc32 } from 'node:zlib';
+import { emptyTreeDigest } from '../src/zookeeper/data/state.ts';
 import { zxidOf } from '../src/zookeeper/data/zxid.ts';
 import { int, long, text } from '../test/support/process/snapshot.ts';
 import { type LogRecord, logOf, operations } from '../test/support/process/transaction-log.ts';
 
 const parents = 100;
 const setData = 5;
-const emptyTreeDigest = 1_371_985_504;
 export const valueBytes = 410;
 
 export function pathOf(znode: number): string {
@@ -22,7 +22,7 @@ export class Workload {
   readonly #timeMs = Date.now();
   /** The hash of each znode. The tree digest is their sum. */
   readonly #hashes: Uint32Array;
-  #treeDigest = emptyTreeDigest;
+  #treeDigest = Number(emptyTreeDigest);
   #written = 0;
 
   constructor(znodes: number) {

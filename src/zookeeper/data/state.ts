@@ -73,7 +73,7 @@ export function describeFault(fault: LogFault, offset: number): string {
 }
 
 /** The digest that servers log while the tree has only its built-in znodes. */
-const emptyTreeDigest = 1_371_985_504n;
+export const emptyTreeDigest = 1_371_985_504n;
 
 /** Proof that the server once reached a zxid. */
 interface Checkpoint {
