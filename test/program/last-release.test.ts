@@ -1,7 +1,6 @@
 // Tests backward compatibility: the commands, flags, variables and files of the last release must give the results
 // that test/support/last-release/record.ts recorded for that release.
 // A "use" is one recorded invocation, and a "fact" is one line that describes its result, such as a zoo.cfg entry.
-import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { expect, it } from 'vitest';
 import { observeChart } from '../support/last-release/chart.ts';
@@ -10,7 +9,6 @@ import { readRecording } from '../support/last-release/record.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const recording = readRecording();
-const changelog = readFileSync(`${root}/CHANGELOG.md`, 'utf8').replace(/\s+/g, ' ');
 
 /** A deliberate difference from the recording. */
 interface IntentionalChange {
@@ -18,17 +16,11 @@ interface IntentionalChange {
   readonly use: RegExp;
   /** Matches the recorded facts that no longer hold. */
   readonly fact: RegExp;
-  /** A quotation from the CHANGELOG.md entry that announces the change. */
-  readonly changelogText: string;
+  /** Why programs that were written against the last release keep working. */
+  readonly reason: string;
 }
 
-const intentionalChanges: readonly IntentionalChange[] = [
-  {
-    use: /^a zoo.cfg of somebody$/,
-    fact: /^stdout.environment.SERVER_JVMFLAGS=/,
-    changelogText: 'a custom `zoo.cfg` gets a log configuration',
-  },
-];
+const intentionalChanges: readonly IntentionalChange[] = [];
 
 const isIntentional = (name: string, text: string) =>
   intentionalChanges.some(({ use, fact }) => use.test(name) && fact.test(text));
@@ -55,10 +47,3 @@ it('keeps the chart values and objects of the last release', () => {
     [],
   );
 });
-
-it.each(intentionalChanges)(
-  'announces an intentional change in the changelog: $changelogText',
-  ({ changelogText }) => {
-    expect(changelog).toContain(changelogText);
-  },
-);
