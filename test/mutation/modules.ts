@@ -1,0 +1,31 @@
+// Lists the modules that decide which data is served, set aside or deleted, with the quick tests that protect them.
+
+export interface SafetyModule {
+  /** Glob patterns of the files to mutate. A pattern that starts with `!` excludes files. */
+  readonly sources: readonly string[];
+  /** Glob patterns of the test files. */
+  readonly tests: readonly string[];
+}
+
+export const safetyModules: Readonly<Record<string, SafetyModule>> = {
+  decision: {
+    // The excluded files only choose the text of a message.
+    sources: ['src/startup/decision/*.ts', '!src/startup/decision/blocker.ts'],
+    tests: ['test/unit/startup/decision/*.test.ts'],
+  },
+
+  expiry: {
+    sources: ['src/volume/expiry.ts'],
+    tests: ['test/unit/volume/expiry.test.ts'],
+  },
+
+  data: {
+    sources: ['src/zookeeper/data/{files,log,snapshot,state,zxid}.ts'],
+    tests: ['test/unit/zookeeper/data/*.test.ts'],
+  },
+
+  replicas: {
+    sources: ['src/health/ensemble/{compare-replicas,replicas}.ts'],
+    tests: ['test/unit/health/ensemble/*replicas.test.ts'],
+  },
+};
