@@ -31,7 +31,9 @@ function describeOutcome(profile: ImageProfile, name: string, variable: Variable
         ? 'Read by `zkServer.sh`'
         : `\`${variable.passedAs}\` in \`zkServer.sh\``;
     case 'security switch':
-      return `Rejected unless set to \`${variable.offValue}\``;
+      return `Rejected unless set to \`${variable.offValue}\`${variable.isMetByClientAuth ? ', or with `ZOO_ENABLE_AUTH`' : ''}`;
+    case 'client authentication':
+      return `\`${settingsTable.saslUsers.env}\``;
     case 'config file name':
       return `Rejected unless set to \`${variable.generatedName}\``;
     case 'ignored':

@@ -22,6 +22,7 @@ import type { CommandSpec } from './settings/cli/command.ts';
 import { readCommandLine } from './settings/cli/command-line.ts';
 import { prepareServer } from './startup/pipeline.ts';
 import { rejectRestoreFrom } from './startup/restore-from.ts';
+import { rejectUnprotectedEmptyStart } from './startup/root-acl.ts';
 import { StartupProcess } from './startup/startup-process.ts';
 import { lockReleasedOnExit } from './volume/lock.ts';
 import { checkNotBootstrapped, planFilesWithoutWait } from './volume/without-wait.ts';
@@ -145,6 +146,7 @@ function generateWithoutWait(server: Server): void {
   const { volume, settings } = server;
   const startup = new StartupProcess(name, { shouldLock: false });
   const { prerequisite } = startup.validateAndWriteConfiguration(server);
+  rejectUnprotectedEmptyStart(server, prerequisite);
   const markerFiles = planFilesWithoutWait(prerequisite, volume, settings);
   writeFiles(name, markerFiles);
   logProblems(name, [

@@ -49,6 +49,7 @@ export type ProblemId =
   | 'backup-without-manifest'
   | 'blanks-in-jvm-flag'
   | 'bootstrap-size-exceeds-replicas'
+  | 'bootstrap-unprotected'
   | 'cannot-drop-privileges'
   | 'certificate-cannot-ask-peers'
   | 'certificate-expired'

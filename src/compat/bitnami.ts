@@ -55,12 +55,26 @@ const zooCfgVariables: VariableTable = {
   ZOO_FIPS_MODE: zooCfgValue('fips-mode', yesOrNo),
 };
 
+/** See bitnami-auth.ts. */
+const clientAuthVariables: VariableTable = {
+  ZOO_ENABLE_AUTH: { treatedAs: 'client authentication' },
+  ZOO_SERVER_USERS: { treatedAs: 'client authentication' },
+  ZOO_SERVER_PASSWORDS: { treatedAs: 'client authentication' },
+};
+
+/** The image fails to start unless this variable is yes, or client authentication is enabled. */
+const anonymousSwitch: VariableDefinition = {
+  treatedAs: 'security switch',
+  effect: 'requires authentication',
+  offValue: 'yes',
+  isOff: isYes,
+  isMetByClientAuth: true,
+};
+
 /** zk-bootstrap does not translate these. Ignoring one would leave the server unprotected, so startup fails instead. */
 const securitySwitches: VariableTable = {
-  // The image requires authentication unless these are yes.
-  ALLOW_ANONYMOUS_LOGIN: securitySwitch('requires authentication', 'yes', isYes),
-  ALLOW_EMPTY_PASSWORD: securitySwitch('requires authentication', 'yes', isYes),
-  ZOO_ENABLE_AUTH: enables('SASL authentication of clients'),
+  ALLOW_ANONYMOUS_LOGIN: anonymousSwitch,
+  ALLOW_EMPTY_PASSWORD: anonymousSwitch,
   ZOO_ENABLE_QUORUM_AUTH: enables('SASL authentication between the servers'),
   ZOO_TLS_CLIENT_ENABLE: enables('TLS for clients'),
   ZOO_TLS_QUORUM_ENABLE: enables('TLS between the servers'),
@@ -75,10 +89,6 @@ const securityOptions = ignored(
   ...storeVariables('ZOO_TLS_CLIENT_TRUSTSTORE'),
   ...storeVariables('ZOO_TLS_QUORUM_KEYSTORE'),
   ...storeVariables('ZOO_TLS_QUORUM_TRUSTSTORE'),
-  'ZOO_CLIENT_USER',
-  'ZOO_CLIENT_PASSWORD',
-  'ZOO_SERVER_USERS',
-  'ZOO_SERVER_PASSWORDS',
   'ZOO_QUORUM_LEARNER_USER',
   'ZOO_QUORUM_LEARNER_PASSWORD',
   'ZOO_QUORUM_SERVER_USERS',
@@ -86,7 +96,7 @@ const securityOptions = ignored(
 );
 
 /** These variables control Bitnami's own scripts. */
-const scriptVariables = ignored('ZOO_HC_TIMEOUT', 'BITNAMI_DEBUG');
+const scriptVariables = ignored('ZOO_HC_TIMEOUT', 'BITNAMI_DEBUG', 'ZOO_CLIENT_USER', 'ZOO_CLIENT_PASSWORD');
 
 /** The scripts overwrite these variables with constants. */
 const directoryVariables = ignored('ZOO_DATA_DIR', 'ZOO_CONF_DIR', 'ZOO_LOG_DIR');
@@ -117,6 +127,7 @@ export const bitnami: ImageProfile = {
     ...zooCfgVariables,
     ...zkServerVariables,
     ...securitySwitches,
+    ...clientAuthVariables,
     ...securityOptions,
     ...scriptVariables,
     ...directoryVariables,
@@ -153,7 +164,7 @@ function defaultLines(configuredNames: ReadonlySet<string>): readonly ConfigEntr
 }
 
 /** The scripts treat yes, true and 1 as true, ignoring case, and everything else as false. */
-function isYes(text: string): boolean {
+export function isYes(text: string): boolean {
   return /^(?:yes|true|1)$/i.test(text);
 }
 

@@ -156,10 +156,12 @@ function isSafeToIgnore(
     const isWrittenForOther = other.isIdentifiedBy(name, text);
     return name === chosen.membersVariable && !isWrittenForOther;
   }
-  // A switch that enables security stops the startup whichever image is chosen, so it is never silently lost.
-  if (definition.treatedAs === 'ignored' || definition.treatedAs === 'security switch') return true;
+  // A request for security is applied or stops the startup whichever image is chosen, so it is never silently lost.
+  const { treatedAs } = definition;
+  if (treatedAs === 'ignored' || treatedAs === 'security switch' || treatedAs === 'client authentication')
+    return true;
   // Look up the name as the operator wrote it: two images read ZOO_TICK_TIME, but only Bitnami reads ZOO_TICK_TIME_FILE.
-  const isSharedWithChosen = chosen.variables[displayName]?.treatedAs === definition.treatedAs;
+  const isSharedWithChosen = chosen.variables[displayName]?.treatedAs === treatedAs;
   return isSharedWithChosen || text === defaultOf(findTargetSetting(other, name, definition));
 }
 

@@ -52,12 +52,13 @@ export function findOtherImagesVariables(
 
 /**
  * Lists the active image's variables that zk-bootstrap never applies. A security switch or a file name can also cause an
- * error, depending on its value.
+ * error, depending on its value. The variables of client authentication reach this function only if they have no effect.
  */
 export function findUntranslatedVariables(variables: readonly ConfiguredVariable[]): readonly string[] {
   const untranslated: readonly VariableDefinition['treatedAs'][] = [
     'ignored',
     'security switch',
+    'client authentication',
     'config file name',
   ];
   return variables

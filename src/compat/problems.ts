@@ -18,13 +18,16 @@ import { type ConfiguredVariable, stripFileSuffix } from './variables.ts';
 export function checkUnsupportedVariables(
   { environment, files }: SettingSources,
   activeProfile: ImageProfile | undefined,
+  hasClientAuth: boolean,
 ): readonly Problem[] {
   return findImageVariables(environment).flatMap((name) => {
     const file = files.get(name);
     const text = (file && 'text' in file ? file.text : environment[name])?.trim() ?? '';
     for (const { profile, definition } of findInAllProfiles(name)) {
       if (definition.treatedAs === 'security switch' && !definition.isOff(text))
-        return [securityNotSupported(name, text, definition, profile)];
+        return definition.isMetByClientAuth && hasClientAuth
+          ? []
+          : [securityNotSupported(name, text, definition, profile)];
       const namesConfigFile = definition.treatedAs === 'config file name' && profile === activeProfile;
       if (namesConfigFile && text !== definition.generatedName)
         return [wrongConfigFile(name, text, definition.generatedName)];

@@ -6,6 +6,7 @@ import type { Host } from '../base/host.ts';
 import type { Problem } from '../base/problem.ts';
 import type { Origin, SettingSources } from '../settings/sources.ts';
 import type { SettingName } from '../settings/table.ts';
+import { type ClientAuth, readClientAuth, withoutClientAuth } from './bitnami-auth.ts';
 import { detectProfile, type ImageDetection } from './detect.ts';
 import type { ImageProfile } from './image-profile.ts';
 import type { Storage } from './layout.ts';
@@ -17,6 +18,8 @@ import { type ConfiguredVariable, readConfiguredVariables } from './variables.ts
 export interface ImageVariables extends ImageDetection {
   readonly sources: SettingSources;
   readonly configuredVariables: readonly ConfiguredVariable[];
+  /** Set if Bitnami's client authentication is enabled. Its variables are then absent from the two fields above. */
+  readonly clientAuth: ClientAuth | undefined;
   /** The unparsed text and source of each setting outside zoo.cfg, such as `myId` with "2" from ZOO_MY_ID. */
   readonly origins: Origins;
   /** The errors for invalid values of those settings. */
@@ -28,12 +31,12 @@ export interface ImageVariables extends ImageDetection {
 export function readVariables(rawSources: SettingSources, host: Host, storage: Storage): ImageVariables {
   const detection = detectProfile(rawSources, host, storage);
   const { profile, isInferred } = detection;
+  const clientAuth = readClientAuth(rawSources);
   // Ignore ZOO_DATA_LOG_DIR=/datalog and the like if the Dockerfile set them, because the operator did not choose them.
-  const sources = {
-    ...rawSources,
-    environment: withoutInheritedDirectories(rawSources.environment, storage),
-  };
-  const common = { ...detection, sources, unsupportedErrors: checkUnsupportedVariables(sources, profile) };
+  const environment = withoutInheritedDirectories(rawSources.environment, storage);
+  const sources = withoutClientAuth({ ...rawSources, environment }, clientAuth);
+  const unsupportedErrors = checkUnsupportedVariables(sources, profile, clientAuth !== undefined);
+  const common = { ...detection, sources, clientAuth, unsupportedErrors };
   if (!profile) return { ...common, configuredVariables: [], origins: new Map(), valueErrors: new Map() };
 
   const configuredVariables = readConfiguredVariables(profile, sources);

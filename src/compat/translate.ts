@@ -3,6 +3,7 @@
 // later stages need not know where it came from. read-variables.ts has already detected the image.
 
 import type { Problem } from '../base/problem.ts';
+import { clientAuthWithZooCfg } from './bitnami-auth.ts';
 import { type CustomZooCfg, translateZooCfg } from './custom-config.ts';
 import { findVariablesWithoutProfile } from './ineffective-variables.ts';
 import type { Machine } from './machine.ts';
@@ -12,6 +13,24 @@ import { translateVariables } from './translate-variables.ts';
 import type { Translation } from './translation.ts';
 
 export function translate(
+  image: ImageVariables,
+  zooCfg: CustomZooCfg | undefined,
+  machine: Machine,
+): Translation {
+  const translation = translateImage(image, zooCfg, machine);
+  const { clientAuth } = image;
+  if (clientAuth === undefined) return translation;
+  if (zooCfg)
+    return {
+      ...translation,
+      problems: [clientAuthWithZooCfg(clientAuth, zooCfg.path), ...translation.problems],
+    };
+  const settings = new Map(translation.settings);
+  if (clientAuth.users) settings.set('saslUsers', clientAuth.users);
+  return { ...translation, settings, rootAclVariable: clientAuth.enabledBy };
+}
+
+function translateImage(
   image: ImageVariables,
   zooCfg: CustomZooCfg | undefined,
   machine: Machine,

@@ -8,6 +8,8 @@ export interface Translation extends TranslatedSettings {
   /** The profile that translated the variables, if any. */
   readonly profileName: ProfileName | undefined;
   readonly problems: readonly Problem[];
+  /** The variable, if set, because of which the image would restrict the root znode of a new ensemble. */
+  readonly rootAclVariable?: string | undefined;
   /** Changes to the environment of zkServer.sh. An undefined value unsets the variable. */
   readonly serverEnvironment: Readonly<Record<string, string | undefined>>;
 }

@@ -37,7 +37,11 @@ type Treatment =
       readonly isOff: (text: string) => boolean;
       /** The value that turns the feature off. */
       readonly offValue: string;
+      /** True if the variable only demands that client authentication is enabled. */
+      readonly isMetByClientAuth?: true;
     }
+  /** The variable enables SASL for clients, or lists the users. It has no effect while that authentication is off. */
+  | { readonly treatedAs: 'client authentication' }
   /** The variable names the file that zkServer.sh reads. Startup fails unless that is the generated file. */
   | { readonly treatedAs: 'config file name'; readonly generatedName: string }
   /** The variable has no effect in zk-bootstrap, or had none in the original image. */

@@ -91,6 +91,7 @@ function readInputs(
     settings,
     customConfig,
     variableProblems: [...translation.problems, ...unknownVariables(environment)],
+    rootAclVariable: translation.rootAclVariable,
     serverEnvironment: translation.serverEnvironment,
     jvmEnvironment: { ...environment, ...translation.serverEnvironment },
     startsServer,

@@ -24,6 +24,8 @@ export interface ServerInputs extends MachineInputs {
   readonly host: Host;
   /** Problems with unknown variables and with another image's variables. */
   readonly variableProblems: readonly Problem[];
+  /** The variable, if set, because of which another image would restrict the root znode of a new ensemble. */
+  readonly rootAclVariable?: string | undefined;
   /** Extra variables for zkServer.sh. A variable whose value is undefined is removed. */
   readonly serverEnvironment: Readonly<Record<string, string | undefined>>;
   readonly certificates: Certificates;

@@ -138,7 +138,7 @@ function shadowedFileWarnings(sources: SettingSources): readonly Problem[] {
   });
 }
 
-function fileUnreadable(env: string, path: string, code: string): Problem {
+export function fileUnreadable(env: string, path: string, code: string): Problem {
   return {
     id: 'file-unreadable',
     severity: 'error',

@@ -18,6 +18,7 @@ import { chooseNextStep } from './next-step.ts';
 import type { SurveyInput } from './peers/survey-once.ts';
 import { acceptRecovery, dropExpiredRecoveryFlags, giveUpRestore, writeProgress } from './progress.ts';
 import { repairVolume } from './repair.ts';
+import { rejectUnprotectedEmptyStart } from './root-acl.ts';
 import { StartupProcess } from './startup-process.ts';
 import { queryPeers } from './survey.ts';
 import { buildSurveyInput } from './survey-input.ts';
@@ -79,6 +80,7 @@ async function runPass(pipeline: Pipeline, unvalidatedServer: Server): Promise<P
 
   const plan = startup.validateAndWriteConfiguration(unvalidatedServer);
   const server: MemberServer = { ...unvalidatedServer, ensemble: plan.ensemble };
+  rejectUnprotectedEmptyStart(server, plan.prerequisite);
   const hasDroppedFlags = dropExpiredRecoveryFlags(startup.program, server, startedAt);
   if (hasDroppedFlags) return startOver;
 

@@ -17,6 +17,7 @@ import type { QuorumPortFallback } from './peers/addresses.ts';
 import type { WaitResult } from './peers/finish.ts';
 import type { StartingServer } from './peers/wait.ts';
 import { recordSuperseded, writeProgress } from './progress.ts';
+import { rejectUnprotectedBootstrap } from './root-acl.ts';
 import { createPeerIo, fetchDesiredMembers, listenAddress } from './survey.ts';
 import { buildSurveyInput } from './survey-input.ts';
 import { findLastWrite, verifyVolume } from './verify-volume.ts';
@@ -107,6 +108,7 @@ function buildStartingServer(
     readLastWrite: () => findLastWrite(server),
     recordSuperseded: (peerId, successor) => recordSuperseded(program, server, peerId, successor),
     prepareBootstrap(preparedVoters) {
+      rejectUnprotectedBootstrap(server);
       const proposedIdentity = proposeIdentity(input.self, server.newVolumeId, server.time);
       writeProgress(program, server, { kind: 'prepared', preparedVoters, proposedIdentity });
       return proposedIdentity;

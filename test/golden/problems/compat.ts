@@ -2,6 +2,7 @@
 import { flagsNotPassed } from '../../../src/compat/custom-config-checks.ts';
 import { checkDirectStart } from '../../../src/config/user-files.ts';
 import { buildPlan } from '../../../src/server/validate.ts';
+import { rejectUnprotectedBootstrap } from '../../../src/startup/root-acl.ts';
 import { checkOtherDirectories } from '../../../src/volume/rules/other-directories.ts';
 import { emptyVolume } from '../../../src/volume/volume.ts';
 import {
@@ -11,7 +12,7 @@ import {
   translateEnvironment,
 } from '../../support/process/dialects.ts';
 import { buildHost, buildServer, buildSettings, userFiles } from '../../support/process/settings.ts';
-import type { ProblemCase } from './case.ts';
+import { type ProblemCase, problemsThrown } from './case.ts';
 
 const threeServers = 'zk1:2888:3888,zk2:2888:3888,zk3:2888:3888';
 
@@ -40,6 +41,11 @@ const fromStorage = (environment: TranslateArgs[0], paths: Parameters<typeof bui
   translateEnvironment(environment, { storage: buildStorage(paths) }).layoutProblems;
 
 export const compatProblems: readonly ProblemCase[] = [
+  {
+    id: 'bootstrap-unprotected',
+    problems: () =>
+      problemsThrown(() => rejectUnprotectedBootstrap(buildImageServer({ ZOO_ENABLE_AUTH: 'yes' }))),
+  },
   {
     id: 'data-directory-ambiguous',
     problems: fromStorage({}, { data: ['/data', '/bitnami/zookeeper/data'] }),

@@ -86,6 +86,7 @@ export function buildImageServer(
       ...buildServer({}, host, machine),
       settings,
       variableProblems: [...translation.problems, ...unknownVariables(environment)],
+      rootAclVariable: translation.rootAclVariable,
       serverEnvironment: translation.serverEnvironment,
       jvmEnvironment: { JVMFLAGS: environment.JVMFLAGS, ...translation.serverEnvironment },
     },

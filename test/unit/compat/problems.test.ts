@@ -24,8 +24,8 @@ describe('authentication and encryption variables', () => {
   });
 
   it('rejects a NAME_FILE value with a trailing newline', () => {
-    const files = { ZOO_ENABLE_AUTH_FILE: { path: '/run/a', text: 'yes\n' } };
-    expect(errorIds(findProblems({ ZOO_ENABLE_AUTH_FILE: '/run/a' }, { files }))).toEqual([
+    const files = { ZOO_ENABLE_QUORUM_AUTH_FILE: { path: '/run/a', text: 'yes\n' } };
+    expect(errorIds(findProblems({ ZOO_ENABLE_QUORUM_AUTH_FILE: '/run/a' }, { files }))).toEqual([
       'security-not-supported',
     ]);
   });

@@ -413,7 +413,6 @@ describe('authentication and encryption variables', () => {
   it.each([
     [{ ZOO_TLS_CLIENT_ENABLE: 'true' }],
     [{ ZOO_TLS_QUORUM_ENABLE: 'true' }],
-    [{ ZOO_ENABLE_AUTH: 'yes' }],
     [{ ZOO_ENABLE_QUORUM_AUTH: '1' }],
     [{ ALLOW_ANONYMOUS_LOGIN: 'no' }],
     [{ ZOOKEEPER_SECURE_CLIENT_PORT: '2281' }],
@@ -427,10 +426,10 @@ describe('authentication and encryption variables', () => {
   });
 
   it('rejects a value that is read from NAME_FILE', () => {
-    const files = { ZOO_ENABLE_AUTH_FILE: { path: '/run/auth', text: 'yes\n' } };
-    expect(problemIds(translateEnvironment({ ZOO_ENABLE_AUTH_FILE: '/run/auth' }, { files }))).toContain(
-      'security-not-supported',
-    );
+    const files = { ZOO_ENABLE_QUORUM_AUTH_FILE: { path: '/run/auth', text: 'yes\n' } };
+    expect(
+      problemIds(translateEnvironment({ ZOO_ENABLE_QUORUM_AUTH_FILE: '/run/auth' }, { files })),
+    ).toContain('security-not-supported');
   });
 
   it.each([
