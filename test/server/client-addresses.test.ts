@@ -1,4 +1,5 @@
 // Tests zk-member convert on real servers. The client port is not 2181, so that a fallback to the default would fail.
+
 import { expect, it } from 'vitest';
 import { isAtLeast } from '../../src/zookeeper/version.ts';
 import { create, read } from '../support/client/clients.ts';
@@ -7,6 +8,7 @@ import { run } from '../support/process/run.ts';
 import type { NamespacedServer } from '../support/server/namespaced-servers.ts';
 import { Pods } from '../support/server/pods.ts';
 import { StatefulSet } from '../support/server/stateful-set.ts';
+import { shortTicks } from '../support/server/ticks.ts';
 import { current, releaseMatrix } from '../support/server/zookeeper-jars.ts';
 
 const isRoot = process.getuid?.() === 0;
@@ -57,7 +59,7 @@ it.each(releaseMatrix('3.10').filter((release) => isAtLeast(release, '3.6.0')))(
   'keeps the client port of ZooKeeper %s open after it has started with a published address',
   { timeout: 120_000 },
   async (release) => {
-    await using pods = await Pods.create(1, { ZK_MEMBERSHIP: 'dynamic', ZK_TICK_TIME: '500' }, release);
+    await using pods = await Pods.create(1, { ZK_MEMBERSHIP: 'dynamic', ...shortTicks }, release);
     const pod = pods.pod(1);
     const convert = (action: string) =>
       run('zk-member', ['convert', `--client-addresses=${action}`], pod.environment());

@@ -1,17 +1,19 @@
 // Tests dynamic membership without an API server, as in docker/compose.yaml. A server joins when it starts, and leaves
 // through zk-member leave.
+
 import { describe, expect, it } from 'vitest';
 import { sendCommand } from '../../src/zookeeper/four-letter.ts';
 import { create, read } from '../support/client/clients.ts';
 import { until } from '../support/process/poll.ts';
 import { launcherPath } from '../support/process/run.ts';
 import { type NamespacedServer, NamespacedServers } from '../support/server/namespaced-servers.ts';
+import { shortTicks } from '../support/server/ticks.ts';
 import { current } from '../support/server/zookeeper-jars.ts';
 
 const environment = {
   ZK_MEMBERSHIP: 'dynamic',
   ZK_REPLICAS: '3',
-  ZK_TICK_TIME: '500',
+  ...shortTicks,
   // zk-member's generated password must also work with an algorithm other than the default, SHA-1.
   ZK_EXTRA_CONFIG: 'DigestAuthenticationProvider.digestAlg=SHA3-256',
 };

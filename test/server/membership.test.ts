@@ -1,4 +1,5 @@
 // Tests scaling with dynamic membership, and switching the membership mode, on real servers.
+
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { zooCfgPath } from '../../src/volume/dynamic-config/directory.ts';
@@ -6,8 +7,9 @@ import { create, read } from '../support/client/clients.ts';
 import { until } from '../support/process/poll.ts';
 import { run } from '../support/process/run.ts';
 import { type Pod, Pods } from '../support/server/pods.ts';
+import { shortTicks } from '../support/server/ticks.ts';
 
-const dynamic = { ZK_MEMBERSHIP: 'dynamic', ZK_TICK_TIME: '500' };
+const dynamic = { ZK_MEMBERSHIP: 'dynamic', ...shortTicks };
 
 async function queryVoterIds(pod: Pod): Promise<readonly number[]> {
   const text = (await pod.query('conf')) ?? '';
@@ -63,7 +65,7 @@ it('grows from one to three and shrinks to one', { timeout: 300_000 }, async () 
 it('switches from static to dynamic membership, and back only with the current member list', {
   timeout: 300_000,
 }, async () => {
-  await using pods = await Pods.create(2, { ZK_TICK_TIME: '500' });
+  await using pods = await Pods.create(2, shortTicks);
   const [one, two] = pods.all as [Pod, Pod];
   one.start({ ZK_SERVERS: pods.serverList(1) });
   await one.untilServing();

@@ -1,4 +1,5 @@
 // Tests the repair of transaction logs in which real servers would silently skip transactions.
+
 import { execSync } from 'node:child_process';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
@@ -9,13 +10,12 @@ import { readTree } from '../support/client/tree.ts';
 import { lastLog, withTornRecord } from '../support/process/damage.ts';
 import { untilPersisted } from '../support/server/persistence.ts';
 import { type Pod, Pods } from '../support/server/pods.ts';
+import { shortTicks } from '../support/server/ticks.ts';
 
 const settings = {
   ZK_AUTO_RESYNC: 'true',
   ZK_HOLD_ON_VOLUME_ERROR: 'true',
-  ZK_TICK_TIME: '500',
-  ZK_INIT_LIMIT: '40',
-  ZK_SYNC_LIMIT: '20',
+  ...shortTicks,
 };
 
 /** Simulates the log of an unguarded server whose fourth write failed. */

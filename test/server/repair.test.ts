@@ -1,4 +1,5 @@
 // Tests the repair of corrupt volumes on real servers while a client keeps writing.
+
 import { rmSync, writeFileSync } from 'node:fs';
 import { expect, it, onTestFinished } from 'vitest';
 import { readLastWrite } from '../../src/volume/read.ts';
@@ -15,8 +16,9 @@ import { writeData } from '../support/process/data-directories.ts';
 import { until } from '../support/process/poll.ts';
 import { run } from '../support/process/run.ts';
 import { type Pod, Pods } from '../support/server/pods.ts';
+import { shortTicks } from '../support/server/ticks.ts';
 
-const settings = { ZK_AUTO_RESYNC: 'true', ZK_TICK_TIME: '500', ZK_INIT_LIMIT: '40', ZK_SYNC_LIMIT: '20' };
+const settings = { ZK_AUTO_RESYNC: 'true', ...shortTicks };
 const lastLogged = ({ dataLogDir }: Pod) => readLastWrite(dataLogDir, null)?.zxid;
 
 /** Splits the cases between the two membership modes, unless the full matrix is requested. */

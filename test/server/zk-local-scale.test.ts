@@ -1,4 +1,5 @@
 // Tests zk-local scale, which adds and removes servers through dynamic reconfiguration.
+
 import { execa } from 'execa';
 import { expect, it } from 'vitest';
 import { openEnsemble } from '../../src/tools/local/api.ts';
@@ -9,6 +10,7 @@ import { examplesRunBy, extractCommands } from '../support/documents/examples.ts
 import { until } from '../support/process/poll.ts';
 import { printedIds } from '../support/process/run.ts';
 import { createSandbox } from '../support/server/local-sandbox.ts';
+import { shortTicks } from '../support/server/ticks.ts';
 
 type Sandbox = ReturnType<typeof createSandbox>;
 
@@ -43,9 +45,8 @@ async function moveLeaderTo(sandbox: Sandbox, directory: string, names: readonly
 
 it('loses no acknowledged write when scaling through 1, 3, 5, 3 and 1 servers, even if the leader is removed', async () => {
   await using sandbox = createSandbox();
-  const settings = { ZK_TICK_TIME: '500' };
   const flags = ['--detach', '--json', '--membership=dynamic', '--servers=1'];
-  const started = await sandbox.run(flags, settings);
+  const started = await sandbox.run(flags, shortTicks);
   expect(started.status, started.stderr).toBe(0);
   const { folder: directory, connect } = JSON.parse(started.stdout) as EnsembleDocument;
   const writer = new Writer([connect], '/writes');

@@ -1,9 +1,11 @@
 // Tests zk-ok against servers that zk-entrypoint started, and its handling of invalid arguments.
+
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { unresolvableHost } from '../support/process/fake-server.ts';
 import { freePort, freePorts } from '../support/process/free-port.ts';
 import { until } from '../support/process/poll.ts';
 import { run } from '../support/process/run.ts';
+import { shortTicks } from '../support/server/ticks.ts';
 import { memberStarter, type Server, startServer } from '../support/server/zookeeper.ts';
 
 describe('a standalone server', () => {
@@ -74,7 +76,7 @@ describe('a server whose whitelist lacks ruok', () => {
 
 describe('an ensemble of three', () => {
   it('is alive without a quorum, and ready only while it has one', async () => {
-    const start = memberStarter(await freePorts(3), { ZK_TICK_TIME: '500' });
+    const start = memberStarter(await freePorts(3), shortTicks);
     await using servers = new AsyncDisposableStack();
     const first = servers.use(await start(0));
     const probe = (...args: readonly string[]) => run('zk-ok', [...args, String(first.port)]);

@@ -1,9 +1,9 @@
 // Runs a real three-server ensemble on loopback with the Prometheus metrics provider enabled.
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { withNewNames } from '../../../scripts/monitoring/renamed-series.ts';
+import { freePort } from '../process/free-port.ts';
 import { until } from '../process/poll.ts';
 import { type Environment, ServerProcess } from '../server/server-process.ts';
 import { metricsJars, type Release } from './metrics-jars.ts';
@@ -94,7 +94,7 @@ export class MonitoredEnsemble implements AsyncDisposable {
   static async create(release: Release, options: Options = {}): Promise<MonitoredEnsemble> {
     const jars = await metricsJars(release);
     const directory = mkdtempSync(join(tmpdir(), 'zk-bootstrap-monitored-'));
-    const ports = await choosePorts(3);
+    const ports = await Promise.all(Array.from({ length: 3 }, reservePorts));
     const members = ports.map(
       ({ server, election }, index) => `server.${index + 1}=${loopback}:${server}:${election}`,
     );
@@ -208,22 +208,12 @@ function buildJavaCommand(
   return `${limit}exec java -Xmx${heap} ${flags.join(' ')} -cp '${jars}/*' ${mainClass} ${file}`;
 }
 
-/** Finds free ports below the ephemeral range, so that no outgoing connection takes a port while its server restarts. */
-async function choosePorts(servers: number): Promise<readonly Ports[]> {
-  for (;;) {
-    const first = 10_000 + Math.floor(Math.random() * 20_000);
-    const candidates = Array.from({ length: servers * 4 }, (_, index) => first + index);
-    if (!(await Promise.all(candidates.map(isFree))).every(Boolean)) continue;
-    return Array.from({ length: servers }, (_, index) => {
-      const client = first + index * 4;
-      return { client, server: client + 1, election: client + 2, metrics: client + 3 };
-    });
-  }
-}
-
-function isFree(port: number): Promise<boolean> {
-  return new Promise((resolve) => {
-    const server = createServer().once('error', () => resolve(false));
-    server.listen({ port, host: loopback, exclusive: true }, () => server.close(() => resolve(true)));
-  });
+async function reservePorts(): Promise<Ports> {
+  const [client, server, election, metrics] = await Promise.all([
+    freePort(),
+    freePort(),
+    freePort(),
+    freePort(),
+  ]);
+  return { client, server, election, metrics };
 }

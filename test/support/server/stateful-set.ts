@@ -1,5 +1,6 @@
 // Simulates a StatefulSet with dynamic membership: namespaced servers, a fake API server that reports the replica
 // count, and the kubelet's handling of scaling and preStop hooks. Requires root.
+
 import { copyFileSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer, type Server } from 'node:https';
 import type { AddressInfo } from 'node:net';
@@ -10,6 +11,7 @@ import { launcherPath } from '../process/run.ts';
 import { createCertificate } from './certificates.ts';
 import { type NamespacedServer, NamespacedServers } from './namespaced-servers.ts';
 import { queryTimeouts } from './server-process.ts';
+import { shortTicks } from './ticks.ts';
 
 export interface StatefulSetOptions {
   readonly release: string;
@@ -60,7 +62,7 @@ export class StatefulSet {
     this.#environment = {
       ZK_MEMBERSHIP: 'dynamic',
       ZK_REPLICAS: String(replicas),
-      ZK_TICK_TIME: '500',
+      ...shortTicks,
       KUBERNETES_SERVICE_HOST: ensemble.gateway,
       KUBERNETES_SERVICE_PORT: String((api.address() as AddressInfo).port),
       ...environment,
