@@ -1,4 +1,4 @@
-# One job per test tier. The weekly run and releases use the full ZooKeeper version matrix.
+# Runs every test at full size, with the longest tiers in shards. The weekly run and releases use the full ZooKeeper version matrix.
 name: ci
 on:
   push:
@@ -10,7 +10,7 @@ on:
 permissions:
   contents: read
 concurrency:
-  group: ci-${{ github.event_name }}-${{ github.ref }}
+  group: ci-${{ github.workflow }}-${{ github.event_name }}-${{ github.ref }}
   cancel-in-progress: true
 jobs:
   quick:
@@ -22,10 +22,10 @@ jobs:
       matrix:
         node: [22, 24, 26]
     steps:
-      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
-      - uses: actions/setup-node@49933ea5288caeca8642d1e84afbd3f7d6820020 # v4.4.0
+      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
           node-version: ${{ matrix.node }}
       # The launchers prefer node/bin/node. The build and the test runner keep using the pinned Node.
@@ -42,18 +42,22 @@ jobs:
         command:
           - .ci/bare npm test
           - npm run test:kubernetes
-          - npm run test:server
+          - npm run test:server -- --shard=1/4
+          - npm run test:server -- --shard=2/4
+          - npm run test:server -- --shard=3/4
+          - npm run test:server -- --shard=4/4
           - npm run test:monitoring
           - npm run test:chaos
-          - npm run test:container
+          - npm run test:container -- --shard=1/2
+          - npm run test:container -- --shard=2/2
     env:
       COMMAND: ${{ matrix.command }}
       ZK_TEST_RELEASES: ${{ (github.event_name == 'schedule' || github.ref_type == 'tag') && 'all' || '' }}
     steps:
-      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
-      - uses: actions/setup-node@49933ea5288caeca8642d1e84afbd3f7d6820020 # v4.4.0
+      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
           node-version-file: .node-version
       - name: Let tests that switch users read the checkout
@@ -63,13 +67,15 @@ jobs:
 
   macos:
     name: zk-local on macOS
+    # macOS is untested, so this job does not run when the release workflow calls this one.
+    if: github.workflow == 'ci'
     runs-on: macos-15
     timeout-minutes: 20
     steps:
-      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
-      - uses: actions/setup-node@49933ea5288caeca8642d1e84afbd3f7d6820020 # v4.4.0
+      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
           node-version-file: .node-version
       - run: npm start -- --exit

@@ -16,7 +16,7 @@ jobs:
       ZK_TEST_IMAGE: zk-bootstrap:test
       ZK_TEST_COMPAT_IMAGE: zk-bootstrap:compat
     steps:
-      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
       - run: docker build --tag "$ZK_TEST_IMAGE" .
@@ -27,7 +27,7 @@ jobs:
         run: GOBIN="$RUNNER_TEMP/bin" go install helm.sh/helm/v4/cmd/helm@v4.2.0 && echo "$RUNNER_TEMP/bin" >>"$GITHUB_PATH"
       - run: npm run test:cluster
       - if: always()
-        uses: actions/upload-artifact@ea165f8d65b6e75b540449e92b4886f43607fa02 # v4.6.2
+        uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
           name: CLUSTER.md
           path: bench/CLUSTER.md
