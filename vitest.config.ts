@@ -1,12 +1,19 @@
 // One project per directory of test/. The scripts in package.json group the projects into tiers.
 import { defineConfig } from 'vitest/config';
 import { PlainLineReporter } from './test/support/plain-line-reporter.ts';
+import { currentPart, filesOutside } from './test/support/rotation.ts';
 
 // Projects in the same group run concurrently, and groups run in order. Numbering starts at 1 because vitest runs
 // single-worker projects of group 0 last.
 const project = (name: string, group: number, options = {}) => ({
   extends: true as const,
-  test: { name, include: [`test/${name}/**/*.test.ts`], sequence: { groupOrder: group }, ...options },
+  test: {
+    name,
+    include: [`test/${name}/**/*.test.ts`],
+    exclude: currentPart ? [...filesOutside(currentPart)] : [],
+    sequence: { groupOrder: group },
+    ...options,
+  },
 });
 // Node runs these files itself and loads each module once per worker instead of once per file. A test must
 // therefore restore any global state that it changes.

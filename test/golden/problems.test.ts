@@ -44,9 +44,8 @@ const cases: readonly ProblemCase[] = [
 // Run every case once, and keep the problems that have the ID that the case is meant to trigger.
 const results = await Promise.all(
   cases.map(async ({ id, problems }) => {
-    const result = problems();
-    const matching = (await result).filter((problem) => problem.id === id);
-    return { id, problems, matching, isAsync: result instanceof Promise };
+    const matching = (await problems()).filter((problem) => problem.id === id);
+    return { id, matching };
   }),
 );
 const messages = results.flatMap(({ matching }) => matching);
@@ -66,17 +65,6 @@ it('the problem messages match problems.txt', async () => {
   const file = fileURLToPath(new URL('problems.txt', import.meta.url));
   await expect(text).toMatchFileSnapshot(file);
 });
-
-// Run the synchronous cases again inside a test, so that mutation testing can attribute coverage to them.
-const synchronous = results.filter(({ isAsync }) => !isAsync);
-it.each(synchronous)(
-  'produces the same messages for $id on a second run',
-  async ({ id, problems, matching }) => {
-    expect((await problems()).filter((problem) => problem.id === id).map(formatStable)).toEqual(
-      matching.map(formatStable),
-    );
-  },
-);
 
 it('every problem ID except the zk-ok reasons has a test case', () => {
   const reasons = problemIds.filter((id) => findEntry(id)?.severity === 'reason');

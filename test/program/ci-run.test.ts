@@ -29,6 +29,23 @@ if [ "$2" = test:server ]; then ${script}; else report '1 passed, 0 failed'; fi`
   expect(stdout.includes('  a.test.ts > fails')).toBe(script.includes('a.test.ts'));
 });
 
+// Columns: arguments, value of ZK_TEST_ROTATION, the value that the tiers receive, the part that the summary names.
+it.each([
+  [[], undefined, /^\d+$/, /^Ran part \d of \d /],
+  [[], '2', /^2$/, /^Ran part 2 of \d /],
+  [['--all'], '2', /^unset$/, /^Ran all parts /],
+])(
+  '.ci/run %j with ZK_TEST_ROTATION=%s selects and reports the part',
+  async (args, part, received, report) => {
+    using bin = temporaryDirectory();
+    writeFileSync(join(bin.path, 'npm'), '#!/bin/sh\necho "${ZK_TEST_ROTATION-unset}"', { mode: 0o755 });
+    const env = { PATH: `${bin.path}:/usr/bin:/bin`, ZK_TEST_ROTATION: part };
+    const { stdout } = await execa(resolve('.ci/run'), args, { env, extendEnv: false, lines: true });
+    expect(stdout[0]).toMatch(received);
+    expect(stdout.at(-2)).toMatch(report);
+  },
+);
+
 it.skipIf(process.getuid?.() !== 0)(
   '.ci/bare hides the zookeeper account and the files and tools that other tiers install',
   async () => {
@@ -92,8 +109,14 @@ it('the result file says where and why a test failed, and omits the middle of a 
   await runTests(source, { ZK_TEST_RESULT_FILE: file });
   // Each "|" stands for a line break. The lines are the totals, the failed test, its location, the error's cause,
   // and the first five and last nine lines of the message.
-  expect(readFileSync(file, 'utf8').trim().split(/\n */).join('|')).toBe(
-    '0 passed, 1 failed|a.test.mjs > fails|a.test.mjs:2:|timed out|0|1|2|3|4|...|91|92|93|94|95|96|97|98|99',
+  expect(
+    readFileSync(file, 'utf8')
+      .trim()
+      .replace(/\d+ s$/m, 'N s')
+      .split(/\n */)
+      .join('|'),
+  ).toBe(
+    '0 passed, 1 failed|slowest: a N s|a.test.mjs > fails|a.test.mjs:2:|timed out|0|1|2|3|4|...|91|92|93|94|95|96|97|98|99',
   );
 });
 

@@ -1,4 +1,5 @@
 // Checks that a certificate directory with arbitrary damage is either rejected or good enough to open a TLS connection.
+
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { systemPeerIo } from '../../src/startup/peers/io.ts';
@@ -7,11 +8,12 @@ import { withTls } from '../../src/startup/peers/secure.ts';
 import { connectionOptions } from '../../src/tls/connect.ts';
 import { freePort } from '../support/process/free-port.ts';
 import { temporaryDirectory } from '../support/process/run.ts';
+import { sampleSize } from '../support/rotation.ts';
 import { exportKey, type SecretFiles, secretFiles, writeFiles } from '../support/tls/secrets.ts';
 import { readBundle, validateDirectory } from '../support/tls/validate.ts';
 import { authority, clientAuthority, issue } from '../unit/tls/cases.ts';
 
-const numRuns = Number(process.env.CONFIGURATIONS ?? 300);
+const numRuns = sampleSize('CONFIGURATIONS', 300);
 
 /** Covers both the fixed date that validation uses in tests and the real date that the TLS handshake uses. */
 const validity = { notBefore: new Date('2025-12-01'), notAfter: new Date('2040-01-01') };

@@ -15,8 +15,9 @@ import {
   translateEnvironment,
 } from '../support/process/dialects.ts';
 import { buildHost } from '../support/process/settings.ts';
+import { sampleSize } from '../support/rotation.ts';
 
-const numRuns = Number(process.env.CONFIGURATIONS ?? 300);
+const numRuns = sampleSize('CONFIGURATIONS', 300);
 const seed = 20_240_229;
 
 const host = fc.constantFrom('zoo1', 'zoo2', 'zoo3', '0.0.0.0', 'zk-1');

@@ -1,5 +1,6 @@
 // Checks two properties of every setting: a valid value reaches the generated configuration unchanged, and arbitrary
 // input is either rejected with an error that names the setting or cannot inject a line into a generated file.
+
 import fc from 'fast-check';
 import { describe, expect, it } from 'vitest';
 import { renderZooCfg, zooCfgEntries } from '../../src/config/zoo-cfg.ts';
@@ -10,8 +11,9 @@ import { resolveSettings, type Settings } from '../../src/settings/resolve.ts';
 import { type SettingName, settingEntries } from '../../src/settings/table.ts';
 import { formatProperty, parseProperties } from '../../src/zookeeper/zoo-cfg.ts';
 import { buildHost, buildServer } from '../support/process/settings.ts';
+import { sampleSize } from '../support/rotation.ts';
 
-const numRuns = Number(process.env.CONFIGURATIONS ?? 300);
+const numRuns = sampleSize('CONFIGURATIONS', 300);
 const seed = 20_240_229;
 
 const domain = 'zk-headless.default.svc.cluster.local';

@@ -1,5 +1,6 @@
 // Compares the toolkit's data file reader with ZooKeeper's own loader, on real data with seeded random corruption.
 // LOADER_CASES and LOADER_SEED select a longer or a different run. LOADER_RECORD=1 records new data with three servers.
+
 import { cpSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
@@ -10,6 +11,7 @@ import { openDataSet } from '../../src/zookeeper/data/files.ts';
 import { type DataState, loadState } from '../../src/zookeeper/data/state.ts';
 import { flipped } from '../support/process/data-set.ts';
 import { temporaryDirectory } from '../support/process/run.ts';
+import { sampleSize } from '../support/rotation.ts';
 import { writeEventfulData } from '../support/server/eventful-data.ts';
 import { current, zookeeperJars } from '../support/server/zookeeper-jars.ts';
 
@@ -43,7 +45,7 @@ const arbitraryChange = fc.record({
   position: fc.nat(),
 });
 const cases = fc.sample(fc.array(arbitraryChange, { minLength: 1, maxLength: 4 }), {
-  numRuns: Number(process.env.LOADER_CASES ?? 500),
+  numRuns: sampleSize('LOADER_CASES', 500),
   seed: Number(process.env.LOADER_SEED ?? 1),
   unbiased: true,
 });

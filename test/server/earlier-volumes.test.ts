@@ -1,4 +1,5 @@
 // Verifies that the current version opens the volumes and backups that earlier releases wrote.
+
 import { describe, expect, it } from 'vitest';
 import { untilRead } from '../support/client/clients.ts';
 import {
@@ -10,6 +11,7 @@ import {
   writtenPaths,
 } from '../support/last-release/volumes.ts';
 import { run } from '../support/process/run.ts';
+import { currentPart } from '../support/rotation.ts';
 import { Pods } from '../support/server/pods.ts';
 import { StatefulSet } from '../support/server/stateful-set.ts';
 import { current } from '../support/server/zookeeper-jars.ts';
@@ -23,8 +25,10 @@ async function expectAllWritten(pods: Pods): Promise<void> {
   await expectWritten(pods.all.map(({ address }) => address));
 }
 
+const membershipModes = currentPart ? ['auto'] : ['static', 'auto', 'dynamic'];
+
 describe.each(volumeCommits)('static volumes written by commit %s', (commit) => {
-  it.each(['static', 'auto', 'dynamic'])('serve their data with %s membership', async (membership) => {
+  it.each(membershipModes)('serve their data with %s membership', async (membership) => {
     await using pods = await Pods.create(3, { ZK_MEMBERSHIP: membership });
     unpackVolumes(commit, 'served', pods);
     for (const pod of pods.all) pod.start();

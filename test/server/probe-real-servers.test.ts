@@ -1,4 +1,5 @@
 // Tests zk-ok and zk-metrics against real servers in healthy, failed and misconfigured states.
+
 import { copyFileSync, writeFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
 import { join } from 'node:path';
@@ -8,12 +9,13 @@ import { sealRoot } from '../support/client/clients.ts';
 import { freePorts } from '../support/process/free-port.ts';
 import { run, temporaryDirectory } from '../support/process/run.ts';
 import { runWithSteppingClock } from '../support/process/stepping-clock.ts';
+import { sampleSize } from '../support/rotation.ts';
 import { createCertificate, tlsConfiguration } from '../support/server/certificates.ts';
 import { type JvmServers, startServers, untilProbePrints } from '../support/server/jvm-server.ts';
 import { current, releases } from '../support/server/zookeeper-jars.ts';
 
 // The number of probes under load. A tenth as many run during elections. Use PROBES=20000 for a long run.
-const probes = Number(process.env.PROBES ?? 1000);
+const probes = sampleSize('PROBES', 1000);
 
 /** Returns the client ports as command-line arguments. */
 const clientPorts = ({ servers }: JvmServers) => servers.map(({ port }) => String(port));

@@ -1,6 +1,7 @@
 // Verifies that the parser of every ZooKeeper release line (3.8, 3.9 and so on) reads each generated configuration as
 // intended, and shows what the server does with the mistakes that the toolkit rejects.
 // Set CONFIGURATIONS=5000 for a longer run.
+
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import fc from 'fast-check';
@@ -24,10 +25,11 @@ import { buildImageServer } from '../support/process/dialects.ts';
 import { imageCases } from '../support/process/images.ts';
 import { temporaryDirectory } from '../support/process/run.ts';
 import { buildHost, buildServer, buildSettings } from '../support/process/settings.ts';
+import { sampleSize } from '../support/rotation.ts';
 import { type ParsedConfig, type RealParser, startRealParser } from '../support/server/real-parser.ts';
 import { current, releases } from '../support/server/zookeeper-jars.ts';
 
-const numRuns = Number(process.env.CONFIGURATIONS ?? 300);
+const numRuns = sampleSize('CONFIGURATIONS', 300);
 const timeoutMs = 60_000 + numRuns * 200;
 const seed = 20_240_229;
 

@@ -26,11 +26,28 @@ export class PlainLineReporter implements Reporter {
       const line = `${counts.passed} passed, ${failed} failed${skipped}\n`;
       // .ci/run adds up the tiers, and repeats the failures at the end of its output.
       const file = process.env.ZK_TEST_RESULT_FILE;
-      const details = [...failures.map(formatName), ...failures.flatMap(describeFailure)];
+      const details = [
+        ...describeSlowest(modules),
+        ...failures.map(formatName),
+        ...failures.flatMap(describeFailure),
+      ];
       if (file) writeFileSync(file, line + details.map((detail) => `  ${detail}\n`).join(''));
       else process.stdout.write(line);
     });
   }
+}
+
+function describeSlowest(modules: readonly TestModule[]): readonly string[] {
+  const slowest = modules
+    .map((module) => {
+      const { collectDuration, duration } = module.diagnostic();
+      const name = module.relativeModuleId.replace(/^test\/|\.test\.\w+$/g, '');
+      return { name, seconds: Math.round((collectDuration + duration) / 1000) };
+    })
+    .sort((a, b) => b.seconds - a.seconds)
+    .slice(0, 8);
+  if (slowest.length === 0) return [];
+  return [`slowest: ${slowest.map(({ name, seconds }) => `${name} ${seconds} s`).join(', ')}`];
 }
 
 /** Describes where and why a test failed. A message can contain whole server logs, so only its ends are kept. */

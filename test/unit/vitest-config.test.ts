@@ -1,8 +1,10 @@
 // Checks that the Vitest projects cover every test file and that CI runs each project.
+
 import { globSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { projects } from '../../vitest.config.ts';
+import { filesOutside, rotation, selectPart } from '../support/rotation.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const expandGlobs = (include: readonly string[]) => include.flatMap((glob) => globSync(glob, { cwd: root }));
@@ -38,5 +40,31 @@ describe('the Vitest projects', () => {
     const group = projects.find(({ test }) => test.name === name)?.test.sequence.groupOrder;
     const sameGroup = projects.filter(({ test }) => test.sequence.groupOrder === group);
     expect(sameGroup).toMatchObject([{ test: { name, maxWorkers } }]);
+  });
+});
+
+describe('the rotation', () => {
+  const parts = rotation.map((_, index) => index + 1);
+
+  it('runs each of its files in exactly one part', () => {
+    const rotated = rotation.flat();
+    expect(expandGlobs(rotated).sort()).toEqual([...new Set(rotated)].sort());
+    for (const file of rotated)
+      expect(parts.filter((part) => !filesOutside(part).includes(file))).toHaveLength(1);
+  });
+
+  it('leaves the quick tier, the chart, the explorer, chaos, one image and the data safety tests in every run', () => {
+    const required = expandGlobs([
+      'test/{unit,golden,property,program,smoke,kubernetes,explore,chaos}/**/*.test.ts',
+      'test/server/{data-*,guard,log-gap,repair*,recover,restart,membership*,backup,restore*,undelete*}.test.ts',
+      'test/container/image.test.ts',
+    ]);
+    expect(rotation.flat().filter((file) => required.includes(file))).toEqual([]);
+  });
+
+  it('selects a part by its number, and wraps larger numbers', () => {
+    expect(parts.map((part) => selectPart(String(part)))).toEqual(parts);
+    expect(parts.map((part) => selectPart(String(part + 7 * parts.length)))).toEqual(parts);
+    expect(() => selectPart('all')).toThrow('ZK_TEST_ROTATION');
   });
 });

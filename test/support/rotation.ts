@@ -1,0 +1,55 @@
+// Defines the short run of `.ci/run`, which must finish in 40 minutes on two cores. It runs one part of the rotation and
+// every file that is in no part, with smaller samples. `.ci/run` selects the part with ZK_TEST_ROTATION. Without that
+// variable, every file runs at full size.
+
+const files = (tier: string, names: string) =>
+  names.split(/\s+/).map((name) => `test/${tier}/${name}.test.ts`);
+
+/** Parts of similar duration. A file that tests the protection of data belongs in none of them. */
+export const rotation: readonly (readonly string[])[] = [
+  [
+    ...files('server', 'zk-local-start zk-local-faults zk-local-api real-parser log-format log-level'),
+    ...files('server', 'removed-flags custom-zoo-cfg'),
+    ...files('container', 'compose bind-address third-party-compose'),
+  ],
+  [
+    ...files('server', 'zk-local-command zk-local-scale probe-real-servers probe-full-volume class-archive'),
+    ...files('server', 'authentication snapshot-acls'),
+    ...files('container', 'kubernetes third-party-charts local processes'),
+  ],
+  [
+    ...files('server', 'zk-local-cleanup zk-local-access tls tls-directories tls-peers reverse-dns'),
+    ...files('server', 'certificate-renewal user-files client-ports'),
+    ...files('container', 'compat drop-in migration image-change'),
+  ],
+  [
+    ...files('server', 'zk-local-examples zk-local-releases installed platforms probe-ensemble zk-ok'),
+    ...files('server', 'curator client-addresses init-limit'),
+    ...files('monitoring', 'live'),
+    ...files('container', 'restrictions documents compose-tls'),
+  ],
+];
+
+/** Returns the part, numbered from 1, that any natural number selects, such as a prefix of the commit hash. */
+export function selectPart(selector: string): number {
+  if (!/^\d{1,15}$/.test(selector))
+    throw new Error(`ZK_TEST_ROTATION: expected a part from 1 to ${rotation.length}, got "${selector}"`);
+  return Number(selector) % rotation.length || rotation.length;
+}
+
+/** Returns the files that a run of this part omits. */
+export function filesOutside(part: number): readonly string[] {
+  return rotation.filter((_, index) => index + 1 !== part).flat();
+}
+
+const selector = process.env.ZK_TEST_ROTATION;
+
+/** Undefined in a full run. */
+export const currentPart = selector ? selectPart(selector) : undefined;
+
+/** Returns the number of generated cases or repetitions: the value of the variable, or the default for this run. */
+export function sampleSize(variable: string, fullSize: number): number {
+  return Number(process.env[variable] ?? (currentPart ? Math.ceil(fullSize / 3) : fullSize));
+}
+
+if (import.meta.main) console.log(currentPart ? `part ${currentPart} of ${rotation.length}` : 'all parts');
