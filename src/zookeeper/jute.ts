@@ -55,9 +55,12 @@ export function aclFields(acl: Acl): readonly PacketField[] {
 export class FieldReader {
   readonly #bytes: Buffer;
   readonly #end: number;
+  readonly #fileOffset: number;
   #at: number;
 
-  constructor(bytes: Buffer, start = 0, end = bytes.length) {
+  /** @param fileOffset the position of `bytes` in its file */
+  constructor(bytes: Buffer, start = 0, end = bytes.length, fileOffset = 0) {
+    this.#fileOffset = fileOffset;
     this.#bytes = bytes;
     this.#at = start;
     this.#end = end;
@@ -65,6 +68,11 @@ export class FieldReader {
 
   get remaining(): number {
     return this.#end - this.#at;
+  }
+
+  /** The read position in the file. */
+  get offset(): number {
+    return this.#fileOffset + this.#at;
   }
 
   /** Returns the offset of the skipped bytes. */
@@ -98,11 +106,11 @@ export class FieldReader {
     return this.skip(length === -1 ? 0 : length);
   }
 
-  /** Returns a copy, because a scanner reuses the record's memory. */
+  /** The result shares the record's memory. */
   buffer(): Buffer | null {
     const isNull = this.peekInt() === -1;
     const start = this.skipBuffer();
-    return isNull ? null : Buffer.from(this.#bytes.subarray(start, this.#at));
+    return isNull ? null : this.#bytes.subarray(start, this.#at);
   }
 
   string(): string {
@@ -128,6 +136,6 @@ export class FieldReader {
   /** Consumes a length-prefixed field, and returns a reader for its content. */
   nested(): FieldReader {
     const start = this.skipBuffer();
-    return new FieldReader(this.#bytes, start, this.#at);
+    return new FieldReader(this.#bytes, start, this.#at, this.#fileOffset);
   }
 }

@@ -166,7 +166,8 @@ class LogParser {
     if (!hasValidChecksum(this.#input, length)) return 'crc';
     let transaction: Transaction;
     try {
-      transaction = parseTransaction(bytes, at + prefixBytes, at + prefixBytes + length, this.#needsContent);
+      const start = at + prefixBytes;
+      transaction = parseTransaction(bytes, start, start + length, this.#needsContent, offset - at);
     } catch (error) {
       if (error instanceof FormatError) return 'bad-record';
       throw error;

@@ -33,11 +33,14 @@ export interface SnapshotZnode extends Omit<Znode, 'acl'> {
    */
   readonly acl: Acl | undefined;
   readonly aclVersion: number;
+  /** The position of the data in the uncompressed snapshot. */
+  readonly dataOffset: number;
 }
 
 /** Receives the znodes that it selects. The other znodes are skipped without being buffered. */
 export interface ZnodeVisitor {
   selects(path: string): boolean;
+  /** The scanner reuses the memory of the znode's data after the call. */
   visit(znode: SnapshotZnode): void;
 }
 
@@ -135,11 +138,13 @@ function* parseZnode(
   acls: ReadonlyMap<bigint, Acl>,
 ): Parser<SnapshotZnode> {
   yield* input.need(checkedLength(dataLength) + stat.bytes);
-  const data = dataLength === -1 ? null : Buffer.from(input.take(dataLength));
+  const dataOffset = input.offset;
+  const data = dataLength === -1 ? null : input.take(dataLength);
   const { view, at } = input;
   return {
     path,
     data,
+    dataOffset,
     acl: acls.get(view.getBigInt64(at + stat.acl)),
     aclVersion: view.getInt32(at + stat.aversion),
     mode: decodeMode(view.getBigUint64(at + stat.ephemeralOwner)),

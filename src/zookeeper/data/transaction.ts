@@ -4,7 +4,7 @@ import type { Acl } from '../znode.ts';
 import { FormatError } from './scanner.ts';
 
 /** The offsets of the fields that start every transaction, and their total size. */
-export const txnHeader = { session: 0, zxid: 12, time: 20, type: 28, bytes: 32 } as const;
+export const txnHeader = { session: 0, cxid: 8, zxid: 12, time: 20, type: 28, bytes: 32 } as const;
 
 export const opCodes = { closeSession: -11, error: -1, multi: 14, reconfig: 16 } as const;
 
@@ -19,8 +19,10 @@ export interface Operation {
   /** The parent's sequence counter after a create. */
   readonly parentCounter?: number;
   readonly ttlMs?: bigint;
-  /** The data and the ACL are decoded only for the paths that a `PathFilter` selects. */
+  /** The data and the ACL are decoded only for the paths that a `PathFilter` selects. The scanner reuses the data's memory. */
   readonly data?: Buffer | null;
+  /** The position of the data in the log file. */
+  readonly dataOffset?: number;
   readonly acl?: Acl;
 }
 
@@ -31,6 +33,8 @@ export interface Transaction {
   /** The time on the leader's clock. */
   readonly timeMs: number;
   readonly session: bigint;
+  /** The ID that the client assigned to its request. */
+  readonly cxid: number;
   readonly isMulti: boolean;
   /** The parts of a multi, or a closeSession followed by the ephemeral znodes that it deletes; otherwise one. */
   readonly operations: readonly Operation[];
@@ -39,7 +43,7 @@ export interface Transaction {
 }
 
 type MutableOperation = { -readonly [Key in keyof Operation]: Operation[Key] };
-type Field = Exclude<keyof Operation, 'name'> | 'unusedInt';
+type Field = Exclude<keyof Operation, 'name' | 'dataOffset'> | 'unusedInt';
 
 /** Maps each operation code to its name and its fields, in the order in which they are stored. */
 const layouts = new Map<number, readonly [name: string, fields: readonly Field[]]>([
@@ -62,14 +66,18 @@ const layouts = new Map<number, readonly [name: string, fields: readonly Field[]
 const digestBytes = 12;
 const digestVersion = 2;
 
-/** @throws {FormatError} for an unknown operation, or fields that do not fit the record */
+/**
+ * @param fileOffset the position of `bytes` in the log file
+ * @throws {FormatError} for an unknown operation, or fields that do not fit the record
+ */
 export function parseTransaction(
   bytes: Buffer,
   start: number,
   end: number,
   needsContent?: PathFilter,
+  fileOffset = 0,
 ): Transaction {
-  const body = new FieldReader(bytes, start, end);
+  const body = new FieldReader(bytes, start, end, fileOffset);
   body.skip(txnHeader.bytes);
   const type = bytes.readInt32BE(start + txnHeader.type);
   const isMulti = type === opCodes.multi;
@@ -78,6 +86,7 @@ export function parseTransaction(
     zxid: bytes.readBigInt64BE(start + txnHeader.zxid),
     timeMs: Number(bytes.readBigInt64BE(start + txnHeader.time)),
     session: bytes.readBigUInt64BE(start + txnHeader.session),
+    cxid: bytes.readInt32BE(start + txnHeader.cxid),
     isMulti,
     operations,
     treeDigest: isAtDigest(body) ? bytes.readBigInt64BE(end - 8) : undefined,
@@ -138,8 +147,10 @@ function readField(
       operation.ttlMs = body.long();
       return;
     case 'data':
-      if (needsContent?.(operation.path ?? '')) operation.data = body.buffer();
-      else body.skipBuffer();
+      if (needsContent?.(operation.path ?? '')) {
+        operation.data = body.buffer();
+        operation.dataOffset = body.offset - (operation.data?.length ?? 0);
+      } else body.skipBuffer();
       return;
     case 'acl':
       if (needsContent?.(operation.path ?? '')) operation.acl = body.acl();

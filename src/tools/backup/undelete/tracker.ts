@@ -9,7 +9,7 @@ import type { SnapshotZnode, ZnodeVisitor } from '../../../zookeeper/data/snapsh
 import type { Operation } from '../../../zookeeper/data/transaction.ts';
 import { openAcl, parentOf, type Znode, type ZnodeMode } from '../../../zookeeper/znode.ts';
 
-type TrackedZnode = Omit<SnapshotZnode, 'aclVersion'>;
+type TrackedZnode = Omit<SnapshotZnode, 'aclVersion' | 'dataOffset'>;
 
 const persistent: ZnodeMode = { kind: 'persistent' };
 const initialRoot: Znode = {
@@ -52,7 +52,8 @@ export class ZnodeTracker implements ZnodeVisitor {
   visit(znode: SnapshotZnode): void {
     // Skip a znode that was created while the snapshot was being written: an application may have recreated the path
     // after the delete. If it is the deleted znode after all, the replay of the logs creates it.
-    if (znode.czxid <= this.#snapshotZxid) this.#current.set(znode.path, znode);
+    if (znode.czxid <= this.#snapshotZxid)
+      this.#current.set(znode.path, { ...znode, data: znode.data && Buffer.from(znode.data) });
   }
 
   /** Applies the transactions up to `lastZxid` to the tracked znodes, and returns the scan of each log that it read. */
@@ -82,7 +83,8 @@ export class ZnodeTracker implements ZnodeVisitor {
   }
 
   #apply(operation: Operation, zxid: bigint): void {
-    const { name, path, data = null, acl, parentCounter } = operation;
+    const { name, path, acl, parentCounter } = operation;
+    const data = operation.data ? Buffer.from(operation.data) : null;
     if (path === undefined) return;
     if (parentCounter !== undefined) this.#update(parentOf(path), { sequenceCounter: parentCounter });
     const cutoffZxid = this.#cutoffZxids.get(path);
