@@ -19,10 +19,17 @@ it('the workflows pass actionlint without findings', async () => {
   expect({ exitCode, stdout }, stderr).toEqual({ exitCode: 0, stdout: '' });
 }, 300_000);
 
-it('ci.yml has a job for every tier in .ci/run', () => {
+it('ci.yml has jobs for every shard of every tier in .ci/run', () => {
   const { jobs } = parse(readFileSync(`${root}/.github/workflows/ci.yml`, 'utf8'));
   const tiers = readFileSync(`${root}/.ci/run`, 'utf8').match(/(?<=\btier )[^;\n]*\bnpm [^;\n]+/g);
-  expect(jobs.tier.strategy.matrix.command).toEqual(tiers);
+  const commands: readonly string[] = jobs.tier.strategy.matrix.command;
+  const expected = tiers?.flatMap((tier) => {
+    const shards = commands.filter((command) => command.startsWith(`${tier} -- --shard=`));
+    return shards.length > 0
+      ? shards.map((_, index) => `${tier} -- --shard=${index + 1}/${shards.length}`)
+      : tier;
+  });
+  expect(commands).toEqual(expected);
 });
 
 it.each(workflows)('pins the actions in %s to commits, and names no registry', (name) => {
