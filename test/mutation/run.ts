@@ -35,8 +35,8 @@ async function runStryker(name: string, { sources, tests }: SafetyModule): Promi
     vitest: { configFile: 'test/mutation/vitest.config.ts', pool: 'forks', related: false },
     appendPlugins: ['./test/mutation/message-text.ts'],
     ignorers: ['message-text'],
-    // A string is either text or a union member, and the type checker rejects a changed union member.
-    mutator: { excludedMutations: ['StringLiteral'] },
+    // A string is either text or a union member. The type checker rejects a changed union member, and a missing `?.`.
+    mutator: { excludedMutations: ['StringLiteral', 'OptionalChaining'] },
     // A mutant that times out counts as detected, so a busy machine must not cause a timeout.
     timeoutMS: 20_000,
     // Stryker would parse tsconfig.json with an API that TypeScript 7 does not have.
