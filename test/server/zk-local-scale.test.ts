@@ -120,8 +120,7 @@ it('keeps the size and ports of an ensemble that is restarted in the same direct
 
 it.each(examplesRunBy('test/server/zk-local-scale.test.ts'))('runs the commands in $page', async (block) => {
   await using sandbox = createSandbox();
-  // Print the status before the block stops the ensemble, or else at its end.
-  const commands = extractCommands(block).replace(/^(?=zk-local stop)|$(?!.)/ms, 'zk-local status --json\n');
+  const commands = `${extractCommands(block)}zk-local status --json\n`;
   const { stdout } = await execa('bash', ['-euc', commands], {
     env: sandbox.environment(),
     extendEnv: false,

@@ -39,7 +39,7 @@ export const recover = defineSubcommand({
   ],
   options: {
     lost: {
-      about: 'Do not wait for these comma-separated server IDs (by default, the pod ordinal plus one)',
+      about: 'Do not wait for these servers: comma-separated IDs from myid, such as 2,3 for zk-1 and zk-2',
       value: 'IDS',
     },
     'discard-newer': {

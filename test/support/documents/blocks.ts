@@ -14,8 +14,16 @@ export interface Block {
   readonly code: string;
 }
 
-/** Returns all code blocks of a page, in order. */
+/** Returns all code blocks of a page, in order. `$ZK` and `$PVC` are expanded to the names that the tests deploy. */
 export function readBlocks(page: string): readonly Block[] {
+  return readLiteralBlocks(page).map((block) => ({
+    ...block,
+    code: block.code.replaceAll(/\$PVC\b/g, 'data-zk').replaceAll(/\$ZK\b/g, 'zk'),
+  }));
+}
+
+/** Returns all code blocks of a page exactly as they are printed. */
+export function readLiteralBlocks(page: string): readonly Block[] {
   const text = `\n${readFileSync(join(root, page), 'utf8')}`;
   let heading = '';
   const pattern = /^##+ (?<title>.*)$|^(?<indent> *)```(?<language>\w*)\n(?<code>[\s\S]*?)^ *```$/gm;

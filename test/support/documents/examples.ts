@@ -51,29 +51,28 @@ export const exampleTests: Readonly<Record<string, Readonly<Record<string, reado
     'Point-in-time recovery': [backupJob, backupJob, backupJob, backupJob, backupJob],
     'Test a backup': [backup, compose],
   },
-  'docs/clients.md': { 'Convert an existing ensemble': [clientSide] },
+  'docs/README.md': { 'Names in the examples': [clientSide] },
+  'docs/clients.md': { 'From another namespace': [clientSide], Solr: [clientSide] },
   'docs/images.md': {
-    Building: [containers, containers, 'needs a registry and a multi-architecture builder'],
+    Building: [containers, containers],
     Running: [containers],
     'Three servers with Compose': [compose, compose],
     'Restricted containers': [containers, containers],
   },
   'docs/kubernetes.md': {
-    Install: ['needs a registry or a kind cluster', chart, plain],
+    Install: [chart, plain],
     Verify: [containers, genConfig],
     Update: [plain, lifecycle],
     'The rollout check': ['test/cluster/lifecycle.scenarios.ts'],
     'Repair a pod before an update': [clientSide],
     'Roll back': [plain],
     'Expand the volumes': [clientSide, clientSide],
-    'Drain a node': [clientSide],
     'Inspect a volume': [clientSide],
     Uninstall: [clientSide, clientSide],
   },
   'docs/local.md': {
     '': [installed],
     'Scale the ensemble': [scale],
-    'Without a command': ['sample output; test/server/zk-local-command.test.ts reads the same JSON'],
     'In a container': ['test/container/local.test.ts'],
   },
   'docs/migrating.md': {
@@ -83,8 +82,6 @@ export const exampleTests: Readonly<Record<string, Readonly<Record<string, reado
     'From any other image': [containers],
   },
   'docs/operations.md': {
-    '': [containers, containers],
-    'Bootstrap an ensemble': [clientSide],
     'Replace a volume': [procedures],
     'Rename or copy an ensemble': [procedures],
   },
@@ -103,7 +100,7 @@ export const exampleTests: Readonly<Record<string, Readonly<Record<string, reado
   },
   'docs/repair.md': { Resync: [clientSide] },
   'docs/scaling.md': {
-    'Scale a dynamic ensemble': [clientSide, scaling, pods, scale, compose],
+    'Scale a dynamic ensemble': [clientSide, scaling, pods, compose],
     'Change the membership mode': [scaling],
     'Scale a static ensemble up': [procedures, scaling],
     'Scale a static ensemble down': [procedures],
@@ -112,9 +109,6 @@ export const exampleTests: Readonly<Record<string, Readonly<Record<string, reado
     'Create the Secrets': [clientSide, chart],
     'Enable TLS on a new ensemble': [chart],
     'Enable TLS on a running ensemble': [clientSide],
-    Clients: [
-      'needs application files; test/server/zk-local-access.test.ts passes the same lines to zkCli.sh',
-    ],
     'Check certificates': [composeWithTls],
     'Rotate a CA': [clientSide, clientSide, clientSide, clientSide],
     'Rotate a CA with cert-manager': [clientSide],
@@ -122,7 +116,6 @@ export const exampleTests: Readonly<Record<string, Readonly<Record<string, reado
   },
   'docs/undelete.md': {
     'Undo a delete': [undelete, undelete],
-    Credentials: [clientSide],
     'Use a backup': [clientSide],
   },
   'docs/troubleshooting.md': {
@@ -142,12 +135,7 @@ export const exampleTests: Readonly<Record<string, Readonly<Record<string, reado
     'Volume filling up': [containers],
     'Certificate expires': [composeWithTls],
     'Backup old': [backupJob],
-    'Exit code 78': [containers],
-    'Pod pending': [clientSide],
     'Clients cannot connect': [containers],
-    'Slow startup': [containers],
-    'Slow first start': [containers],
-    'One server behind': [containers],
   },
 };
 

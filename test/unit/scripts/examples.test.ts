@@ -6,7 +6,7 @@ import { existsSync, globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { readBlocks } from '../../support/documents/blocks.ts';
+import { readBlocks, readLiteralBlocks } from '../../support/documents/blocks.ts';
 import { exampleTests, readShellBlocks } from '../../support/documents/examples.ts';
 
 const root = fileURLToPath(new URL('../../..', import.meta.url));
@@ -28,6 +28,16 @@ describe.each(pages)('%s', (page) => {
     // Matches a line that starts with a prompt or a known command, unless it belongs to a diagram.
     const commands = /^(?:\$ |(?:docker|helm|kubectl|np[mx]|zk-[a-z-]+) )(?!.*─)/m;
     expect(otherBlocks.map(({ code }) => code).filter((code) => commands.test(code))).toEqual([]);
+  });
+
+  it('names pods, PVCs and the StatefulSet with $ZK and $PVC, so that commands work for any release', () => {
+    // A block that applies the manifests has created the name zk itself.
+    const lines = readLiteralBlocks(page)
+      .filter(({ code }) => !code.includes('create namespace zookeeper\nkubectl apply -k'))
+      .flatMap(({ code }) => code.split('\n'))
+      .filter((line) => /kubectl |for pod in /.test(line));
+    const fixedName = /\bzk-\d\b|(?:statefulset|job|networkpolicy|--host)[/ ]zk\b/;
+    expect(lines.filter((line) => fixedName.test(line.replace(/ #.*/, '')))).toEqual([]);
   });
 });
 
