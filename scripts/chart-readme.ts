@@ -47,6 +47,7 @@ const sections: Readonly<Record<string, readonly string[]>> = {
     'probeInitialDelaySeconds',
     'probeTimeoutSeconds',
     'updateStrategy',
+    'minReadySeconds',
     'rolloutCheck',
     'terminationGracePeriodSeconds',
     'minAvailable',

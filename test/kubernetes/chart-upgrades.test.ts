@@ -22,8 +22,8 @@ const backup = { enabled: true, claimName: 'backups' };
 const statefulSetWith = async (values: object) => findManifest(await render(values), 'StatefulSet');
 
 describe.each(readdirSync(released))('the complete values of release %s', (file) => {
-  // Earlier releases had these defaults, which have changed since.
-  const earlierDefaults = { initTicks: 10 };
+  // Some releases had a fixed default for this value.
+  const earlierDefaults = { initTicks: readYaml(join(released, file)).initTicks };
 
   it.each([
     {},

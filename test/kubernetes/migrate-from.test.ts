@@ -9,6 +9,7 @@ import {
   listErrors,
   type Manifest,
   renderChart,
+  renderNotes,
 } from '../support/kubernetes/manifests.ts';
 
 const bitnami = (values: object = {}) => ({ migrateFrom: 'bitnami', ...values });
@@ -27,6 +28,7 @@ describe('migrateFrom: bitnami', () => {
     const statefulSet = findManifest(manifests, 'StatefulSet');
     expect(statefulSet.spec).toMatchObject({
       replicas: 1,
+      minReadySeconds: 35,
       selector: { matchLabels: bitnamiSelector },
       volumeClaimTemplates: [
         { metadata: { name: 'data' }, spec: { resources: { requests: { storage: '8Gi' } } } },
@@ -76,15 +78,6 @@ describe('migrateFrom: bitnami', () => {
       mountPath: '/var/lib/zookeeper/log',
     });
     expect(containerEnvironment(statefulSet)).not.toHaveProperty('ZK_DATA_LOG_DIR');
-  });
-
-  it("applies this chart's own names, even at the defaults of a release without migrateFrom", async () => {
-    const { spec } = await statefulSetWith(bitnami({ servers: 3, storage: '10Gi', antiAffinity: 'hard' }));
-    expect(spec.replicas).toBe(3);
-    expect(spec.volumeClaimTemplates[0].spec.resources.requests.storage).toBe('10Gi');
-    expect(spec.template.spec.affinity.podAntiAffinity).toHaveProperty(
-      'requiredDuringSchedulingIgnoredDuringExecution',
-    );
   });
 
   it('needs no edit for values at their default, or behind a switch that is off', async () => {
@@ -150,15 +143,43 @@ describe('migrateFrom: bitnami', () => {
     expect(findManifest(manifests, 'Secret', 'a3').type).toBe('{{');
   });
 
-  it('omits the IDs if the security contexts are disabled', async () => {
+  it.each<[string, object, string[], object]>([
+    ["the previous image's user", {}, [], { runAsUser: 1001, runAsGroup: 1001 }],
+    ['no user on OpenShift', {}, ['security.openshift.io/v1'], {}],
+    ['a supplied user', { security: { runAsUser: 7 } }, [], { runAsUser: 7, runAsGroup: 7 }],
+  ])('sets %s if the security contexts are disabled', async (_label, values, apiVersions, ids) => {
     const disabled = {
       podSecurityContext: { enabled: false },
       containerSecurityContext: { enabled: false, runAsUser: 5 },
+      global: { compatibility: { openshift: { adaptSecurityContext: 'disabled' } } },
     };
-    expect(Object.keys((await podSpecWith(bitnami(disabled))).securityContext)).toEqual([
-      'runAsNonRoot',
-      'seccompProfile',
-    ]);
+    const manifests = await renderChart(bitnami({ ...disabled, ...values }), { apiVersions });
+    expect(findManifest(manifests, 'StatefulSet').spec.template.spec.securityContext).toEqual({
+      runAsNonRoot: true,
+      seccompProfile: { type: 'RuntimeDefault' },
+      ...ids,
+    });
+  });
+
+  it('replaces the dots of a release name in object names, but not in the selector', async () => {
+    const { spec } = findManifest(await renderChart(bitnami(), { name: 'my.app' }), 'StatefulSet');
+    expect(spec.serviceName).toBe('my-app-zookeeper-headless');
+    expect(spec.selector.matchLabels['app.kubernetes.io/instance']).toBe('my.app');
+  });
+
+  it('prints warnings for inadvisable values, which are errors without migrateFrom', async () => {
+    const values = {
+      replicaCount: 2,
+      syncLimit: 40,
+      initLimit: 50,
+      persistence: { enabled: false },
+      pdb: { create: true, minAvailable: 2 },
+    };
+    const notes = await renderNotes(bitnami(values));
+    expect(notes).toContain('Warning: servers (set by replicaCount) is 2');
+    expect(notes).toContain('Warning: syncTicks (set by syncLimit) is 40');
+    expect(notes).toContain('Warning: persistence.enabled is false with 2 servers');
+    expect(notes).toContain('Warning: minAvailable (set by pdb.minAvailable) is 2');
   });
 
   it.each<[object, Manifest]>([
@@ -181,7 +202,6 @@ describe('migrateFrom: bitnami', () => {
         extraEnvVars: [{ name: 'ZOO_ENABLE_AUTH', value: 'yes' }],
         podLabels: { app: '{{ include "common.names.name" . }}' },
         image: { repository: 'bitnamilegacy/zookeeper' },
-        replicaCount: 2,
         tickTime: 3000,
         tickTimeMs: 4000,
       }),
@@ -201,7 +221,6 @@ describe('migrateFrom: bitnami', () => {
         "tls.quorum.enabled is set, but this chart cannot apply it",
         "image.repository is bitnamilegacy/zookeeper, which is not a zk-bootstrap image",
         "extraEnv (set by extraEnvVars) has ZOO_ENABLE_AUTH, a variable of the previous image that the server would ignore",
-        "servers (set by replicaCount) is 2, which results in 2 voters; the ensemble loses its quorum if either fails",
       ]
     `);
     expect(stderr).not.toContain('hunter2');

@@ -35,6 +35,7 @@ const onDelete = { updateStrategy: { type: 'OnDelete' } };
 const partition = (ordinal: number) => ({ updateStrategy: { rollingUpdate: { partition: ordinal } } });
 const staticWith = (servers: number) => ({ membership: 'static', servers });
 const dynamicWith = (servers: number) => ({ membership: 'dynamic', bootstrapServers: 3, servers });
+const pair = { migrateFrom: 'incubator', servers: 2 };
 const withObserver = { servers: 4, observers: 1 };
 
 const account = temporaryDirectory();
@@ -138,6 +139,7 @@ it.each<[string, State, object]>([
   ['the end of diagnosticMode', { values: { diagnosticMode: true }, podValues: {}, unready: [0] }, {}],
   ['a partition above every ready pod', { unready: [0] }, { ...changed, ...partition(3) }],
   ['a single server', { values: { servers: 1 } }, { servers: 1, ...changed }],
+  ['a takeover that has two servers', { values: pair }, { ...pair, ...changed }],
   ['an ensemble without a quorum', { unready: [0, 1] }, changed],
   ['a scale-up while a server is not ready', { unready: [0], values: dynamicWith(3) }, dynamicWith(5)],
   ['a scale-down that keeps a quorum', { values: dynamicWith(5), unready: [0] }, dynamicWith(3)],

@@ -1,5 +1,6 @@
 # yaml-language-server: $schema=files/values.schema.json
 # Default values. Names shared with the incubator ZooKeeper chart keep their meaning.
+# If migrateFrom changes a default, the value is null here, or "default" where null means none. README.md lists them all.
 
 # Take over a release of another chart: use its PVCs, selector, defaults and value names. Keep it set afterwards. One of
 # bitnami, incubator. See docs/migrating.md for the defaults that it changes.
@@ -38,19 +39,20 @@ image:
   # Image pull policy. One of Always, IfNotPresent, Never.
   pullPolicy: IfNotPresent
 # Overrides image.pullPolicy. One of Always, IfNotPresent, Never.
-imagePullPolicy: ""
+imagePullPolicy: null
 # Image pull Secrets.
 imagePullSecrets: []
 
 # JVM heap, such as 512m, 2G or 50%. Defaults to 60% of the memory limit.
 heap: ""
-# Container requests and limits. Avoid a CPU limit: a throttled server misses heartbeats.
+# Container requests and limits. Avoid a CPU limit: a throttled server misses heartbeats. Defaults to half a core and
+# 2Gi of memory, as both the request and the limit.
 resources:
   requests:
-    cpu: 500m
-    memory: 2Gi
+    cpu: default
+    memory: default
   limits:
-    memory: 2Gi
+    memory: default
 
 # Size of each server's PVC. Defaults to 10Gi. To change it later, see docs/kubernetes.md.
 storage: null
@@ -59,7 +61,7 @@ storageClass: ""
 # PVC access mode. ReadWriteOncePod prevents a second mount after a forced pod deletion.
 storageAccessMode: ReadWriteOnce
 # Subdirectory of the volume to mount. Use data for volumes from the incubator chart 0.6 or later.
-storageSubPath: ""
+storageSubPath: null
 # PVC labels; immutable after installation.
 storageLabels: {}
 # PVC annotations; immutable after installation.
@@ -74,15 +76,15 @@ persistence:
   useGlobalStorageClass: true
   # Install even though an earlier release's PVCs would stay unused.
   ignoreExistingClaims: false
-  # PVC name prefix.
-  claimName: datadir
-  # Volume mount path; must contain the data directory.
-  mountPath: /var/lib/zookeeper
+  # PVC name prefix. Defaults to datadir.
+  claimName: null
+  # Volume mount path; must contain the data directory. Defaults to /var/lib/zookeeper.
+  mountPath: null
   logs:
     # Store transaction logs on a separate volume.
     enabled: false
-    # Log PVC name prefix.
-    claimName: datalogdir
+    # Log PVC name prefix. Defaults to datalogdir.
+    claimName: null
     # Log volume mount path; must contain settings.ZK_DATA_LOG_DIR.
     mountPath: /var/lib/zookeeper/log
     # Size of each log PVC. Defaults to 10Gi.
@@ -128,8 +130,8 @@ probeTimeoutSeconds: 5
 # Place servers on different nodes: required (hard) or preferred (soft). One of hard, soft, none. Defaults to hard.
 antiAffinity: null
 # Spread servers across zones: required (hard) or preferred (soft). hard needs three zones and WaitForFirstConsumer
-# volume binding. One of hard, soft, none.
-zoneSpread: soft
+# volume binding. One of hard, soft, none. Defaults to soft.
+zoneSpread: null
 # Additional spread constraints; labelSelector defaults to the server pods.
 topologySpreadConstraints: []
 # Pod node selector.
@@ -144,6 +146,9 @@ priorityClassName: ""
 updateStrategy:
   # StatefulSet update strategy. One of RollingUpdate, OnDelete.
   type: RollingUpdate
+# Time that a rolling update waits after each pod becomes ready. Defaults to 0, or to 35 with migrateFrom, because the
+# previous image caches a replaced pod's address for 30 seconds.
+minReadySeconds: null
 rolloutCheck:
   # Reject an upgrade or rollback that would take down a serving quorum. The hook needs a temporary Role and access to
   # the API server.
@@ -162,10 +167,10 @@ security:
   # If false, start as root, chown the volume and drop privileges. For volumes that ignore fsGroup, such as hostPath
   # and NFS.
   enabled: true
-  # Server UID; null lets the cluster assign one.
-  runAsUser: 1000
-  # Volume GID; null lets the cluster assign one.
-  fsGroup: 1000
+  # Server UID; null lets the cluster assign one. Defaults to 1000.
+  runAsUser: default
+  # Volume GID; null lets the cluster assign one. Defaults to 1000.
+  fsGroup: default
 
 serviceAccount:
   # Create a ServiceAccount. Implied unless membership is static or a name is set. Defaults to false.
@@ -183,15 +188,11 @@ networkPolicy:
   # Admit every source on the client and metrics ports, regardless of clients and metrics. Off by default, except with
   # migrateFrom.
   allowExternal: null
-  # NetworkPolicy peers allowed on the client port. Empty allows only the servers.
-  clients:
-    - podSelector: {}
-    - namespaceSelector:
-        matchLabels:
-          zookeeper-clients: allowed
-  # NetworkPolicy peers allowed on the metrics port. Empty allows none.
-  metrics:
-    - namespaceSelector: {}
+  # NetworkPolicy peers allowed on the client port. Empty allows only the servers. Defaults to this namespace, and
+  # namespaces labeled zookeeper-clients: allowed.
+  clients: default
+  # NetworkPolicy peers allowed on the metrics port. Empty allows none. Defaults to every namespace.
+  metrics: default
   # Additional ingress rules.
   extraIngress: []
 

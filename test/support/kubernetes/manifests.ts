@@ -1,5 +1,5 @@
 // Renders the kustomize manifests and the Helm chart, and looks up objects in the output.
-import { cpSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, globSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
@@ -67,8 +67,36 @@ export function listErrors(stderr: string): readonly string[] {
   return stderr.match(/(?<=^zk-bootstrap: error: ).*/gm) ?? [];
 }
 
+/** What `lookup` returns for each kind of object. A kind that is not listed is not found. */
+type Lookups = Readonly<Record<string, Manifest>>;
+
+interface CopyOptions {
+  readonly lookups?: Lookups;
+  /** A values.yaml that replaces the chart's, as `--reuse-values` does. */
+  readonly reusedValues?: string;
+}
+
+/** Copies the chart into a directory, and replaces each `lookup` call with its result. */
+function copyChart(directory: string, { lookups = {}, reusedValues }: CopyOptions): string {
+  const copy = join(directory, 'chart');
+  cpSync(chart, copy, { recursive: true });
+  if (reusedValues) cpSync(reusedValues, join(copy, 'values.yaml'));
+  // `omit` consumes the namespace and name arguments, and leaves the object unchanged.
+  const stub = (_call: string, kind: string) =>
+    `omit (fromJson ${JSON.stringify(JSON.stringify(lookups[kind] ?? {}))})`;
+  for (const file of globSync(`${copy}/templates/**/*.*`))
+    writeFileSync(file, readFileSync(file, 'utf8').replaceAll(/lookup "[\w./]+" "(\w+)"/g, stub));
+  return copy;
+}
+
+/** Runs `helm template` as if Helm had cluster access, or reused an earlier chart's values. */
+export async function helmTemplateWith(values: object, options: CopyOptions): Promise<HelmResult> {
+  using directory = temporaryDirectory();
+  return await helmTemplate(values, { directory: copyChart(directory.path, options) });
+}
+
 /**
- * Renders the chart as if the cluster had a StatefulSet and PVCs. Files replace the chart's `lookup` calls.
+ * Renders the chart as if the cluster had a StatefulSet and PVCs.
  * @param running the StatefulSet, or {} if there is none
  */
 export async function helmUpgrade(
@@ -76,25 +104,8 @@ export async function helmUpgrade(
   running: Manifest,
   claims: readonly Manifest[] = [],
 ): Promise<HelmResult> {
-  using directory = temporaryDirectory();
-  const copy = join(directory.path, 'chart');
-  cpSync(chart, copy, { recursive: true });
-  const replaceLookup = (template: string, lookup: string, result: object) => {
-    const file = join(copy, 'templates', template);
-    const text = readFileSync(file, 'utf8');
-    if (!text.includes(lookup)) throw new Error(`expected ${lookup} in ${template}`);
-    writeFileSync(join(copy, `${template}.yaml`), stringify(result));
-    writeFileSync(file, text.replace(lookup, `.Files.Get "${template}.yaml" | fromYaml`));
-  };
-  replaceLookup(
-    '_membership.tpl',
-    'lookup "apps/v1" "StatefulSet" .Release.Namespace (include "zk.fullname" .)',
-    running,
-  );
-  replaceLookup('_existing-release.tpl', 'lookup "v1" "PersistentVolumeClaim" .Release.Namespace ""', {
-    items: claims,
-  });
-  return await helmTemplate(values, { directory: copy });
+  const lookups = { StatefulSet: running, PersistentVolumeClaim: { items: claims } };
+  return await helmTemplateWith(values, { lookups });
 }
 
 /** Parses every object, including the temporary ones that the rollout check's Jobs use. */
@@ -125,10 +136,9 @@ export function containerEnvironment(statefulSet: Manifest): Record<string, stri
 }
 
 /** Renders NOTES.txt. `helm template` omits the notes, so a copy of the chart wraps them in a manifest. */
-export async function renderNotes(values: object): Promise<string> {
+export async function renderNotes(values: object, options: CopyOptions = {}): Promise<string> {
   using directory = temporaryDirectory();
-  const copy = join(directory.path, 'chart');
-  cpSync(chart, copy, { recursive: true });
+  const copy = copyChart(directory.path, options);
   const notes = readFileSync(`${copy}/templates/NOTES.txt`, 'utf8');
   rmSync(`${copy}/templates/NOTES.txt`);
   writeFileSync(`${copy}/templates/_notes.tpl`, `{{ define "notes" }}${notes}{{ end }}`);

@@ -18,18 +18,16 @@ image:
   tag: ""
   digest: ""
   pullPolicy: IfNotPresent
-imagePullPolicy: ""
 imagePullSecrets: []
 heap: ""
 resources:
   requests:
-    cpu: 500m
-    memory: 2Gi
+    cpu: default
+    memory: default
   limits:
-    memory: 2Gi
+    memory: default
 storageClass: ""
 storageAccessMode: ReadWriteOnce
-storageSubPath: ""
 storageLabels: {}
 storageAnnotations: {}
 persistence:
@@ -37,11 +35,8 @@ persistence:
   acceptDataLoss: false
   useGlobalStorageClass: true
   ignoreExistingClaims: false
-  claimName: datadir
-  mountPath: /var/lib/zookeeper
   logs:
     enabled: false
-    claimName: datalogdir
     mountPath: /var/lib/zookeeper/log
     storageClass: ""
 clientPort: 2181
@@ -56,7 +51,6 @@ strict: false
 startupSeconds: 300
 probeInitialDelaySeconds: 0
 probeTimeoutSeconds: 5
-zoneSpread: soft
 topologySpreadConstraints: []
 nodeSelector: {}
 tolerations: []
@@ -70,21 +64,16 @@ podDisruptionBudget:
   enabled: true
 security:
   enabled: true
-  runAsUser: 1000
-  fsGroup: 1000
+  runAsUser: default
+  fsGroup: default
 serviceAccount:
   name: ""
   annotations: {}
   automountToken: false
 networkPolicy:
   enabled: true
-  clients:
-    - podSelector: {}
-    - namespaceSelector:
-        matchLabels:
-          zookeeper-clients: allowed
-  metrics:
-    - namespaceSelector: {}
+  clients: default
+  metrics: default
   extraIngress: []
 service:
   type: ClusterIP

@@ -4,7 +4,7 @@ Each template reads them from .resolved.derived, changes .Values and returns any
 {{- define "zk.bitnami" -}}
 {{- include "zk.bitnami.image" . -}}
 {{- include "zk.bitnami.volumes" . -}}
-{{- include "zk.bitnami.resources" . -}}
+{{- include "zk.bitnami.user" . -}}
 {{- include "zk.bitnami.heap" . -}}
 {{- include "zk.bitnami.commands" . -}}
 {{- include "zk.bitnami.scheduling" . -}}
@@ -30,7 +30,7 @@ Each template reads them from .resolved.derived, changes .Values and returns any
 {{- include "zk.addMissing" (list .Values.settings (dict "ZK_DATA_LOG_DIR" "/var/lib/zookeeper/data")) -}}
 {{- end -}}
 {{- /* In Bitnami's chart, the global storage class takes precedence. */ -}}
-{{- if and .Values.global.storageClass $persistence.useGlobalStorageClass }}{{ $_ := set .Values "storageClass" "" }}{{ end -}}
+{{- if and .Values.global.storageClass $persistence.useGlobalStorageClass (hasKey .resolved.sources "storageClass") }}{{ $_ := set .Values "storageClass" "" }}{{ end -}}
 {{- range .Values.extraVolumeMounts -}}
 {{- if regexMatch "^(/bitnami/zookeeper|/opt/bitnami/zookeeper/(conf|lib))(/|$)" (toString .mountPath) -}}
 {{- template "zk.problem" (list (printf "extraVolumeMounts has %s, a path that only Bitnami's image reads" .mountPath) "mount it elsewhere and refer to it in settings; the data volume is at /var/lib/zookeeper") -}}
@@ -38,28 +38,23 @@ Each template reads them from .resolved.derived, changes .Values and returns any
 {{- end -}}
 {{- end -}}
 
-{{/* resourcesPreset applies unless resources is set. */}}
-{{- define "zk.bitnami.resources" -}}
-{{- if or (not .Values.resources) (include "zk.isDefault" (list . "resources")) -}}
-{{- $presets := (include "zk.translationTable" . | fromYaml).resourcesPresets -}}
-{{- $_ := set .Values "resources" (get $presets (default "micro" .resolved.derived.resourcesPreset)) -}}
+{{/* Without a security context, Bitnami's pods run as the image's user, 1001, unless OpenShift assigns one. This image
+starts as root, which runAsNonRoot forbids, so everywhere else the pod must name that user. */}}
+{{- define "zk.bitnami.user" -}}
+{{- $isOff := dict -}}
+{{- range $path, $value := .resolved.derived }}{{ $_ := set $isOff $path (not $value) }}{{ end -}}
+{{- if and (or (get $isOff "containerSecurityContext.enabled") (get $isOff "securityContext.enabled")) (include "zk.isOpenShift" .) (include "zk.isDefault" (list . "security.runAsUser")) -}}
+{{- $_ := unset .Values.security "runAsUser" -}}
+{{- end -}}
+{{- if and (get $isOff "securityContext.enabled") (include "zk.isDefault" (list . "security.fsGroup")) -}}
+{{- $_ := unset .Values.security "fsGroup" -}}
 {{- end -}}
 {{- end -}}
 
-{{/* Bitnami's default heap exceeds its default memory limit. If the default does not fit, the heap follows the limit.
-As in Bitnami's image, -Xmx in jvmFlags takes precedence. */}}
+{{/* heapSize is in MiB. Its default, which a copy of Bitnami's values.yaml contains, does not conflict with heap. */}}
 {{- define "zk.bitnami.heap" -}}
-{{- $megabytes := default 1024 .resolved.derived.heapSize | int -}}
-{{- $limitBytes := dig "limits" "memory" "" .Values.resources | include "zk.quantityBytes" | int64 -}}
-{{- $fits := or (not $limitBytes) (lt (mul $megabytes 1048576) $limitBytes) -}}
-{{- $isUnusedDefault := and (eq $megabytes 1024) (or .Values.heap (not $fits)) -}}
-{{- $hasHeapFlag := contains "-Xmx" (get .Values.settings "ZK_JVM_FLAGS" | toString) -}}
-{{- if not (or $isUnusedDefault $hasHeapFlag) -}}
-{{- if $fits -}}
-{{- include "zk.assign" (list . "heapSize" "heap" (printf "%dm" $megabytes)) -}}
-{{- else -}}
-{{- template "zk.problem" (list (printf "heapSize is %d MiB, which does not fit in the memory limit of %v" $megabytes .Values.resources.limits.memory) (printf "set resources.limits.memory: %dMi, or remove heapSize" (div (mul $megabytes 3) 2))) -}}
-{{- end -}}
+{{- with .resolved.derived.heapSize -}}
+{{- if ne (int .) 1024 }}{{ include "zk.assign" (list $ "heapSize" "heap" (printf "%dm" (int .))) }}{{ end -}}
 {{- end -}}
 {{- end -}}
 
@@ -76,7 +71,7 @@ As in Bitnami's image, -Xmx in jvmFlags takes precedence. */}}
 {{- $derived := .resolved.derived -}}
 {{- $type := get $derived "nodeAffinityPreset.type" -}}
 {{- if .Values.affinity -}}
-{{- $isPreset := or (hasKey .resolved.sources "antiAffinity") (eq .Values.antiAffinity "soft") -}}
+{{- $isPreset := or (hasKey .resolved.sources "antiAffinity") (include "zk.isDefault" (list . "antiAffinity")) -}}
 {{- if $isPreset }}{{ $_ := set .Values "antiAffinity" "none" }}{{ end -}}
 {{- else if $type -}}
 {{- $expression := dict "key" (get $derived "nodeAffinityPreset.key") "operator" "In" "values" (get $derived "nodeAffinityPreset.values" | toStrings) -}}
@@ -85,7 +80,7 @@ As in Bitnami's image, -Xmx in jvmFlags takes precedence. */}}
 {{- $preferred := dict "preferredDuringSchedulingIgnoredDuringExecution" (list (dict "weight" 1 "preference" $term)) -}}
 {{- $_ := set .Values.affinity "nodeAffinity" (eq $type "hard" | ternary $required $preferred) -}}
 {{- end -}}
-{{- if and .Values.topologySpreadConstraints (eq .Values.zoneSpread "soft") }}{{ $_ := set .Values "zoneSpread" "none" }}{{ end -}}
+{{- if and .Values.topologySpreadConstraints (include "zk.isDefault" (list . "zoneSpread")) }}{{ $_ := set .Values "zoneSpread" "none" }}{{ end -}}
 {{- end -}}
 
 {{/* With allowExternal: false, Bitnami's policy admits labeled client pods and selected namespaces, on both the client

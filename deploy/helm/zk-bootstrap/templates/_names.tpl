@@ -6,13 +6,15 @@
 {{- .Values.nameOverride | default (empty $usesAlias | ternary "zookeeper" .Chart.Name) -}}
 {{- end -}}
 
+{{/* A Service name cannot contain the dots that a release name can. Bitnami's chart replaces them in the same way. */}}
 {{- define "zk.fullname" -}}
+{{- $release := replace "." "-" .Release.Name -}}
 {{- if .Values.fullnameOverride -}}
 {{- .Values.fullnameOverride -}}
-{{- else if contains (include "zk.name" .) .Release.Name -}}
-{{- .Release.Name -}}
+{{- else if contains (include "zk.name" .) $release -}}
+{{- $release -}}
 {{- else -}}
-{{- printf "%s-%s" .Release.Name (include "zk.name" .) -}}
+{{- printf "%s-%s" $release (include "zk.name" .) -}}
 {{- end -}}
 {{- end -}}
 

@@ -4,10 +4,6 @@
 {{- $values := .Values -}}
 {{- $servers := int $values.servers -}}
 
-{{- if and (not $values.persistence.enabled) (gt $servers 1) (not $values.persistence.acceptDataLoss) }}
-{{- template "zk.problem" (list (printf "persistence.enabled is false with %d servers; all data is lost if a majority of the pods is deleted" $servers) "remove it, or for an ensemble whose data may be lost set persistence.acceptDataLoss: true") }}
-{{- end }}
-
 {{- range $name := list "serviceMonitor" "prometheusRule" "dashboard" }}
 {{- if and (get $values.metrics $name).enabled (not $values.metrics.enabled) }}
 {{- template "zk.problem" (list (printf "metrics.%s.enabled needs metrics.enabled; otherwise there is nothing to scrape" $name) "set metrics.enabled: true") }}

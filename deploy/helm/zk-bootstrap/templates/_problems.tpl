@@ -57,12 +57,18 @@ ZK_LOG_DIR: "remove it: a volume is mounted at the default"
 ZK_CONF_DIR: "remove it: a volume is mounted at the default"
 {{- end -}}
 
-{{/* Stops the rendering if there are problems. A translated value is also named as the user wrote it. */}}
-{{- define "zk.failOnProblems" -}}
-{{- with $problems := include "zk.problems" . | trim -}}
-{{- range $ours, $theirs := $.resolved.sources -}}
+{{/* Also names each translated value as the user wrote it; takes (list ROOT PROBLEMS). */}}
+{{- define "zk.nameSources" -}}
+{{- $problems := last . -}}
+{{- range $ours, $theirs := (first .).resolved.sources -}}
 {{- $problems = regexReplaceAll (printf "error: %s([ :])" (regexQuoteMeta $ours)) $problems (printf "error: %s (set by %s)${1}" $ours $theirs) -}}
 {{- end -}}
+{{- $problems -}}
+{{- end -}}
+
+{{/* Stops the rendering if there are problems. */}}
+{{- define "zk.failOnProblems" -}}
+{{- with $problems := include "zk.nameSources" (list . (include "zk.problems" .)) | trim -}}
 {{- if and $.resolved.hasOtherNames (not $.Values.migrateFrom) -}}
 {{- $problems = print $problems "\nnote: if another chart installed this release, set migrateFrom first. Renaming the values is not enough to keep the data; see docs/migrating.md" -}}
 {{- end -}}
@@ -82,6 +88,7 @@ ZK_CONF_DIR: "remove it: a volume is mounted at the default"
 {{- include "zk.ignoredClaimProblems" . -}}
 {{- include "zk.disruptionProblems" . -}}
 {{- include "zk.otherVariableProblems" . -}}
+{{- if not .Values.migrateFrom }}{{ include "zk.inadvisableValues" . }}{{ end -}}
 {{- $values := .Values -}}
 {{- $servers := int $values.servers -}}
 {{- $voters := sub $servers $values.observers | int -}}
@@ -108,10 +115,6 @@ ZK_CONF_DIR: "remove it: a volume is mounted at the default"
 {{- template "zk.problem" (list (printf "observers is %d, which leaves no voter among %d servers" (int $values.observers) $servers) "set observers: 0, or raise servers") }}
 {{- else if and (eq $voters 1) (gt $servers 1) }}
 {{- template "zk.problem" (list (printf "observers is %d, which leaves one voter; a standalone server has no observers" (int $values.observers)) (printf "set observers: 0, or servers: %d" (add 3 $values.observers))) }}
-{{- else if eq $voters 2 }}
-{{- template "zk.problem" (list (printf "servers is %d, which results in 2 voters; the ensemble loses its quorum if either fails" $servers) (printf "set servers: %d or servers: %d" (sub $servers 1) (add $servers 1))) }}
-{{- else if gt $voters 7 }}
-{{- template "zk.problem" (list (printf "servers is %d, which results in %d voters, more than 7; every write waits for %d of them" $servers $voters (add 1 (div $voters 2))) (printf "set observers: %d, which leaves 5 voters" (sub $servers 5))) }}
 {{- end }}
 
 {{- $ports := list (list "clientPort" $values.clientPort) (list "serverPort" $values.serverPort) (list "leaderElectionPort" $values.leaderElectionPort) }}
@@ -148,12 +151,6 @@ ZK_CONF_DIR: "remove it: a volume is mounted at the default"
 {{- end }}
 {{- if not (include "zk.quantityBytes" $values.storage | int64) }}
 {{- template "zk.problem" (list (printf "storage: expected a quantity such as 10Gi, got %q" (toString $values.storage)) "storage: 10Gi") }}
-{{- end }}
-
-{{- if gt (int64 $values.syncTicks) (default 10 $values.initTicks | int64) }}
-{{- template "zk.problem" (list (printf "syncTicks is %d, more than initTicks, %d; both are numbers of ticks, not milliseconds" (int64 $values.syncTicks) (default 10 $values.initTicks | int64)) "use the defaults, initTicks 10 and syncTicks 5") }}
-{{- else if gt (mul $values.syncTicks $values.tickTimeMs) 60000 }}
-{{- template "zk.problem" (list (printf "syncTicks is %d, with tickTimeMs %d more than a minute; a dead follower would stay in the quorum that long" (int64 $values.syncTicks) (int64 $values.tickTimeMs)) "use the defaults, syncTicks 5 and tickTimeMs 2000") }}
 {{- end }}
 
 {{- if and (hasKey $values.affinity "podAntiAffinity") (ne $values.antiAffinity "none") }}

@@ -13,6 +13,9 @@ revision would replace. */}}
 replicas: {{ include "zk.replicas" . }}
 observers: {{ int .Values.observers }}
 checksum: {{ include "zk.templateChecksum" . | quote }}
+{{- if eq (sub .Values.servers .Values.observers) 2 }}
+isPair: true
+{{- end }}
 {{- if eq (include "zk.membership" .) "static" }}
 staticServers: {{ int .Values.servers }}
 {{- end }}

@@ -12,6 +12,8 @@ these sections:
   choices        its name, and for each of its values, the values to set in this chart
   zooCfg         values that become the zoo.cfg entry of the same name
   defaults       the defaults of this chart's values under migrateFrom
+  requests       the resource requests if neither the values nor a running StatefulSet have any
+  heap           its default heap size
   exported       its names that parent charts read, and the values to publish under them
 
 Each step removes the values that it handles. Validation rejects the rest, so no value is silently ignored. */}}
@@ -31,7 +33,6 @@ Each step removes the values that it handles. Validation rejects the rest, so no
 {{- include "zk.renameValues" $ -}}
 {{- include "zk.translateChoices" $ -}}
 {{- include "zk.translateZooCfg" $ -}}
-{{- include "zk.applyOtherDefaults" $ -}}
 {{- end -}}
 {{- end -}}
 
@@ -40,8 +41,8 @@ Each step removes the values that it handles. Validation rejects the rest, so no
 {{- $root := first . -}}
 {{- $supplied := last . -}}
 {{- with index . 1 -}}
-{{- include "zk.removeDefaultMemoryLimit" $root -}}
 {{- with .derive }}{{ include . $root }}{{ end -}}
+{{- include "zk.keepPreviousHeap" (list $root .) -}}
 {{- include "zk.admitAllClientsByDefault" $root -}}
 {{- /* Helm renders a subchart before its parent, which then finds these values among the ones it supplied. */ -}}
 {{- range $theirs, $ours := .exported -}}
@@ -182,18 +183,11 @@ chart may read one of them, and this chart would apply the other. */}}
 {{- end -}}
 {{- end -}}
 
-{{/* The other charts have no default memory limit for supplied resources. A request above this chart's default limit
-shows that Helm merged that limit in. */}}
-{{- define "zk.removeDefaultMemoryLimit" -}}
-{{- if and (include "zk.requestExceedsLimit" (list .Values.resources "memory")) (include "zk.isDefault" (list . "resources.limits.memory")) -}}
-{{- include "zk.removeAt" (list .Values.resources "limits.memory") -}}
-{{- end -}}
-{{- end -}}
-
 {{/* The other charts admit clients from everywhere. Keep that, unless the values say who the clients are. */}}
 {{- define "zk.admitAllClientsByDefault" -}}
 {{- if and (kindIs "invalid" .Values.networkPolicy.allowExternal) (include "zk.isDefault" (list . "networkPolicy.clients")) -}}
 {{- $_ := set .Values.networkPolicy "allowExternal" true -}}
+{{- $_ := set .resolved "restrictsMetrics" (and (hasKey .Values.networkPolicy "metrics") (not (include "zk.isDefault" (list . "networkPolicy.metrics")))) -}}
 {{- end -}}
 {{- end -}}
 

@@ -25,12 +25,13 @@ spec:
         - port: {{ int .port }}
         {{- end }}
         {{- end }}
+    {{- $restrictsMetrics := or (not .Values.networkPolicy.allowExternal) .resolved.restrictsMetrics }}
     {{- if .Values.networkPolicy.allowExternal }}
     - ports: # any source
         {{- range include "zk.clientPorts" . | fromYamlArray }}
         - port: {{ .port }}
         {{- end }}
-        {{- if .Values.metrics.enabled }}
+        {{- if and .Values.metrics.enabled (not $restrictsMetrics) }}
         - port: {{ int .Values.metrics.port }}
         {{- end }}
     {{- else }}
@@ -46,13 +47,13 @@ spec:
         - port: {{ .port }}
         {{- end }}
     {{- end }}
-    {{- if .Values.metrics.enabled }}
+    {{- end }}
+    {{- if and .Values.metrics.enabled $restrictsMetrics }}
     {{- with .Values.networkPolicy.metrics }}
     - from: # Prometheus
         {{- toYaml . | nindent 8 }}
       ports:
         - port: {{ int $.Values.metrics.port }}
-    {{- end }}
     {{- end }}
     {{- end }}
     {{- with .Values.networkPolicy.extraIngress }}

@@ -16,6 +16,9 @@ spec:
   serviceName: {{ include "zk.headless" . }} # gives the pods the names under which the servers find each other
   replicas: {{ include "zk.replicas" . }}
   podManagementPolicy: Parallel # no server is ready before a majority runs, so none may wait for another's readiness
+  {{- with .Values.minReadySeconds }}
+  minReadySeconds: {{ int . }}
+  {{- end }}
   updateStrategy:
     {{- if .Values.diagnosticMode }}
     type: OnDelete # a pod sleeps when you delete it; the others keep serving

@@ -14,6 +14,7 @@ defaults:
   persistence.logs.storage: 8Gi
   snapRetain: 10
   antiAffinity: soft
+  minReadySeconds: 35
   security.runAsUser: 1001
   security.fsGroup: 1001
   serviceAccount.create: true
@@ -23,6 +24,9 @@ defaults:
   metrics.service.port: 9141
   settings.ZK_MAX_SESSION_TIMEOUT: 40000
   global.compatibility.openshift.adaptSecurityContext: auto
+
+requests: { cpu: 250m, memory: 256Mi }
+heap: 1024m
 
 renamed:
   # The ensemble
@@ -96,10 +100,6 @@ choices:
     "true": { security.enabled: false }
   podSecurityContext.enabled:
     "false": { security.fsGroup: null }
-  containerSecurityContext.enabled:
-    "false": { security.runAsUser: null }
-  securityContext.enabled:
-    "false": { security.runAsUser: null, security.fsGroup: null }
 
 zooCfg: [preAllocSize, snapCount]
 
@@ -110,6 +110,8 @@ derived:
   dataLogDir: { type: string }
   heapSize: { type: [integer, string], minimum: 1, pattern: "^[0-9]+$", examples: [1024] }
   resourcesPreset: { enum: [none, nano, micro, small, medium, large, xlarge, 2xlarge] }
+  containerSecurityContext.enabled: { type: boolean }
+  securityContext.enabled: { type: boolean }
   fourlwCommandsWhitelist: { type: string }
   nodeAffinityPreset.type: { enum: ["", soft, hard] }
   nodeAffinityPreset.key: { type: string }

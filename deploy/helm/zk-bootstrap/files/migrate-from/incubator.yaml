@@ -12,7 +12,11 @@ defaults:
   settings.ZK_DATA_LOG_DIR: /var/lib/zookeeper/data/log
   syncTicks: 10
   antiAffinity: none
+  minReadySeconds: 35
   service.port: 2181
+
+requests: { cpu: 500m, memory: 2Gi }
+heap: 2G
 
 renamed:
   replicaCount: servers

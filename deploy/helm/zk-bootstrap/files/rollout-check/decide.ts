@@ -5,6 +5,8 @@ export interface Revision {
   readonly replicas: number;
   /** The number of servers that do not vote. They have the highest ordinals. */
   readonly observers: number;
+  /** The values ask for two voters, which only a takeover allows. */
+  readonly isPair?: boolean;
   /** The length of a static member list. It is absent with dynamic membership. */
   readonly staticServers?: number | undefined;
   /** Identifies the pod template. It is absent in StatefulSets that an earlier or different chart created. */
@@ -39,11 +41,11 @@ export function findHazard(current: Revision, target: Revision, pods: readonly P
   if (staticShrink) return staticShrink;
   if (!stopsPods(current, target)) return undefined;
 
-  // A single server cannot restart without downtime. An ensemble without a quorum has none to lose, and the change may
-  // be its repair.
+  // Neither a single server nor an intended pair can restart without downtime. An ensemble without a quorum has none to
+  // lose, and the change may be its repair.
   const currentVoters = countVoters(current);
-  if (currentVoters <= 1 || !hasQuorum(currentVoters, findUnready(currentVoters, pods).length))
-    return undefined;
+  if (currentVoters <= (target.isPair ? 2 : 1)) return undefined;
+  if (!hasQuorum(currentVoters, findUnready(currentVoters, pods).length)) return undefined;
 
   // Removed pods stop first. Added pods are not counted, because a pod can be ready before it votes.
   const voters = Math.min(currentVoters, countVoters(target));
