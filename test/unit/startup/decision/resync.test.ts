@@ -64,6 +64,27 @@ describe('decideResync', () => {
       'electing',
     ],
     [
+      'rejects a resync if no serving peer is the leader',
+      {},
+      [follower(originalIdentity), follower(originalIdentity)],
+      {},
+      'electing',
+    ],
+    [
+      'allows a resync if one of the hosts is known',
+      { hosts: ['zk-1'] },
+      [leader(originalIdentity), follower(originalIdentity)],
+      {},
+      'resync',
+    ],
+    [
+      'allows a resync if the leader has exactly the last write of this volume',
+      { lastWrite: writeAt(0x300000000n) },
+      [leader(originalIdentity), follower(originalIdentity)],
+      {},
+      'resync',
+    ],
+    [
       'rejects a resync if the leader is behind this volume',
       { lastWrite: writeAt(0x400000001n) },
       [leader(originalIdentity), follower(originalIdentity)],

@@ -1,0 +1,51 @@
+// Tests which peers count toward the quorum that a member with data waits for.
+
+import { describe } from 'vitest';
+import { waitForOwnQuorum } from '../../../../src/startup/decision/own-quorum.ts';
+import type { PeerState } from '../../../../src/startup/decision/peer-state.ts';
+import {
+  absent,
+  fiveVoters,
+  fourVoters,
+  intactMember,
+  list,
+  standalone,
+  unrelatedIdentity,
+  waitingWithData,
+} from '../../../support/process/peer-states.ts';
+import { testRule, waitsForIds } from '../../../support/process/rule-cases.ts';
+
+const member = (overrides: object = {}) => waitingWithData({ ...intactMember, ...overrides });
+const onHold: PeerState = { kind: 'absent', reason: 'is on hold', cause: 'on-hold' };
+
+describe('waitForOwnQuorum', () => {
+  testRule(waitForOwnQuorum, intactMember, [
+    ['counts a waiting member of its ensemble', {}, [member(), absent], undefined],
+    ['does not count a superseded volume', {}, [member({ supersededByPeer: 3 }), absent], waitsForIds(2, 3)],
+    [
+      'does not count a volume of another ensemble',
+      {},
+      [member({ identity: unrelatedIdentity }), absent],
+      waitsForIds(2, 3),
+    ],
+    ['does not count a standalone server', {}, [standalone, absent], waitsForIds(2, 3)],
+    [
+      'accepts a quorum of the list of an interrupted reconfiguration',
+      { lastServedList: fiveVoters, pendingList: list(1, 2) },
+      [member(), absent],
+      undefined,
+    ],
+    [
+      'waits if neither list has a quorum',
+      { lastServedList: fiveVoters, pendingList: fourVoters },
+      [member(), absent],
+      waitsForIds(3),
+    ],
+    [
+      'refers to the log of a peer that is on hold',
+      {},
+      [onHold, absent],
+      { waitingFor: [{ cause: 'on-hold' }, { cause: 'too-few-members' }] },
+    ],
+  ]);
+});
