@@ -63,10 +63,11 @@ const sections: Readonly<Record<string, readonly string[]>> = {
     'affinity',
     'priorityClassName',
   ],
-  Access: ['security', 'serviceAccount', 'networkPolicy', 'service', 'istio'],
+  Access: ['security', 'rbac', 'serviceAccount', 'networkPolicy', 'service', 'istio'],
   'TLS and authentication': ['tls', 'auth'],
   Monitoring: ['metrics'],
   Backups: ['backup', 'restore'],
+  Jobs: ['jobs'],
   'Names, labels, additions': [
     'nameOverride',
     'fullnameOverride',

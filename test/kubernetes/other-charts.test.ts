@@ -39,7 +39,7 @@ const charts = {
   'the incubator': `replicaCount podDisruptionBudget terminationGracePeriodSeconds updateStrategy image(repository tag
     pullPolicy) service(type annotations ports) headless ports resources priorityClassName nodeSelector tolerations affinity
     podAnnotations podLabels securityContext command secrets persistence(enabled storageClass accessMode size) exporters
-    schedulerName env jobs`,
+    schedulerName env jobs(chroots)`,
   "HelmForge's": `replicaCount allowEvenReplicas nameOverride fullnameOverride namespaceOverride clusterDomain commonLabels
     image(repository tag pullPolicy) imagePullSecrets zookeeper auth(client) tls(client(enabled port existingSecret
     keystoreKey truststoreKey keystorePassword truststorePassword existingPasswordsSecret))

@@ -7,7 +7,12 @@ import { fileURLToPath } from 'node:url';
 import { createTwoFilesPatch, FILE_HEADERS_ONLY } from 'diff';
 import { execa } from 'execa';
 import { beforeAll, describe, expect, it } from 'vitest';
-import { helm, installHelm3, installValidator, validator } from '../support/kubernetes/kubernetes-tools.ts';
+import {
+  helm,
+  installOldestHelm,
+  installValidator,
+  validator,
+} from '../support/kubernetes/kubernetes-tools.ts';
 import {
   chart,
   containerEnvironment,
@@ -68,10 +73,10 @@ describe('the golden files', () => {
     await expect(await buildGolden(name)).toMatchFileSnapshot(join(goldenDirectory, goldenFileName(name)));
   });
 
-  it('match the output of Helm 3', async () => {
-    const helm3 = await installHelm3();
+  it('match the output of the oldest supported Helm', async () => {
+    const oldestHelm = await installOldestHelm();
     for (const { name, render } of renderings.filter(({ name }) => name.startsWith('chart-')))
-      expect(await render(helm3), name).toBe(await renderOnce(name));
+      expect(await render(oldestHelm), name).toBe(await renderOnce(name));
   }, 1_200_000);
 
   it('include no file without a rendering', () => {

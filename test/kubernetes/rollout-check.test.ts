@@ -248,6 +248,11 @@ it("prints repair steps with the parent chart's value names", async () => {
   expect(stderr).toContain('kubectl -n default delete pod myzk-zookeeper-0');
 });
 
+it('names the target revision in the command that repeats a rejected rollback', async () => {
+  const { stderr } = await runCheck({ unready: [0] }, await render(changed));
+  expect(stderr).toMatch(/^ +helm -n default rollback myzk 1$/m);
+});
+
 describe('the hook Jobs', () => {
   const listHooks = (manifests: readonly Manifest[]) =>
     manifests

@@ -150,9 +150,12 @@ updateStrategy:
 # previous image caches a replaced pod's address for 30 seconds.
 minReadySeconds: null
 rolloutCheck:
-  # Reject an upgrade or rollback that would take down a serving quorum. The hook needs a temporary Role and access to
-  # the API server.
+  # Reject an upgrade or rollback that would take down a serving quorum. The hook needs access to the API server, and with
+  # rbac.create: false, an existing ServiceAccount.
   enabled: true
+  serviceAccount:
+    # Existing ServiceAccount for the hook. Empty creates a temporary one.
+    name: ""
 # Pod grace period. Defaults to 30 with static membership; otherwise the default and minimum are 60.
 terminationGracePeriodSeconds: null
 # PodDisruptionBudget minAvailable. If null, a drain evicts one pod at a time.
@@ -171,6 +174,11 @@ security:
   runAsUser: default
   # Volume GID; null lets the cluster assign one. Defaults to 1000.
   fsGroup: default
+
+rbac:
+  # Create Roles and RoleBindings. If false, name accounts that have the permissions; see
+  # docs/kubernetes.md#restricted-namespaces.
+  create: true
 
 serviceAccount:
   # Create a ServiceAccount. Implied unless membership is static or a name is set. Defaults to false.
@@ -329,7 +337,7 @@ backup:
     annotations: {}
   # Cron schedule, in the cluster's time zone.
   schedule: 17 2 * * *
-  # Number of backups to keep.
+  # Number of backups to keep; all deletes none, for a bucket that forbids deletes.
   retain: 7
   # Include every retained snapshot and log, which extends the restorable range.
   all: false
@@ -343,12 +351,32 @@ backup:
   alertAfterHours: 26
 
 restore:
-  # Backup to restore if every volume is empty: an S3 object, an ensemble's S3 prefix, or a mounted file. It can stay set.
+  # Backup to restore if every volume is empty: the backup destination, an ensemble's prefix, an S3 object or a
+  # mounted file. A destination can stay set.
   from: ""
   # Restore only up to this time, such as 2026-03-01T14:30:00Z.
   toTime: ""
   # Secret with the servers' AWS_* variables for restore.from; defaults to backup.secretName.
   secretName: ""
+
+# The pods of the rollout check, the backup and helm test.
+jobs:
+  # Merged into the defaults, which are small and cover every resource that the servers request or limit.
+  resources: {}
+  # Additional pod labels.
+  podLabels: {}
+  # Pod annotations.
+  podAnnotations: {}
+  # Pod node selector. Defaults to nodeSelector.
+  nodeSelector: null
+  # Pod tolerations. Defaults to tolerations.
+  tolerations: null
+  # Pod affinity.
+  affinity: {}
+  # Pod priority class.
+  priorityClassName: ""
+  # Like podSpecPatch. The containers are named check, backup and test.
+  podSpecPatch: {}
 
 # Pod annotations.
 podAnnotations: {}

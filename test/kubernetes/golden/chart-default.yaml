@@ -382,7 +382,7 @@ metadata:
   annotations:
     helm.sh/hook: pre-upgrade,pre-rollback
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
-    helm.sh/hook-weight: "-1"
+    helm.sh/hook-weight: "-2"
 rules:
   - apiGroups: [apps]
     resources: [statefulsets]
@@ -408,14 +408,14 @@ metadata:
   annotations:
     helm.sh/hook: pre-upgrade,pre-rollback
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
-    helm.sh/hook-weight: "-1"
+    helm.sh/hook-weight: "-2"
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
   name: myzk-zookeeper-rollout
 subjects:
   - kind: ServiceAccount
-    name: myzk-zookeeper-rollout
+    name: "myzk-zookeeper-rollout"
 ---
 # Source: zk-bootstrap/templates/tests/write-and-read.yaml
 # helm test: a quorum serves, and a client session through each server reads, creates, sets and deletes.
@@ -452,8 +452,8 @@ spec:
           zk-ok --ready --host $servers --wait 120
           for server in ${servers//,/ }; do zk-ok --host $server --session --write --wait 30; done
       resources:
-        requests: { cpu: 50m, memory: 64Mi }
-        limits: { memory: 256Mi }
+        requests: {"cpu":"50m","memory":"64Mi"}
+        limits: {"memory":"256Mi"}
       securityContext:
         allowPrivilegeEscalation: false
         readOnlyRootFilesystem: true
@@ -490,7 +490,7 @@ spec:
     spec:
       restartPolicy: Never
       enableServiceLinks: false
-      serviceAccountName: myzk-zookeeper-rollout
+      serviceAccountName: "myzk-zookeeper-rollout"
       automountServiceAccountToken: true
       securityContext:
         runAsNonRoot: true
@@ -511,7 +511,7 @@ spec:
               PATH=$toolkit/node/bin:$PATH exec node --experimental-strip-types --no-warnings /rollout-check/main.ts
           env:
             - name: OPERATION
-              value: '{"action":"upgrade","namespace":"default","release":"myzk","statefulSet":"myzk-zookeeper","valuePrefix":""}'
+              value: '{"action":"upgrade","namespace":"default","release":"myzk","revision":1,"statefulSet":"myzk-zookeeper","valuePrefix":""}'
             - name: TARGET
               value: '{"checksum":"774f9f89e6dc7318","observers":0,"partition":0,"replicas":3}'
             - name: POD_SELECTOR
@@ -519,8 +519,8 @@ spec:
             - name: SERVICE_ACCOUNT_DIR
               value: /var/run/secrets/kubernetes.io/serviceaccount
           resources:
-            requests: { cpu: 10m, memory: 64Mi }
-            limits: { memory: 256Mi }
+            requests: {"cpu":"10m","memory":"64Mi"}
+            limits: {"memory":"256Mi"}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
@@ -561,7 +561,7 @@ spec:
     spec:
       restartPolicy: Never
       enableServiceLinks: false
-      serviceAccountName: myzk-zookeeper-rollout
+      serviceAccountName: "myzk-zookeeper-rollout"
       automountServiceAccountToken: true
       securityContext:
         runAsNonRoot: true
@@ -582,7 +582,7 @@ spec:
               PATH=$toolkit/node/bin:$PATH exec node --experimental-strip-types --no-warnings /rollout-check/main.ts
           env:
             - name: OPERATION
-              value: '{"action":"rollback","namespace":"default","release":"myzk","statefulSet":"myzk-zookeeper","valuePrefix":""}'
+              value: '{"action":"rollback","namespace":"default","release":"myzk","revision":1,"statefulSet":"myzk-zookeeper","valuePrefix":""}'
             - name: TARGET
               value: '{"checksum":"774f9f89e6dc7318","observers":0,"partition":0,"replicas":3}'
             - name: POD_SELECTOR
@@ -590,8 +590,8 @@ spec:
             - name: SERVICE_ACCOUNT_DIR
               value: /var/run/secrets/kubernetes.io/serviceaccount
           resources:
-            requests: { cpu: 10m, memory: 64Mi }
-            limits: { memory: 256Mi }
+            requests: {"cpu":"10m","memory":"64Mi"}
+            limits: {"memory":"256Mi"}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true

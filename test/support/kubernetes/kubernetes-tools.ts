@@ -47,6 +47,15 @@ const helm3: Tool = {
   goPackage: 'helm.sh/helm/v3/cmd/helm@v3.19.5',
 };
 
+/** The oldest version that docs/versions.md promises. */
+const oldestHelm: Tool = {
+  path: cachePath('kubernetes/helm-oldest/helm'),
+  versionArgs: ['version', '--short'],
+  suitable: /^v3\.14\b/,
+  condaPackage: 'kubernetes-helm=3.14',
+  goPackage: 'helm.sh/helm/v3/cmd/helm@v3.14.4',
+};
+
 const sources = fileURLToPath(new URL('tools', import.meta.url));
 const readSource = (file: string): string => readFileSync(join(sources, file), 'utf8');
 const prometheusOperator = 'github.com/prometheus-operator/prometheus-operator@v0.85.0';
@@ -69,6 +78,12 @@ export async function setup(): Promise<void> {
 export async function installHelm3(): Promise<string> {
   await install(helm3);
   return helm3.path;
+}
+
+/** Installs the oldest supported version of Helm, and returns its path. */
+export async function installOldestHelm(): Promise<string> {
+  await install(oldestHelm);
+  return oldestHelm.path;
 }
 
 /** Downloads what `validator` needs. */

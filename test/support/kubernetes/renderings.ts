@@ -255,9 +255,19 @@ export const adoptions: readonly Rendering[] = [
   }),
 ];
 
-/** Renderings whose pods run no server or have no persistent storage. */
+/** Renderings whose pods run no server, have no persistent storage, or use accounts from outside the release. */
 export const specialRenderings: readonly Rendering[] = [
   overlay('diagnostic'),
   chartWith('diagnostic', { diagnosticMode: true }),
+  chartWith('restricted', {
+    migrateFrom: 'bitnami',
+    replicaCount: 3,
+    resourcesPreset: 'medium',
+    rbac: { create: false },
+    serviceAccount: { create: false, name: 'zk-server' },
+    rolloutCheck: { serviceAccount: { name: 'zk-check' } },
+    backup: { destination: 's3://backups/zk', retain: 'all', serviceAccount: { name: 'zk-backup-job' } },
+    jobs: { podAnnotations: { team: 'storage' }, podSpecPatch: { runtimeClassName: 'sandbox' } },
+  }),
   chartWith('ephemeral', { servers: 1, persistence: { enabled: false } }),
 ];

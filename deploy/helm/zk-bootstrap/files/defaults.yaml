@@ -60,12 +60,16 @@ updateStrategy:
   type: RollingUpdate
 rolloutCheck:
   enabled: true
+  serviceAccount:
+    name: ""
 podDisruptionBudget:
   enabled: true
 security:
   enabled: true
   runAsUser: default
   fsGroup: default
+rbac:
+  create: true
 serviceAccount:
   name: ""
   annotations: {}
@@ -151,6 +155,13 @@ restore:
   from: ""
   toTime: ""
   secretName: ""
+jobs:
+  resources: {}
+  podLabels: {}
+  podAnnotations: {}
+  affinity: {}
+  priorityClassName: ""
+  podSpecPatch: {}
 podAnnotations: {}
 podLabels: {}
 commonLabels: {}

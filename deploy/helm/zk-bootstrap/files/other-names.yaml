@@ -178,5 +178,5 @@ metrics.prometheusRule.additionalLabels: use metrics.prometheusRule.labels inste
 extraDeploy: use extraObjects instead
 extraManifests: use extraObjects instead
 externalSecrets: "remove it: name the Secret that it makes, such as in tls.client.secretName"
-jobs: add the Jobs to extraObjects instead
+jobs.chroots: add the Jobs to extraObjects instead
 namespaceOverride: use helm --namespace instead

@@ -14,6 +14,10 @@ because a parent chart reads the original. It also sets .resolved:
   restrictsMetrics  whether networkPolicy.metrics applies although a takeover admits every client */}}
 {{- define "zk.defaults" -}}
 {{- if not (hasKey . "resolved") -}}
+{{- /* Before Helm 3.10, `and` and `or` evaluate all of their arguments. */ -}}
+{{- if semverCompare "<3.10.0-0" .Capabilities.HelmVersion.Version -}}
+{{- fail (include "zk.problem" (list (printf "this chart does not support Helm %s" .Capabilities.HelmVersion.Version) "use Helm 3.14 or later")) -}}
+{{- end -}}
 {{- $supplied := .Values -}}
 {{- $_ := set . "Values" (deepCopy $supplied) -}}
 {{- $_ := set . "resolved" (dict "selector" dict "sources" dict "warnings" list) -}}

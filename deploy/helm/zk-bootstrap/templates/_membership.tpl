@@ -1,10 +1,11 @@
-{{/* Resolves the membership mode, the replica count and the API access that a pod needs to detect a scale-down. */}}
+{{/* Resolves the membership mode, the replica count and the token that a pod needs to detect a scale-down. */}}
 
-{{/* Returns the live StatefulSet's replicas, immutable fields, ZK_REPLICAS and ZK_MEMBERSHIP as YAML. The result is empty
-during an install, and when Helm renders without cluster access, as it does under Argo CD. */}}
+{{/* Returns the live StatefulSet's replica counts, immutable fields, ZK_REPLICAS and ZK_MEMBERSHIP as YAML. The result is
+empty during an install, and when Helm renders without cluster access, as it does under Argo CD. */}}
 {{- define "zk.running" -}}
 {{- with lookup "apps/v1" "StatefulSet" .Release.Namespace (include "zk.fullname" .) -}}
 replicas: {{ .spec.replicas }}
+readyReplicas: {{ dig "status" "readyReplicas" 0 . }}
 retainsAccess: {{ dig "metadata" "annotations" "zk-bootstrap/retains-access" "false" . }}
 selector: {{ .spec.selector.matchLabels | toJson }}
 podManagementPolicy: {{ .spec.podManagementPolicy }}
@@ -71,24 +72,6 @@ rather than rejected unless membership is set explicitly. */}}
 {{- define "zk.gracePeriod" -}}
 {{- $seconds := default 30 .Values.terminationGracePeriodSeconds | int -}}
 {{- eq (include "zk.membership" .) "static" | ternary $seconds (max $seconds 60) -}}
-{{- end -}}
-
-{{/* Non-empty if the release has a Role. A release that was dynamic retains it: Helm 3 cannot roll back to a revision
-whose objects exist in the cluster but not in the current revision. */}}
-{{- define "zk.hasAccess" -}}
-{{- $running := include "zk.running" . | fromYaml -}}
-{{- $previousMembership := default "static" (get $running "ZK_MEMBERSHIP") -}}
-{{- if or (ne (include "zk.membership" .) "static") (ne $previousMembership "static") (get $running "retainsAccess") -}}
-true
-{{- end -}}
-{{- end -}}
-
-{{/* Annotations of the ServiceAccount, Role and RoleBinding. On a rollback to a static revision, Helm would delete them
-while terminating pods still need them to leave the ensemble. */}}
-{{- define "zk.keepAccess" -}}
-{{- if include "zk.hasAccess" . -}}
-helm.sh/resource-policy: keep
-{{- end -}}
 {{- end -}}
 
 {{/* Mounts the token that a pod uses to read its StatefulSet's replicas, at the standard Kubernetes path. */}}

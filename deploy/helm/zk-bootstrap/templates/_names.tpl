@@ -29,10 +29,6 @@
 {{- $name }}-backup
 {{- end -}}
 
-{{- define "zk.backupServiceAccount" -}}
-{{- default (include "zk.backupName" .) .Values.backup.serviceAccount.name -}}
-{{- end -}}
-
 {{/* The pods that the backup job tries, separated by commas and starting at backup.ordinal. */}}
 {{- define "zk.backupPods" -}}
 {{- $servers := int .Values.servers -}}
@@ -81,14 +77,6 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" }}
 {{- mergeOverwrite (deepCopy .Values.commonLabels) .Values.podLabels (include "zk.ownPodLabels" . | fromYaml) | toYaml -}}
 {{- end -}}
 
-{{/* Labels of a pod that runs to completion; takes (list ROOT COMPONENT). No Service selects them. An Istio sidecar
-would keep the pod running, and a namespace can inject one whatever the istio value is. */}}
-{{- define "zk.jobLabels" -}}
-{{- $root := first . -}}
-{{- $chartLabels := dict "app.kubernetes.io/instance" $root.Release.Name "app.kubernetes.io/component" (last .) "sidecar.istio.io/inject" "false" -}}
-{{- mergeOverwrite (deepCopy $root.Values.commonLabels) $chartLabels | toYaml -}}
-{{- end -}}
-
 {{/* Renders an object's labels and annotations; takes (list ROOT LABELS ANNOTATIONS). The arguments override the chart's
 labels. That is safe because the chart selects only pods, and useful because the Prometheus Operator selects by release. */}}
 {{- define "zk.metadata" -}}
@@ -101,22 +89,6 @@ labels:
 annotations:
   {{- toYaml . | nindent 2 }}
 {{- end }}
-{{- end -}}
-
-{{/* Non-empty if the release creates a ServiceAccount. A pod that reads its StatefulSet needs an account with a Role. */}}
-{{- define "zk.createsAccount" -}}
-{{- if or .Values.serviceAccount.create (and (include "zk.hasAccess" .) (not .Values.serviceAccount.name)) -}}
-true
-{{- end -}}
-{{- end -}}
-
-{{/* Never empty: if serviceAccountName is removed, Kubernetes restores it from the deprecated serviceAccount field. */}}
-{{- define "zk.serviceAccount" -}}
-{{- if include "zk.createsAccount" . -}}
-{{- default (include "zk.fullname" .) .Values.serviceAccount.name -}}
-{{- else -}}
-{{- default "default" .Values.serviceAccount.name -}}
-{{- end -}}
 {{- end -}}
 
 {{/* Returns the comma-separated server addresses; takes (list ROOT DOMAIN_SUFFIX PORT). The suffix is appended to the

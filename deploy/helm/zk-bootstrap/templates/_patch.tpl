@@ -1,11 +1,13 @@
-{{/* Applies podSpecPatch to the server pods. */}}
+{{/* Applies podSpecPatch and jobs.podSpecPatch. */}}
 
-{{/* Takes (list STATEFUL_SET_YAML PATCH), and returns YAML. */}}
+{{/* Takes (list OBJECT_YAML POD_SPEC_PATH PATCH), and returns YAML. */}}
 {{- define "zk.patchPodSpec" -}}
 {{- if last . -}}
-{{- $statefulSet := first . | fromYaml -}}
-{{- include "zk.patchMap" (list $statefulSet.spec.template.spec (last .)) -}}
-{{- toYaml $statefulSet -}}
+{{- $object := first . | fromYaml -}}
+{{- $spec := $object -}}
+{{- range index . 1 | splitList "." }}{{ $spec = get $spec . }}{{ end -}}
+{{- include "zk.patchMap" (list $spec (last .)) -}}
+{{- toYaml $object -}}
 {{- else -}}
 {{- first . -}}
 {{- end -}}

@@ -81,6 +81,8 @@ ZK_CONF_DIR: "remove it: a volume is mounted at the default"
 {{- include "zk.imageProblems" . -}}
 {{- include "zk.optionProblems" . -}}
 {{- include "zk.membershipProblems" . -}}
+{{- include "zk.accessProblems" . -}}
+{{- include "zk.jobProblems" . -}}
 {{- include "zk.secretProblems" . -}}
 {{- include "zk.volumeProblems" . -}}
 {{- include "zk.claimChangeProblems" . -}}

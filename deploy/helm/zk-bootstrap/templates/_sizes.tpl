@@ -27,7 +27,7 @@
 {{- end -}}
 {{- end -}}
 
-{{/* Non-empty if a request is above its limit; takes (list RESOURCES NAME), where NAME is cpu or memory. */}}
+{{/* Non-empty if a request is above its limit; takes (list RESOURCES NAME), where NAME is cpu or a resource in bytes. */}}
 {{- define "zk.requestExceedsLimit" -}}
 {{- $name := last . -}}
 {{- $parser := eq $name "cpu" | ternary "zk.millicores" "zk.quantityBytes" -}}

@@ -9,8 +9,9 @@ metadata:
   name: {{ $name }}
   {{- include "zk.metadata" (list $ dict .serviceAccount.annotations) | nindent 2 }}
 automountServiceAccountToken: false # the job's pod requests the token itself
----
 {{- end }}
+{{- if $.Values.rbac.create }}
+---
 # The job runs zk-backup in the first server pod that is in the quorum. It therefore mounts no server's PVC, and the pod
 # of a failed job can stay for its log.
 apiVersion: rbac.authorization.k8s.io/v1
@@ -36,5 +37,6 @@ roleRef:
 subjects:
   - kind: ServiceAccount
     name: {{ include "zk.backupServiceAccount" $ | quote }}
+{{- end }}
 {{- end }}
 {{- end }}

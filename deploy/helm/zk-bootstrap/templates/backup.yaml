@@ -3,98 +3,7 @@
 {{- if or .enabled .destination -}}
 {{- $fullname := include "zk.fullname" $ }}
 {{- $name := include "zk.backupName" $ }}
-apiVersion: batch/v1
-kind: CronJob
-metadata:
-  name: {{ $name }}
-  {{- include "zk.metadata" (list $ dict dict) | nindent 2 }}
-spec:
-  schedule: {{ quote .schedule }}
-  concurrencyPolicy: Forbid
-  startingDeadlineSeconds: 3600
-  successfulJobsHistoryLimit: 1
-  failedJobsHistoryLimit: 3
-  jobTemplate:
-    spec:
-      backoffLimit: 2
-      activeDeadlineSeconds: {{ int64 .deadlineSeconds }} # a stuck job would block all later ones
-      template:
-        metadata:
-          labels:
-            {{- include "zk.jobLabels" (list $ "backup") | nindent 12 }}
-        spec:
-          restartPolicy: Never
-          enableServiceLinks: false
-          serviceAccountName: {{ include "zk.backupServiceAccount" $ | quote }}
-          automountServiceAccountToken: true
-          {{- with include "zk.imagePullSecrets" $ | trim }}
-          {{- . | nindent 10 }}
-          {{- end }}
-          securityContext:
-            {{- if $.Values.security.enabled }}
-            runAsNonRoot: true
-            {{- with $.Values.security.runAsUser }}
-            runAsUser: {{ int64 . }}
-            runAsGroup: {{ int64 . }}
-            {{- end }}
-            {{- with $.Values.security.fsGroup }}
-            fsGroup: {{ int64 . }}
-            fsGroupChangePolicy: OnRootMismatch
-            {{- end }}
-            {{- else }}
-            runAsUser: 1000
-            runAsGroup: 1000
-            fsGroup: 1000
-            fsGroupChangePolicy: OnRootMismatch
-            {{- end }}
-            seccompProfile:
-              type: RuntimeDefault
-          {{- with $.Values.nodeSelector }}
-          nodeSelector:
-            {{- toYaml . | nindent 12 }}
-          {{- end }}
-          {{- with $.Values.tolerations }}
-          tolerations:
-            {{- toYaml . | nindent 12 }}
-          {{- end }}
-          containers:
-            - name: backup
-              image: {{ include "zk.image" $ }}
-              imagePullPolicy: {{ default $.Values.image.pullPolicy $.Values.imagePullPolicy }}
-              terminationMessagePolicy: FallbackToLogsOnError
-              command:
-                - zk-backup
-                - --pods={{ include "zk.backupPods" $ }}
-                - {{ printf "--output=%s" (default "/backups" .destination) | quote }}
-                - --keep={{ int .retain }}
-                {{- if .all }}
-                - --all
-                {{- end }}
-              {{- with .secretName }}
-              envFrom:
-                - secretRef: { name: {{ quote . }} }
-              {{- end }}
-              resources:
-                requests: { cpu: 100m, memory: 128Mi }
-                limits: { memory: 256Mi }
-              securityContext:
-                allowPrivilegeEscalation: false
-                readOnlyRootFilesystem: true
-                capabilities:
-                  drop: [ALL]
-              {{- if .claimName }}
-              volumeMounts:
-                - { name: backups, mountPath: /backups }
-          volumes:
-            - name: backups
-              persistentVolumeClaim: { claimName: {{ .claimName | quote }} }
-              {{- else if .secretName }}
-              volumeMounts: # for files that a variable in the Secret names, such as NODE_EXTRA_CA_CERTS
-                - { name: credentials, mountPath: /etc/zookeeper/backup, readOnly: true }
-          volumes:
-            - name: credentials
-              secret: { secretName: {{ .secretName | quote }} }
-              {{- end }}
+{{ include "zk.patchJob" (list $ (include "zk.backupCronJob" $ | trim) "spec.jobTemplate.spec.template.spec" "backup") }}
 {{- if $.Values.metrics.prometheusRule.enabled }}
 ---
 # From kube-state-metrics.
@@ -123,5 +32,91 @@ spec:
             description: {{ printf "Backup jobs are failing or not starting. Run kubectl -n %s logs -l app.kubernetes.io/component=backup --prefix." $.Release.Namespace }}
             runbook_url: {{ printf "%s#backup-old" $.Values.metrics.prometheusRule.runbookUrl | quote }}
 {{- end }}
+{{- end }}
+{{- end }}
+
+{{- define "zk.backupCronJob" -}}
+{{- $name := include "zk.backupName" . }}
+{{- with .Values.backup }}
+apiVersion: batch/v1
+kind: CronJob
+metadata:
+  name: {{ $name }}
+  {{- include "zk.metadata" (list $ dict dict) | nindent 2 }}
+spec:
+  schedule: {{ quote .schedule }}
+  concurrencyPolicy: Forbid
+  startingDeadlineSeconds: 3600
+  successfulJobsHistoryLimit: 1
+  failedJobsHistoryLimit: 3
+  jobTemplate:
+    spec:
+      backoffLimit: 2
+      activeDeadlineSeconds: {{ int64 .deadlineSeconds }} # a stuck job would block all later ones
+      template:
+        metadata:
+          {{- include "zk.jobMetadata" (list $ "backup") | nindent 10 }}
+        spec:
+          restartPolicy: Never
+          enableServiceLinks: false
+          serviceAccountName: {{ include "zk.backupServiceAccount" $ | quote }}
+          automountServiceAccountToken: true
+          {{- include "zk.jobPlacement" (list $ 10) }}
+          securityContext:
+            {{- if $.Values.security.enabled }}
+            runAsNonRoot: true
+            {{- with $.Values.security.runAsUser }}
+            runAsUser: {{ int64 . }}
+            runAsGroup: {{ int64 . }}
+            {{- end }}
+            {{- with $.Values.security.fsGroup }}
+            fsGroup: {{ int64 . }}
+            fsGroupChangePolicy: OnRootMismatch
+            {{- end }}
+            {{- else }}
+            runAsUser: 1000
+            runAsGroup: 1000
+            fsGroup: 1000
+            fsGroupChangePolicy: OnRootMismatch
+            {{- end }}
+            seccompProfile:
+              type: RuntimeDefault
+          containers:
+            - name: backup
+              image: {{ include "zk.image" $ }}
+              imagePullPolicy: {{ default $.Values.image.pullPolicy $.Values.imagePullPolicy }}
+              terminationMessagePolicy: FallbackToLogsOnError
+              command:
+                - zk-backup
+                - --pods={{ include "zk.backupPods" $ }}
+                - {{ printf "--output=%s" (default "/backups" .destination) | quote }}
+                - --keep={{ eq (toString .retain) "all" | ternary "all" (int .retain) }}
+                {{- if .all }}
+                - --all
+                {{- end }}
+              {{- with .secretName }}
+              envFrom:
+                - secretRef: { name: {{ quote . }} }
+              {{- end }}
+              resources:
+                {{- include "zk.jobResources" (list $ "100m" "128Mi") | trim | nindent 16 }}
+              securityContext:
+                allowPrivilegeEscalation: false
+                readOnlyRootFilesystem: true
+                capabilities:
+                  drop: [ALL]
+              {{- if .claimName }}
+              volumeMounts:
+                - { name: backups, mountPath: /backups }
+          volumes:
+            - name: backups
+              persistentVolumeClaim: { claimName: {{ .claimName | quote }} }
+              {{- else if .secretName }}
+              volumeMounts: # for files that a variable in the Secret names, such as AWS_CA_BUNDLE
+                - { name: credentials, mountPath: /etc/zookeeper/backup, readOnly: true }
+          volumes:
+            - name: credentials
+              secret: { secretName: {{ .secretName | quote }} }
+              {{- end }}
 {{- end }}
 {{- end }}

@@ -1,7 +1,7 @@
 {{- /* Hooks that reject an upgrade or rollback that would take down a serving quorum. Template validation cannot do
 this, because helm rollback renders no templates and Argo CD renders them without cluster access. */ -}}
 {{- include "zk.defaults" . -}}
-{{- if .Values.rolloutCheck.enabled -}}
+{{- if include "zk.checksRollouts" . -}}
 {{- $fullname := include "zk.fullname" . -}}
 {{- $name := printf "%s-rollout" $fullname -}}
 {{- $target := include "zk.rolloutTarget" . | fromYaml -}}
@@ -11,11 +11,16 @@ gets one, because the state that it will start from is not known yet. */ -}}
 {{- $mayStopPods := or (hasKey $target "partition") (lt (int $target.replicas) (int $currentReplicas)) -}}
 {{- $checksUpgrade := and $mayStopPods (gt (max $target.replicas $currentReplicas) 1) -}}
 {{- $actions := ternary (list "upgrade" "rollback") (list "rollback") $checksUpgrade -}}
-{{- $metadata := include "zk.metadata" (list . dict (dict
-  "helm.sh/hook" (printf "pre-%s" (join ",pre-" $actions))
-  "helm.sh/hook-weight" "-1"
-  "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded"
-)) -}}
+{{- /* Helm leaves the objects that it has created if it cannot create a later one. The Role is the most likely to be
+forbidden, so it comes first. An uninstall removes other leftovers by running them as hooks once more; that must not
+need a permission that the deployer may lack. Without cluster access, Helm does not manage the release. */ -}}
+{{- $events := printf "pre-%s" (join ",pre-" $actions) -}}
+{{- $withCleanup := empty $currentReplicas | ternary $events (print $events ",post-delete") -}}
+{{- $metadata := include "zk.hookMetadata" (list . $withCleanup "-1") -}}
+{{- $roleMetadata := include "zk.hookMetadata" (list . (include "zk.hasRole" . | empty | ternary $events $withCleanup) "-2") -}}
+{{- $account := default $name .Values.rolloutCheck.serviceAccount.name -}}
+{{- if not .Values.rolloutCheck.serviceAccount.name }}
+---
 apiVersion: v1
 kind: ServiceAccount
 metadata:
@@ -25,12 +30,14 @@ metadata:
 {{- with get (lookup "v1" "ServiceAccount" .Release.Namespace (include "zk.serviceAccount" .)) "imagePullSecrets" }}
 imagePullSecrets: {{ toJson . }}
 {{- end }}
+{{- end }}
+{{- if .Values.rbac.create }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: Role
 metadata:
   name: {{ $name }}
-  {{- $metadata | nindent 2 }}
+  {{- $roleMetadata | nindent 2 }}
 rules:
   - apiGroups: [apps]
     resources: [statefulsets]
@@ -44,14 +51,15 @@ apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
 metadata:
   name: {{ $name }}
-  {{- $metadata | nindent 2 }}
+  {{- $roleMetadata | nindent 2 }}
 roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
   name: {{ $name }}
 subjects:
   - kind: ServiceAccount
-    name: {{ $name }}
+    name: {{ quote $account }}
+{{- end }}
 ---
 apiVersion: v1
 kind: ConfigMap
@@ -61,8 +69,27 @@ metadata:
 data:
   {{- (.Files.Glob "files/rollout-check/*").AsConfig | nindent 2 }}
 {{- range $action := $actions }}
-{{- with $ }}
 ---
+{{ include "zk.patchJob" (list $ (include "zk.rolloutJob" (list $ $action $target $account) | trim) "spec.template.spec" "check") }}
+{{- end }}
+{{- end }}
+
+{{- /* Takes (list ROOT EVENTS WEIGHT). */}}
+{{- define "zk.hookMetadata" -}}
+{{- include "zk.metadata" (list (first .) dict (dict
+  "helm.sh/hook" (index . 1)
+  "helm.sh/hook-weight" (last .)
+  "helm.sh/hook-delete-policy" "before-hook-creation,hook-succeeded"
+)) -}}
+{{- end }}
+
+{{- /* Takes (list ROOT ACTION TARGET ACCOUNT). */}}
+{{- define "zk.rolloutJob" -}}
+{{- $action := index . 1 }}
+{{- $target := index . 2 }}
+{{- $account := last . }}
+{{- with first . }}
+{{- $fullname := include "zk.fullname" . }}
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -78,24 +105,13 @@ spec:
   ttlSecondsAfterFinished: 3600
   template:
     metadata:
-      labels:
-        {{- include "zk.jobLabels" (list . $action) | nindent 8 }}
+      {{- include "zk.jobMetadata" (list . $action) | nindent 6 }}
     spec:
       restartPolicy: Never
       enableServiceLinks: false
-      serviceAccountName: {{ $name }}
+      serviceAccountName: {{ quote $account }}
       automountServiceAccountToken: true
-      {{- with include "zk.imagePullSecrets" . | trim }}
-      {{- . | nindent 6 }}
-      {{- end }}
-      {{- with .Values.nodeSelector }}
-      nodeSelector:
-        {{- toYaml . | nindent 8 }}
-      {{- end }}
-      {{- with .Values.tolerations }}
-      tolerations:
-        {{- toYaml . | nindent 8 }}
-      {{- end }}
+      {{- include "zk.jobPlacement" (list . 6) }}
       securityContext:
         runAsNonRoot: true
         {{- with .Values.security.runAsUser | default (.Values.security.enabled | empty | ternary 1000 0) }}
@@ -117,7 +133,7 @@ spec:
               PATH=$toolkit/node/bin:$PATH exec node --experimental-strip-types --no-warnings /rollout-check/main.ts
           env:
             - name: OPERATION
-              value: {{ dict "action" $action "release" .Release.Name "namespace" .Release.Namespace "statefulSet" $fullname "valuePrefix" (include "zk.valuePrefix" .) | toJson | squote }}
+              value: {{ dict "action" $action "release" .Release.Name "revision" .Release.Revision "namespace" .Release.Namespace "statefulSet" $fullname "valuePrefix" (include "zk.valuePrefix" .) | toJson | squote }}
             - name: TARGET
               value: {{ toJson $target | squote }}
             - name: POD_SELECTOR
@@ -125,8 +141,7 @@ spec:
             - name: SERVICE_ACCOUNT_DIR
               value: /var/run/secrets/kubernetes.io/serviceaccount
           resources:
-            requests: { cpu: 10m, memory: 64Mi }
-            limits: { memory: 256Mi }
+            {{- include "zk.jobResources" (list . "10m" "64Mi") | trim | nindent 12 }}
           securityContext:
             allowPrivilegeEscalation: false
             readOnlyRootFilesystem: true
@@ -135,7 +150,6 @@ spec:
           volumeMounts:
             - { name: scripts, mountPath: /rollout-check, readOnly: true }
       volumes:
-        - { name: scripts, configMap: { name: {{ $name }} } }
-{{- end }}
+        - { name: scripts, configMap: { name: {{ $fullname }}-rollout } }
 {{- end }}
 {{- end }}

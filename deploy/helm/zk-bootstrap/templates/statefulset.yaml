@@ -1,6 +1,6 @@
 {{- include "zk.defaults" . -}}
 {{- include "zk.failOnProblems" . -}}
-{{- include "zk.patchPodSpec" (list (include "zk.statefulSet" .) .Values.podSpecPatch) }}
+{{- include "zk.patchPodSpec" (list (include "zk.statefulSet" .) "spec.template.spec" .Values.podSpecPatch) }}
 
 {{- define "zk.statefulSet" -}}
 {{- $membership := include "zk.membership" . -}}

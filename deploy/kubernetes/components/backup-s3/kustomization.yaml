@@ -18,7 +18,7 @@ patches:
       - op: add
         path: /spec/jobTemplate/spec/template/spec/containers/0/envFrom
         value: [{ secretRef: { name: zk-backup } }]
-      # The Secret is also mounted, for files that a variable names, such as NODE_EXTRA_CA_CERTS.
+      # The Secret is also mounted, for files that a variable names, such as AWS_CA_BUNDLE.
       - op: replace
         path: /spec/jobTemplate/spec/template/spec/containers/0/volumeMounts
         value: [{ name: credentials, mountPath: /etc/zookeeper/backup, readOnly: true }]

@@ -23,7 +23,7 @@ patches:
                     valueFrom:
                       secretKeyRef: { name: zk-restore, key: ZK_RESTORE_FROM }
                 volumeMounts:
-                  # For files that a variable names, such as NODE_EXTRA_CA_CERTS.
+                  # For files that a variable names, such as AWS_CA_BUNDLE.
                   - { name: restore-credentials, mountPath: /etc/zookeeper/backup, readOnly: true }
             volumes:
               - { name: restore-credentials, secret: { secretName: zk-restore } }

@@ -5,6 +5,8 @@ import type { Hazard, QuorumLoss } from './decide.ts';
 export interface Operation {
   readonly action: 'upgrade' | 'rollback';
   readonly release: string;
+  /** The revision that rendered this hook, which is the target of a rollback. */
+  readonly revision: number;
   readonly namespace: string;
   readonly statefulSet: string;
   /** The path of this chart's values in a parent chart, such as `zookeeper.`, or an empty string. */
@@ -31,6 +33,7 @@ export function reportApiFailure(operation: Operation, reason: string): string {
     `the ${action} cannot be checked, because the API server query failed: ${reason}`,
     [
       `Allow pods with the label app.kubernetes.io/component=${action} to reach the API server.`,
+      'For status 403, let their ServiceAccount get the StatefulSet and list pods.',
       `To proceed unchecked, verify that every pod of ${statefulSet} is ready, and repeat the ${action} with --no-hooks.`,
       `To disable the check, upgrade with --set ${valuePrefix}rolloutCheck.enabled=false.`,
     ],
@@ -65,7 +68,7 @@ function listRepairSteps(operation: Operation, { unready }: QuorumLoss): readonl
 }
 
 function format(
-  { action, namespace, release, statefulSet }: Operation,
+  { action, namespace, release, revision, statefulSet }: Operation,
   problem: string,
   steps: readonly string[],
 ): string {
@@ -75,7 +78,13 @@ function format(
     "First delete Helm's record of this attempt, which would block upgrades:",
     `  kubectl -n ${namespace} delete secret -l owner=helm,name=${release},status=pending-rollback`,
   ];
-  const fix = action === 'rollback' ? [...cancelSteps, ...steps] : steps;
+  const helm = `helm -n ${namespace}`;
+  const repeatSteps = [
+    `To repeat the rollback, name its revision, after checking it in ${helm} history ${release}:`,
+    `  ${helm} rollback ${release} ${revision}`,
+  ];
+  const rollbackHint = `A later rollback must name a revision from ${helm} history ${release}, which lists this attempt as failed.`;
+  const fix = action === 'rollback' ? [...cancelSteps, ...steps, ...repeatSteps] : [...steps, rollbackHint];
   // Helm 4 prints the whole report as one escaped line.
   const logHint = `To read this report again: kubectl -n ${namespace} logs job/${statefulSet}-${action}`;
   return `zk-bootstrap: error: ${problem}; nothing was changed\n  fix: ${fix.join('\n       ')}\n${logHint}`;

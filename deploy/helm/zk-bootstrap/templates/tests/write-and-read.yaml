@@ -1,6 +1,9 @@
 {{- include "zk.defaults" . -}}
-{{- $hasTls := or .Values.tls.client.secretName .Values.tls.client.volume -}}
 # helm test: a quorum serves, and a client session through each server reads, creates, sets and deletes.
+{{ include "zk.patchJob" (list . (include "zk.testPod" .) "spec" "test") }}
+
+{{- define "zk.testPod" -}}
+{{- $hasTls := or .Values.tls.client.secretName .Values.tls.client.volume -}}
 apiVersion: v1
 kind: Pod
 metadata:
@@ -8,7 +11,7 @@ metadata:
   labels:
     {{- include "zk.jobLabels" (list . "test") | nindent 4 }}
   annotations:
-    {{- with .Values.commonAnnotations }}
+    {{- with mergeOverwrite (deepCopy .Values.commonAnnotations) .Values.jobs.podAnnotations }}
     {{- toYaml . | nindent 4 }}
     {{- end }}
     helm.sh/hook: test
@@ -18,12 +21,13 @@ spec:
   activeDeadlineSeconds: 300
   enableServiceLinks: false
   automountServiceAccountToken: false
-  {{- with include "zk.imagePullSecrets" . | trim }}
-  {{- . | nindent 2 }}
+  {{- with .Values.serviceAccount.name }}
+  serviceAccountName: {{ quote . }}
   {{- end }}
+  {{- include "zk.jobPlacement" (list . 2) }}
   securityContext:
     runAsNonRoot: true
-    {{- with .Values.security.runAsUser }}
+    {{- with .Values.security.runAsUser | default (.Values.security.enabled | empty | ternary 1000 0) }}
     runAsUser: {{ int64 . }}
     {{- end }}
     {{- if $hasTls }}
@@ -66,8 +70,7 @@ spec:
           for server in ${servers//,/ }; do zk-ok {{ $options }}--host $server --ready --wait 30; done
           {{- end }}
       resources:
-        requests: { cpu: 50m, memory: 64Mi }
-        limits: { memory: 256Mi }
+        {{- include "zk.jobResources" (list . "50m" "64Mi") | trim | nindent 8 }}
       securityContext:
         allowPrivilegeEscalation: false
         readOnlyRootFilesystem: true
@@ -87,3 +90,4 @@ spec:
     {{- end }}
     {{- end }}
       {{- end }}
+{{- end }}
