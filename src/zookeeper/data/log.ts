@@ -2,7 +2,15 @@
 // A log is a file header, then one record per transaction, then preallocated zeros. The parser is a generator that
 // yields whenever it needs more input.
 import { adler32, initialChecksum } from './adler32.ts';
-import { FormatError, type Input, maxRecordBytes, type Parser, type Scanner, scannerOf } from './scanner.ts';
+import { parseLargeTransaction } from './large-transaction.ts';
+import {
+  FormatError,
+  type Input,
+  maxBufferedBytes,
+  type Parser,
+  type Scanner,
+  scannerOf,
+} from './scanner.ts';
 import { opCodes, type PathFilter, parseTransaction, type Transaction, txnHeader } from './transaction.ts';
 import type { ZxidRange } from './zxid.ts';
 
@@ -65,8 +73,8 @@ const prefixBytes = 12;
 const endOfRecord = 0x42;
 const sectorBytes = 512;
 const zeros = Buffer.alloc(4096);
-/** Bounds the memory of the search for records after a hole. */
-const maxSearchedRecordBytes = 4 * 1024 ** 2;
+/** This exceeds any jute.maxbuffer in practical use, so an incomplete record of this length is not blamed on a crash. */
+const maxPartialRecordBytes = 256 * 1024 ** 2;
 
 /**
  * @param depth `quick`, `full`, or a range of zxids. With a range, the scan is quick except for those transactions. It
@@ -102,7 +110,9 @@ class LogParser {
   readonly #needsContent: PathFilter | undefined;
   readonly #runs: Run[] = [];
   readonly #sizes = { validBytes: 0, largestRecordBytes: 0, partialRecordBytes: 0 };
-  readonly #skipped: Pick<Transaction, 'zxid' | 'timeMs'>[] = [];
+  #skipped: LogScan['skipped'] = [];
+  /** The search for skipped records, if an incomplete large record has already started it. */
+  #startedSearch: Scanner<LogScan['skipped']> | undefined;
   #config: string | undefined;
   #endsAtBlankSector = false;
 
@@ -134,7 +144,12 @@ class LogParser {
       sizes.validBytes = input.offset;
       if (!input.has(prefixBytes) && !(yield* input.fill(prefixBytes))) return undefined;
       const length = peekRecordLength(input);
-      if (length < 0 || length > maxRecordBytes) return 'bad-length';
+      if (length < 0) return 'bad-length';
+      if (length > maxBufferedBytes) {
+        const outcome = yield* this.#parseLargeRecord(length);
+        if (outcome === 'added') continue;
+        return outcome === 'incomplete' ? undefined : outcome;
+      }
       const recordBytes = recordSize(length);
       if (!input.has(recordBytes)) yield* input.fill(recordBytes);
       // This is the normal end of a log: preallocated zeros (length 0), or a record that a crash cut short.
@@ -149,6 +164,38 @@ class LogParser {
       sizes.largestRecordBytes = Math.max(sizes.largestRecordBytes, length);
       input.at += recordBytes;
     }
+  }
+
+  /**
+   * Streams a record through the parser. If its length field is corrupt, the same bytes hold the records that follow, and
+   * they cannot be read again. They therefore also pass through the search for skipped records.
+   */
+  *#parseLargeRecord(length: number): Parser<LogFault | 'added' | 'incomplete'> {
+    const input = this.#input;
+    const endOffset = input.offset + recordSize(length);
+    const storedChecksum = input.view.getBigInt64(input.at);
+    const search = this.#needsSearch() ? scannerOf(findValidRecords) : undefined;
+    const record = { length, fileOffset: input.offset + prefixBytes, needsContent: this.#needsContent };
+    const body = scannerOf((bytes) => parseLargeTransaction(bytes, record));
+    const prefix = input.take(prefixBytes);
+    search?.write(prefix);
+    // The end of the record stays in the buffer, because `isInBlankSector` needs it.
+    yield* input.pipe(length + 1 - sectorBytes, search ? [body, search] : [body]);
+    const isPresent = yield* input.fill(endOffset - input.offset);
+    if (!isPresent || input.bytes[input.at + sectorBytes - 1] !== endOfRecord) {
+      if (length > maxPartialRecordBytes) return 'bad-length';
+      this.#sizes.partialRecordBytes = length;
+      this.#endsAtBlankSector = yield* isInBlankSector(input, endOffset - input.offset - 1);
+      this.#startedSearch = search;
+      return 'incomplete';
+    }
+    body.write(input.take(sectorBytes).subarray(0, -1));
+    const { transaction, checksum } = body.end();
+    if (BigInt(checksum) !== storedChecksum) return 'crc';
+    if (!transaction) return 'bad-record';
+    this.#add(transaction, endOffset);
+    this.#sizes.largestRecordBytes = Math.max(this.#sizes.largestRecordBytes, length);
+    return 'added';
   }
 
   /** A quick scan trusts the header of a record that continues the run. Every other record is validated. */
@@ -172,37 +219,52 @@ class LogParser {
       if (error instanceof FormatError) return 'bad-record';
       throw error;
     }
+    this.#add(transaction, offset + recordSize(length));
+    return undefined;
+  }
+
+  #add(transaction: Transaction, endOffset: number): void {
     const run = this.#runs.at(-1);
     if (run && transaction.zxid === run.last.zxid + 1n) run.last = transaction;
     else this.#runs.push({ first: transaction, last: transaction });
     // Only a reconfiguration has `config`, and it is always a single operation.
     this.#config = transaction.operations[0]?.config ?? this.#config;
-    this.#visit?.(transaction, offset + recordSize(length));
-    return undefined;
+    this.#visit?.(transaction, endOffset);
   }
 
-  /** Searches the rest of the file, byte by byte, for valid records that the server would never reach. */
-  *#searchAfterEnd(): Parser<LogFault | undefined> {
+  #needsSearch(): boolean {
     const lastZxid = this.#runs.at(-1)?.last.zxid ?? 0n;
-    if (this.#depth === 'quick') return undefined;
-    if (this.#depth !== 'full' && lastZxid >= this.#depth.last) return undefined;
-    const input = this.#input;
-    while (input.has(prefixBytes) || (yield* input.fill(prefixBytes))) {
-      // A record starts with a 32-bit checksum in a 64-bit field, so its first four bytes are zero.
-      if (input.view.getInt32(input.at) !== 0) {
-        input.at += 1;
-        continue;
-      }
-      const length = peekRecordLength(input);
-      const isSearchable = length >= txnHeader.bytes && length <= maxSearchedRecordBytes;
-      if (length === 0) input.at += distanceOverZeros(input);
-      else if (isSearchable && (yield* isValidRecord(input, length))) {
-        this.#skipped.push(peekZxidAndTime(input));
-        input.at += recordSize(length);
-      } else input.at += 1;
-    }
+    return this.#depth === 'full' || (this.#depth !== 'quick' && lastZxid < this.#depth.last);
+  }
+
+  /** Searches the rest of the file for valid records that the server would never reach. */
+  *#searchAfterEnd(): Parser<LogFault | undefined> {
+    if (!this.#needsSearch()) return undefined;
+    const search = this.#startedSearch;
+    if (search) yield* this.#input.pipe(Number.POSITIVE_INFINITY, [search]);
+    this.#skipped = search ? search.end() : yield* findValidRecords(this.#input);
     return this.#skipped.length === 0 ? undefined : 'hole';
   }
+}
+
+/** Searches byte by byte, for records that are small enough to buffer. */
+function* findValidRecords(input: Input): Parser<LogScan['skipped']> {
+  const found: LogScan['skipped'][number][] = [];
+  while (input.has(prefixBytes) || (yield* input.fill(prefixBytes))) {
+    // A record starts with a 32-bit checksum in a 64-bit field, so its first four bytes are zero.
+    if (input.view.getInt32(input.at) !== 0) {
+      input.at += 1;
+      continue;
+    }
+    const length = peekRecordLength(input);
+    const isSearchable = length >= txnHeader.bytes && length <= maxBufferedBytes;
+    if (length === 0) input.at += distanceOverZeros(input);
+    else if (isSearchable && (yield* isValidRecord(input, length))) {
+      found.push(peekZxidAndTime(input));
+      input.at += recordSize(length);
+    } else input.at += 1;
+  }
+  return found;
 }
 
 /**

@@ -1,6 +1,6 @@
 // Runs binary parsers incrementally. A parser is a generator that yields when it needs more input, and a scanner feeds it
 // chunks. The same parser can therefore read a file synchronously at startup, or a backup archive from a pipe. Memory use
-// depends on the largest record, not on the file size.
+// depends on neither the file size nor a length field.
 import { adler32, checksumBlockBytes, initialChecksum } from './adler32.ts';
 
 export interface Scanner<Result> {
@@ -14,15 +14,11 @@ export type Parser<Result> = Generator<void, Result, void>;
 /** Input that does not have the expected format. */
 export class FormatError extends Error {}
 
-/** This exceeds any jute.maxbuffer in practical use, so a larger length field is treated as corrupt. */
-export const maxRecordBytes = 256 * 1024 ** 2;
-
-/** Validates a length field, and returns the number of bytes or items that follow. -1 encodes null. */
-export function checkedLength(length: number): number {
-  if (length < -1 || length > maxRecordBytes)
-    throw new FormatError(`it has an unreasonable length, ${length}`);
-  return Math.max(0, length);
-}
+/**
+ * The most that a parser buffers, unless its caller needs a znode's content. Anything longer is skipped or streamed, and
+ * never rejected for its length: jute.maxbuffer can be 2 GiB, so only the checksum can tell it from a corrupt length field.
+ */
+export const maxBufferedBytes = 4 * 1024 ** 2;
 
 /** The unconsumed part of a stream. `bytes`, `view` and `at` change whenever the parser yields. */
 export class Input {
@@ -58,6 +54,15 @@ export class Input {
   /** @throws {FormatError} if the stream ends before `count` bytes */
   *need(count: number): Parser<void> {
     if (!(yield* this.fill(count))) throw new FormatError('it is truncated');
+  }
+
+  /** Passes the next `count` bytes, or all that remain, to other scanners. */
+  *pipe(count: number, scanners: readonly Scanner<unknown>[]): Parser<void> {
+    for (let remaining = count; remaining > 0 && (yield* this.fill(1)); ) {
+      const chunk = this.take(Math.min(remaining, this.end - this.at));
+      for (const scanner of scanners) scanner.write(chunk);
+      remaining -= chunk.length;
+    }
   }
 
   int(): number {

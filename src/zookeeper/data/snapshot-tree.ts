@@ -3,7 +3,8 @@
 //
 // This code runs for every znode at every startup, so it decodes a path only if the caller selects znodes. It is a state
 // machine, unlike the other parsers, because V8 discards a generator's optimized code whenever it pauses at a new place.
-import { checkedLength, FormatError, type Input } from './scanner.ts';
+import { checkedLength, cutMarker } from './fields.ts';
+import { FormatError, type Input, maxBufferedBytes } from './scanner.ts';
 
 /**
  * Offsets in the fixed-size end of a znode: its ACL reference and StatPersisted. `mzxid` is the last change to its data,
@@ -38,8 +39,8 @@ export class TreeWalker {
   readonly #path = new DepthFirstPath();
   readonly #input: Input;
   readonly #selector: Selector | undefined;
-  /** True between a znode's data and its stat, so that `advance` can resume there. */
-  #isAtStat = false;
+  /** The part of a znode at which `advance` resumes. */
+  #next: 'path' | 'data' | 'stat' = 'path';
 
   constructor(input: Input, selector: Selector | undefined) {
     this.#input = input;
@@ -50,22 +51,26 @@ export class TreeWalker {
     const input = this.#input;
     const { totals } = this;
     for (;;) {
-      if (this.#isAtStat) {
+      if (this.#next === 'stat') {
         if (!input.has(stat.bytes)) return { at: 'end-of-input', neededBytes: stat.bytes };
         this.#readStat();
       }
-      if (!input.has(4)) return { at: 'end-of-input', neededBytes: 4 };
-      const pathBytes = checkedLength(input.view.getInt32(input.at));
-      // Wait for the path and both length fields.
-      if (!input.has(pathBytes + 8)) return { at: 'end-of-input', neededBytes: pathBytes + 8 };
-      input.at += 4;
-      // The root is stored with an empty path, and the path "/" marks the end of the tree.
-      if (pathBytes === 1 && input.bytes[input.at] === slash) {
-        input.at += 1;
-        return { at: 'end-of-tree' };
+      if (this.#next === 'path') {
+        if (!input.has(4)) return { at: 'end-of-input', neededBytes: 4 };
+        const pathBytes = checkedLength(input.view.getInt32(input.at));
+        const neededBytes = 4 + Math.min(pathBytes, maxBufferedBytes);
+        if (!input.has(neededBytes)) return { at: 'end-of-input', neededBytes };
+        input.at += 4;
+        // The root is stored with an empty path, and the path "/" marks the end of the tree.
+        if (pathBytes === 1 && input.bytes[input.at] === slash) {
+          input.at += 1;
+          return { at: 'end-of-tree' };
+        }
+        this.#path.read(input, pathBytes);
+        this.#next = 'data';
       }
-      this.#path.read(input, pathBytes);
-      this.#isAtStat = true;
+      if (!input.has(4)) return { at: 'end-of-input', neededBytes: 4 };
+      this.#next = 'stat';
       if (this.#path.equals(configPath)) return { at: 'config-data' };
       const dataLength = input.int();
       const dataBytes = checkedLength(dataLength);
@@ -86,7 +91,7 @@ export class TreeWalker {
     if (pzxid > totals.statZxid) totals.statZxid = pzxid;
     totals.znodes += 1;
     this.#input.at += stat.bytes;
-    this.#isAtStat = false;
+    this.#next = 'path';
   }
 }
 
@@ -96,9 +101,12 @@ class DepthFirstPath {
   #view: DataView = new DataView(new ArrayBuffer(0));
   /** Includes a trailing slash. */
   #length = 0;
+  #isCut = false;
 
-  /** Consumes the next znode's path of `length` bytes, and checks that its parent came before it. */
-  read(input: Input, length: number): void {
+  /** Consumes the next znode's path, and checks that its parent came before it. */
+  read(input: Input, pathBytes: number): void {
+    const length = Math.min(pathBytes, maxBufferedBytes);
+    this.#isCut = length < pathBytes;
     if (length >= this.#bytes.length) {
       this.#bytes = Buffer.concat([this.#bytes], 2 * length + 1);
       this.#view = new DataView(this.#bytes.buffer, this.#bytes.byteOffset);
@@ -119,7 +127,7 @@ class DepthFirstPath {
     }
     path[length] = slash;
     this.#length = length + 1;
-    input.at += length;
+    input.at += pathBytes;
   }
 
   equals(ascii: string): boolean {
@@ -130,6 +138,7 @@ class DepthFirstPath {
   }
 
   toString(): string {
-    return this.#bytes.toString('utf8', 0, this.#length - 1) || '/';
+    const path = this.#bytes.toString('utf8', 0, this.#length - 1) || '/';
+    return this.#isCut ? path + cutMarker : path;
   }
 }

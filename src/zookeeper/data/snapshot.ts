@@ -2,7 +2,8 @@
 // The parsers are generators that yield whenever they need more input, so a snapshot is never in memory as a whole.
 import { type Acl, type AclEntry, openAcl, type Znode, type ZnodeMode } from '../znode.ts';
 import { gunzip, unsnappy } from './decompress.ts';
-import { checkedLength, FormatError, type Input, type Parser, type Scanner, scannerOf } from './scanner.ts';
+import { checkedLength, parseAcl, parseLength, parseString } from './fields.ts';
+import { FormatError, type Input, type Parser, type Scanner, scannerOf } from './scanner.ts';
 import { stat, TreeWalker } from './snapshot-tree.ts';
 
 export interface ValidSnapshot {
@@ -56,6 +57,9 @@ const digestBytes = 20 + sealBytes;
 /** The size of the optional trailer section with the last processed zxid. */
 const processedBytes = 8 + sealBytes;
 const maxTrailerBytes = 4096;
+/** These two bound the memory of `saslUsers`. Further IDs are omitted. */
+const maxSaslUsers = 10_000;
+const maxSaslUserLength = 1024;
 
 /** @param name the file name, whose extension selects the compression as it does for the server */
 export function snapshotScanner(name: string, visitor?: ZnodeVisitor): Scanner<SnapshotScan> {
@@ -85,32 +89,32 @@ function* parseSnapshot(input: Input, visitor: ZnodeVisitor | undefined): Parser
     throw new FormatError('it has no snapshot header');
   const sessions = yield* parseLength(input);
   input.at += sessions * sessionBytes;
-  const saslUsers = new Set<string>();
-  const acls = new Map([[openAclReference, openAcl]]);
-  yield* parseAcls(input, (reference, acl) => {
-    for (const { scheme, id } of acl) if (scheme === 'sasl') saslUsers.add(id);
-    if (visitor) acls.set(reference, acl);
-  });
+  const { acls, saslUsers } = yield* parseAcls(input, { keepsAcls: visitor !== undefined });
   const tree = yield* parseTree(input, visitor, acls);
   yield* parseSeal(input);
-  return { isValid: true, saslUsers: [...saslUsers], ...tree, ...(yield* parseTrailer(input)) };
+  return { isValid: true, saslUsers, ...tree, ...(yield* parseTrailer(input)) };
 }
 
-function* parseAcls(input: Input, visit: (reference: bigint, acl: Acl) => void): Parser<void> {
+function* parseAcls(
+  input: Input,
+  { keepsAcls }: { readonly keepsAcls: boolean },
+): Parser<{ readonly acls: ReadonlyMap<bigint, Acl>; readonly saslUsers: readonly string[] }> {
+  const acls = new Map([[openAclReference, openAcl]]);
+  const saslUsers = new Set<string>();
   for (let lists = yield* parseLength(input); lists > 0; lists -= 1) {
     yield* input.need(8);
-    const reference = input.long();
     const acl: AclEntry[] = [];
-    for (let entries = yield* parseLength(input); entries > 0; entries -= 1) {
-      yield* input.need(4);
-      acl.push({
-        permissions: input.int(),
-        scheme: yield* parseString(input),
-        id: yield* parseString(input),
-      });
-    }
-    visit(reference, acl);
+    const reference = input.long();
+    if (keepsAcls) acls.set(reference, acl);
+    const visit = (entry: AclEntry): void => {
+      const { scheme, id } = entry;
+      if (scheme === 'sasl' && id.length <= maxSaslUserLength && saslUsers.size < maxSaslUsers)
+        saslUsers.add(id);
+      if (keepsAcls) acl.push(entry);
+    };
+    yield* parseAcl(input, visit, keepsAcls ? Number.POSITIVE_INFINITY : undefined);
   }
+  return { acls, saslUsers: [...saslUsers] };
 }
 
 type Tree = Pick<ValidSnapshot, 'znodes' | 'config' | 'largestRecordBytes' | 'statZxid'>;
@@ -188,15 +192,4 @@ function* parseSeal(input: Input): Parser<void> {
   const stored = input.long();
   if (computed !== stored || (yield* parseString(input)) !== '/')
     throw new FormatError('its checksum is wrong');
-}
-
-function* parseString(input: Input): Parser<string> {
-  const length = yield* parseLength(input);
-  yield* input.need(length);
-  return input.take(length).toString();
-}
-
-function* parseLength(input: Input): Parser<number> {
-  yield* input.need(4);
-  return checkedLength(input.int());
 }

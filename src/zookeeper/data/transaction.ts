@@ -44,9 +44,10 @@ export interface Transaction {
 
 type MutableOperation = { -readonly [Key in keyof Operation]: Operation[Key] };
 type Field = Exclude<keyof Operation, 'name' | 'dataOffset'> | 'unusedInt';
+type Layout = readonly [name: string, fields: readonly Field[]];
 
 /** Maps each operation code to its name and its fields, in the order in which they are stored. */
-const layouts = new Map<number, readonly [name: string, fields: readonly Field[]]>([
+const layouts = new Map<number, Layout>([
   [-10, ['createSession', ['unusedInt']]],
   [opCodes.error, ['error', ['unusedInt']]],
   [1, ['create', ['path', 'data', 'acl', 'isEphemeral', 'parentCounter']]],
@@ -99,12 +100,16 @@ function parseOperations(type: number, body: FieldReader, needsContent?: PathFil
   return [parseOperation(type, body, needsContent)];
 }
 
-/** Returns the parts of a multi. If any part failed, the multi changed nothing, and the result is a single error. */
 function parseMulti(body: FieldReader, needsContent?: PathFilter): readonly Operation[] {
   const operations: Operation[] = [];
   for (let count = body.int(); count > 0; count -= 1)
     operations.push(parseOperation(body.int(), body.nested(), needsContent));
-  return operations.some(({ name }) => name === 'error') ? [{ name: 'error' }] : operations;
+  return effectOfMulti(operations);
+}
+
+/** If any part of a multi failed, the multi changed nothing, and the result is a single error. */
+export function effectOfMulti(parts: readonly Operation[]): readonly Operation[] {
+  return parts.some(({ name }) => name === 'error') ? [{ name: 'error' }] : parts;
 }
 
 /** A closeSession may list the ephemeral znodes that it deletes. The list is always absent before ZooKeeper 3.6. */
@@ -116,10 +121,14 @@ function parseCloseSession(body: FieldReader): readonly Operation[] {
   return operations;
 }
 
-function parseOperation(type: number, body: FieldReader, needsContent?: PathFilter): Operation {
+export function layoutOf(type: number): Layout {
   const layout = layouts.get(type);
   if (!layout) throw new FormatError(`unsupported transaction type ${type}`);
-  const [name, fields] = layout;
+  return layout;
+}
+
+export function parseOperation(type: number, body: FieldReader, needsContent?: PathFilter): Operation {
+  const [name, fields] = layoutOf(type);
   const operation: MutableOperation = { name };
   for (const field of fields) readField(body, field, operation, needsContent);
   return operation;

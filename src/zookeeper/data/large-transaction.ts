@@ -1,0 +1,136 @@
+// Decodes a transaction that is too large to buffer, which a server with a raised jute.maxbuffer can log. It skips the values
+// that the caller does not need, and passes the small remainder to transaction.ts.
+import { aclFields, encodePacket, FieldReader, type PacketField } from '../jute.ts';
+import type { AclEntry } from '../znode.ts';
+import { checkedLength, parseAcl, parseLength, parseString } from './fields.ts';
+import { FormatError, type Input, type Parser } from './scanner.ts';
+import {
+  effectOfMulti,
+  layoutOf,
+  type Operation,
+  opCodes,
+  type PathFilter,
+  parseOperation,
+  parseTransaction,
+  type Transaction,
+  txnHeader,
+} from './transaction.ts';
+
+export interface LargeTransaction {
+  /** Undefined if the bytes cannot be decoded. */
+  readonly transaction: Transaction | undefined;
+  readonly checksum: number;
+}
+
+/** More than the fixed-size fields and the digest that follow the last field of variable length. */
+const maxTailBytes = 64;
+const emptyList = Buffer.alloc(4);
+
+interface RecordOptions {
+  readonly length: number;
+  /** The position of the transaction in the log file. */
+  readonly fileOffset: number;
+  readonly needsContent: PathFilter | undefined;
+}
+
+/** @param input has only the bytes of the transaction */
+export function* parseLargeTransaction(input: Input, record: RecordOptions): Parser<LargeTransaction> {
+  input.isChecksummed = true;
+  let transaction: Transaction | undefined;
+  try {
+    transaction = yield* decode(input, record);
+  } catch (error) {
+    if (!(error instanceof FormatError)) throw error;
+  }
+  input.at += record.length - input.offset;
+  yield* input.fill(0);
+  return { transaction, checksum: input.checksum() };
+}
+
+function* decode(input: Input, record: RecordOptions): Parser<Transaction> {
+  const { length, fileOffset, needsContent } = record;
+  const header = yield* copy(input, txnHeader.bytes);
+  const type = header.readInt32BE(txnHeader.type);
+  const parse = (...body: readonly Buffer[]): Transaction => {
+    const bytes = Buffer.concat([header, ...body]);
+    return parseTransaction(bytes, 0, bytes.length, needsContent, fileOffset);
+  };
+  if (type !== opCodes.multi && type !== opCodes.closeSession)
+    return parse(yield* condenseOperation(input, type, length, needsContent));
+  const operations = yield* type === opCodes.multi ? parseMulti(input, record) : parseCloseSession(input);
+  return { ...parse(emptyList, yield* takeTail(input, length)), operations };
+}
+
+function* parseMulti(
+  input: Input,
+  { fileOffset, needsContent }: RecordOptions,
+): Parser<readonly Operation[]> {
+  const parts: Operation[] = [];
+  for (let count = yield* parseLength(input); count > 0; count -= 1) {
+    yield* input.need(4);
+    const type = input.int();
+    const length = yield* parseLength(input);
+    const start = input.offset;
+    const bytes = yield* condenseOperation(input, type, start + length, needsContent);
+    parts.push(
+      parseOperation(type, new FieldReader(bytes, 0, bytes.length, fileOffset + start), needsContent),
+    );
+  }
+  return effectOfMulti(parts);
+}
+
+function* parseCloseSession(input: Input): Parser<readonly Operation[]> {
+  const operations: Operation[] = [{ name: 'closeSession' }];
+  for (let count = yield* parseLength(input); count > 0; count -= 1) {
+    const path = yield* parseString(input);
+    // Without this check, a region of zeros would pass for millions of paths.
+    if (path === '') throw new FormatError('a path is empty');
+    operations.push({ name: 'deleteEphemeral', path });
+  }
+  return operations;
+}
+
+/**
+ * Consumes an operation up to the offset `end`, and encodes it again without the data and the ACL, unless they are needed.
+ * Only the path precedes the data, so the data keeps its position.
+ */
+function* condenseOperation(
+  input: Input,
+  type: number,
+  end: number,
+  needsContent: PathFilter | undefined,
+): Parser<Buffer> {
+  const [, fields] = layoutOf(type);
+  const path = fields.includes('path') ? yield* parseString(input) : undefined;
+  const isNeeded = path !== undefined && needsContent?.(path) === true;
+  const kept: PacketField[] = path === undefined ? [] : [{ text: path }];
+  if (fields.includes('config')) kept.push({ text: yield* parseString(input) });
+  if (fields.includes('data')) kept.push({ buffer: yield* parseData(input, isNeeded) });
+  const acl: AclEntry[] = [];
+  if (fields.includes('acl'))
+    yield* parseAcl(input, (entry) => isNeeded && acl.push(entry), isNeeded ? end : undefined);
+  const packet = encodePacket(fields.includes('acl') ? [...kept, ...aclFields(acl)] : kept);
+  // A packet starts with its length.
+  return Buffer.concat([packet.subarray(4), yield* takeTail(input, end)]);
+}
+
+function* parseData(input: Input, isNeeded: boolean): Parser<Buffer | null> {
+  yield* input.need(4);
+  const length = input.int();
+  if (isNeeded && length !== -1) return yield* copy(input, checkedLength(length));
+  input.at += checkedLength(length);
+  return null;
+}
+
+/** Consumes everything up to the offset `end`. Like the server, it ignores bytes that no field accounts for. */
+function* takeTail(input: Input, end: number): Parser<Buffer> {
+  if (input.offset > end) throw new FormatError('a field does not fit its record');
+  const tail = yield* copy(input, Math.min(end - input.offset, maxTailBytes));
+  input.at += end - input.offset;
+  return tail;
+}
+
+function* copy(input: Input, count: number): Parser<Buffer> {
+  yield* input.need(count);
+  return Buffer.from(input.take(count));
+}
