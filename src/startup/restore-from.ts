@@ -4,8 +4,8 @@
 
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { text } from 'node:stream/consumers';
 import { fileURLToPath } from 'node:url';
+import { ignoreErrors } from '../base/files.ts';
 import { logInfo, logProblems } from '../base/log.ts';
 import { deadlineAfter, poll } from '../base/poll.ts';
 import { exitCodes, formatProblem, OperationalError, type Problem } from '../base/problem.ts';
@@ -67,12 +67,24 @@ async function stageBackup({ values }: Settings, flags: readonly string[]): Prom
     values.restoreToTime === undefined ? [] : [`--to-time=${new Date(values.restoreToTime).toISOString()}`];
   const args = [...flags, '--for-startup', ...target, values.restoreFrom ?? ''];
   const child = spawn(command, args, { stdio: ['ignore', 'ignore', 'pipe'] });
-  const [log] = await Promise.all([text(child.stderr), once(child, 'close')]);
-  writeStderr(log);
+  const closed = once(child, 'close');
+  const { createInterface } = await import('node:readline');
+  let firstError: string | undefined;
+  // Lines are copied as they arrive, so that the log shows a slow or stalled download.
+  for await (const line of createInterface({ input: child.stderr })) {
+    writeStderr(`${line}\n`);
+    firstError ??= parseError(line);
+  }
+  await closed;
   if (child.exitCode === exitCodes.done) return undefined;
-  // Extracts `[ID]: message` from a line such as `zk-restore: error[ID]: message`. JSON logs have no such line.
-  const firstError = /error(\[.*)/.exec(log)?.[1];
   return firstError ?? `zk-restore exited with ${child.exitCode ?? child.signalCode}`;
+}
+
+/** Extracts `[ID]: message` from a line such as `zk-restore: error[ID]: message`, or from its JSON form. */
+function parseError(line: string): string | undefined {
+  if (!line.startsWith('{')) return /error(\[.*)/.exec(line)?.[1];
+  const { level, problem, msg } = ignoreErrors(() => JSON.parse(line)) ?? {};
+  return level === 'ERROR' && problem ? `[${problem}]: ${msg}` : undefined;
 }
 
 export function restoreFromFailed(settings: Settings, error: string): Problem {

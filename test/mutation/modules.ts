@@ -24,6 +24,11 @@ export const safetyModules: Readonly<Record<string, SafetyModule>> = {
     tests: ['test/unit/zookeeper/data/*.test.ts'],
   },
 
+  backups: {
+    sources: ['src/tools/backup/create/retention.ts', 'src/tools/backup/store/{entry,lineage,select}.ts'],
+    tests: ['test/unit/tools/backup/{retention,select}.test.ts'],
+  },
+
   replicas: {
     sources: ['src/health/ensemble/{compare-replicas,replicas}.ts'],
     tests: ['test/unit/health/ensemble/*replicas.test.ts'],

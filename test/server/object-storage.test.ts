@@ -4,11 +4,10 @@
 
 import { existsSync, globSync, linkSync, mkdirSync, readdirSync, readFileSync, truncateSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
-import { basename, join } from 'node:path';
+import { join } from 'node:path';
 import { execa } from 'execa';
-import { afterAll, afterEach, beforeAll, describe, expect, it, vi } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { exitCodes } from '../../src/base/problem.ts';
-import { findBackup, findDescendants } from '../../src/tools/backup/store/catalog.ts';
 import type { History } from '../../src/volume/history.ts';
 import { parseHistory } from '../../src/volume/history-json.ts';
 import { settingsOf, writeData, writeHistory } from '../support/process/data-directories.ts';
@@ -23,7 +22,6 @@ beforeAll(async () => {
   s3 = await startObjectStore();
 });
 afterAll(() => s3[Symbol.asyncDispose]());
-afterEach(() => vi.unstubAllEnvs());
 
 /** Backups are uploaded in parts of 8 MiB, so this size needs more than three parts. */
 const multipartMebibytes = 26;
@@ -99,13 +97,15 @@ describe('reading', () => {
     await backUpOnce('family', { ensemble: identity('restored', ',from=restored-single') });
     await backUpOnce('family', { ensemble: identity('recovered', ',after=restored+none,fork=1') });
     await backUpOnce('family', { ensemble: identity('unrelated', ',after=none') });
-    for (const [name, value] of Object.entries(s3.environment)) vi.stubEnv(name, value);
-    const descendantsOf = async (id: string) => {
-      const descendants = await findDescendants(await findBackup(`${s3.url}/family/${id}`));
-      return descendants.map(({ store }) => basename(store.location)).sort();
+    using target = temporaryDirectory();
+    const environment = {
+      ...settingsOf({ dataDir: target.path, dataLogDir: target.path }),
+      ...s3.environment,
     };
-    expect(await descendantsOf('first')).toEqual(['recovered', 'restored', 'restored-single']);
-    expect(await descendantsOf('recovered')).toEqual([]);
+    const restore = (id: string) =>
+      run('zk-restore', ['--dry-run', '--for-startup', `${s3.url}/family/${id}`], environment);
+    expect(printedIds((await restore('first')).stderr)).toEqual(['restore-backup-superseded']);
+    expect(await restore('recovered')).toMatchObject({ status: 0 });
     expect(printedIds((await zkBackup('verify', `${s3.url}/family`)).stderr)).toEqual(['backup-ambiguous']);
   });
 });
@@ -200,7 +200,10 @@ describe('failures', () => {
     expect(await volume.backUp('retried', 1, proxy.environment)).toMatchObject({ status: 0 });
     const objectsBefore = objectsUnder('retried');
     breaksLeft = Number.POSITIVE_INFINITY;
-    const { status, stderr } = await volume.backUp('retried', 1, proxy.environment);
+    const { status, stderr } = await volume.backUp('retried', 1, {
+      ...proxy.environment,
+      AWS_MAX_ATTEMPTS: '3',
+    });
     expect([status, printedIds(stderr)]).toEqual([exitCodes.unavailable, ['backup-store-unreachable']]);
     expect(proxy.received().includes('x-id=AbortMultipartUpload')).toBe(true);
     expect(objectsUnder('retried')).toEqual(objectsBefore);

@@ -63,9 +63,9 @@ export const ensembleSettings = {
   restoreFrom: {
     env: 'ZK_RESTORE_FROM',
     description:
-      "Backup to restore instead of bootstrapping when every member's volume is empty: a file, an S3 object, or an ensemble's S3 prefix for its newest backup",
+      "Backup to restore instead of bootstrapping when every member's volume is empty: a file, an S3 object, an ensemble's S3 prefix for its newest backup, or an S3 destination for its latest ensemble",
     parser: backupLocation,
-    example: 's3://backups/zookeeper/3f9c2a7b5d1e4c08/',
+    example: 's3://backups/zookeeper',
     since: ['3.6.0'],
   },
   restoreToTime: {

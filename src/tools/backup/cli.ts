@@ -5,10 +5,12 @@ import { setLogFormat } from '../../base/log.ts';
 import { readSettings } from '../../server/load-settings.ts';
 import { type Command, dispatch, type Invocation } from '../../settings/cli/dispatch.ts';
 import type { Settings } from '../../settings/resolve.ts';
+import { setCommandName } from './diagnostics.ts';
 
 export function runCli(command: Command): void {
   void runCommand(command.name, async (argv) => {
     exitOnSignals();
+    setCommandName(command.name);
     try {
       return await dispatch(argv, command);
     } finally {

@@ -1,5 +1,5 @@
 // Defines the command lines and help texts of zk-backup and zk-restore.
-import { invalidValue, matching, type Parser, wholeNumber } from '../../base/parsers.ts';
+import { invalidValue, keywordOr, matching, type Parser, wholeNumber } from '../../base/parsers.ts';
 import { exitCodes, OperationalError } from '../../base/problem.ts';
 import { expectedTime, parseTime } from '../../base/time.ts';
 import type { CommandSpec } from '../../settings/cli/command.ts';
@@ -50,10 +50,10 @@ export const backupSpec = {
     },
     all: { about: 'Include every retained snapshot and log, for point-in-time recovery' },
     keep: {
-      about: 'Verify the backup, then keep only the newest N backups of this ensemble in --output',
+      about:
+        'Verify the backup, then keep only the newest N backups of this ensemble in --output; all deletes none',
       value: 'N',
-      parser: wholeNumber(1, 10_000),
-      example: '--keep=7',
+      parser: keywordOr(['all'], wholeNumber(1, 10_000)),
       needs: ['output'],
     },
     pods: {
@@ -64,7 +64,6 @@ export const backupSpec = {
         /^[a-z0-9][a-z0-9.-]*(?:,[a-z0-9][a-z0-9.-]*)*$/,
         ([names]) => names.split(','),
       ),
-      example: '--pods=zk-0,zk-1,zk-2',
       needs: ['keep'],
     },
     json: { about: 'Print the backup manifest on standard output', needs: ['output'] },
@@ -133,12 +132,11 @@ export const logSpec = {
 export const restoreSpec = {
   name: 'zk-restore',
   usage:
-    "zk-restore [flags] FILE\nzk-restore --cancel\n\nRestores a backup onto a server's volume. FILE is a tar archive or a snapshot (optionally gzip or zstd), a directory, an s3:// URL, or - for standard input. The URL of an ensemble's prefix selects its newest backup. If the server is running, the restore stays pending until it restarts.",
+    "zk-restore [flags] FILE\nzk-restore --cancel\n\nRestores a backup onto a server's volume. FILE is a tar archive or a snapshot (optionally gzip or zstd), a directory, an s3:// URL, or - for standard input. An ensemble's prefix selects its backup with the highest zxid, and a destination selects its latest ensemble. If the server is running, the restore stays pending until it restarts.",
   options: {
     'to-zxid': {
       about: 'Restore up to and including this transaction',
       ...zxidValue,
-      example: '--to-zxid=0x200000009',
       excludes: ['to-time'],
     },
     'to-time': timeOption('to-time', 'Stop before the first transaction after this time'),

@@ -104,6 +104,16 @@ export function corruptArchive(path: string, reason: string): Problem {
   };
 }
 
+export function limitExceeded(path: string, reason: string): Problem {
+  return {
+    id: 'backup-limit-exceeded',
+    severity: 'error',
+    subject: path,
+    message: `${path} is not read, because ${reason}`,
+    fix: 'if the archive is intact, extract it with tar, and pass the directory that holds the snapshots and logs',
+  };
+}
+
 export function unsupportedFormat(path: string, format: string, command: string): Problem {
   return {
     id: 'backup-format-unsupported',

@@ -14,6 +14,7 @@ import { backupSpec, listSpec, logSpec, verifySpec } from './options.ts';
 import { fileMissing } from './problems.ts';
 import { formatBackupList } from './store/list.ts';
 import { destinationMissing } from './store/problems.ts';
+import { findEnsemble, surveyPeers } from './survey.ts';
 import { listDeletes, undelete } from './undelete/commands.ts';
 import { deletesSpec, undeleteSpec } from './undelete/options.ts';
 import { verifyBackup } from './verify.ts';
@@ -31,7 +32,9 @@ const zkBackup: Command = {
 };
 
 async function create({ options, flags }: Invocation): Promise<void> {
-  const manifest = await backUp(options, loadSettings(flags), readHost(process.env));
+  const settings = loadSettings(flags);
+  const survey = () => surveyPeers(flags, findEnsemble(settings));
+  const manifest = await backUp(options, settings, readHost(process.env), survey);
   if (options.has('json')) writeStdout(renderManifest(manifest));
 }
 

@@ -4,6 +4,7 @@ import { rejectRestoreFrom, restoreFromFailed } from '../../../src/startup/resto
 import { findDataWarnings, loadCompleteState } from '../../../src/tools/backup/check.ts';
 import {
   changedDuringBackup,
+  ensembleUnconfirmed,
   logsMissing,
   noApiAccess,
   noPodBackedUp,
@@ -17,6 +18,7 @@ import {
   corruptArchive,
   emptyInput,
   fileMissing,
+  limitExceeded,
   listingIncomplete,
   manifestMissing,
   multipleDataSets,
@@ -26,7 +28,6 @@ import {
 } from '../../../src/tools/backup/problems.ts';
 import { chooseRestoreEpoch } from '../../../src/tools/backup/restore/epoch.ts';
 import {
-  backupSuperseded,
   ensembleMismatch,
   peersHaveData,
   restoreApplied,
@@ -38,11 +39,17 @@ import {
 import {
   ambiguousBackup,
   backupNotFound,
+  backupSkipped,
+  backupSuperseded,
   destinationMissing,
   invalidStoreUrl,
+  laterBackupUnreadable,
   storeFailure,
 } from '../../../src/tools/backup/store/problems.ts';
+import { readS3Options } from '../../../src/tools/backup/store/s3-environment.ts';
+import { selectBackup } from '../../../src/tools/backup/store/select.ts';
 import { recoveryFlagsExpired, requestExpired } from '../../../src/volume/expiry.ts';
+import { corrupt, stored } from '../../support/process/catalog.ts';
 import { dataSetOf, type Files, flipped } from '../../support/process/data-set.ts';
 import { buildHost, buildServer } from '../../support/process/settings.ts';
 import { snapshotOf } from '../../support/process/snapshot.ts';
@@ -84,10 +91,35 @@ export const backupProblems: readonly ProblemCase[] = [
   { id: 'invalid-value', problems: () => [invalidStoreUrl()] },
   { id: 'argument-missing', problems: () => [destinationMissing('zk-backup list')] },
   { id: 'backup-not-found', problems: () => [backupNotFound(url)] },
+  ...[false, true].map((isForStartup) => ({
+    id: 'backup-ambiguous' as const,
+    problems: () => {
+      const selection = selectBackup(url, [stored(ensembleId, 1), stored('8d41c07e92b6a5f3', 2)], {});
+      return selection.kind === 'ambiguous' ? [ambiguousBackup(url, selection, isForStartup)] : [];
+    },
+  })),
+  storeCase('backup-archived', 'read', { name: 'InvalidObjectState', $metadata: { httpStatusCode: 403 } }),
+  storeCase('backup-store-failed', 'write', {
+    name: 'PreconditionFailed',
+    $metadata: { httpStatusCode: 412 },
+  }),
   {
-    id: 'backup-ambiguous',
-    problems: () => [ambiguousBackup(url, [`${url}${ensembleId}/`, `${url}8d41c07e92b6a5f3/`])],
+    id: 'backup-damaged',
+    problems: () =>
+      laterBackupUnreadable(corrupt(ensembleId, 2), stored(ensembleId, 1).location, timeMs).problems,
   },
+  {
+    id: 'backup-skipped',
+    problems: () => [0, 6].map((others) => backupSkipped(corrupt(ensembleId, 1), others)),
+  },
+  { id: 'backup-ensemble-unconfirmed', problems: () => [ensembleUnconfirmed(ensembleId)] },
+  { id: 'backup-limit-exceeded', problems: () => [limitExceeded(file, 'it has more than 100000 files')] },
+  ...[{ AWS_CA_BUNDLE: '/nonexistent/ca.crt' }, { HTTPS_PROXY: 'socks5://proxy:1080' }].map(
+    (environment) => ({
+      id: 'invalid-value' as const,
+      problems: () => problemsThrown(() => readS3Options(environment)),
+    }),
+  ),
   { id: 'backup-pod-skipped', problems: () => [podSkipped('zk-0', 'the connection timed out')] },
   { id: 'backup-pods-unavailable', problems: () => [noPodBackedUp(['zk-0', 'zk-1']), noApiAccess()] },
   errorCase('backup-without-data', {}),

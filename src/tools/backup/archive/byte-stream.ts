@@ -3,9 +3,6 @@
 /** Thrown for a truncated or corrupt archive. */
 export class CorruptArchiveError extends Error {}
 
-/** The limit for tar extension headers and for the text files in an archive. */
-const maxTextBytes = 16 * 1024 ** 2;
-
 /** Reads exact byte counts from a stream of chunks. */
 export class ByteStream {
   readonly #source: AsyncIterator<Buffer>;
@@ -50,12 +47,7 @@ export class ByteStream {
 
 export async function readAll(content: AsyncIterable<Buffer>): Promise<Buffer> {
   const chunks: Buffer[] = [];
-  let total = 0;
-  for await (const chunk of content) {
-    total += chunk.length;
-    if (total > maxTextBytes) throw new CorruptArchiveError('a metadata entry is too large');
-    chunks.push(chunk);
-  }
+  for await (const chunk of content) chunks.push(chunk);
   return Buffer.concat(chunks);
 }
 

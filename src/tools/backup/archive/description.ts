@@ -3,7 +3,13 @@
 import { findRestoreSources } from '../../../volume/history.ts';
 import { parseHistory } from '../../../volume/history-json.ts';
 import { historyName } from '../../../volume/volume.ts';
-import { noIdentity, parseIdentity } from '../../../zookeeper/ensemble-id.ts';
+import { epochOf } from '../../../zookeeper/data/zxid.ts';
+import {
+  type EnsembleIdentity,
+  epochGap,
+  noIdentity,
+  parseIdentity,
+} from '../../../zookeeper/ensemble-id.ts';
 import { CorruptArchiveError } from './byte-stream.ts';
 import { type Manifest, manifestPath, parseManifest } from './manifest.ts';
 import { blockBytes, paddingFor, parseHeader } from './tar-header.ts';
@@ -16,6 +22,9 @@ export interface Origin {
   readonly volume: string | undefined;
   /** The IDs of the ensembles that this one was restored from, was recovered from, or replaced. */
   readonly ancestors: readonly string[];
+  readonly identity: EnsembleIdentity | undefined;
+  /** When the ensemble was created or, without an identity, when the volume was first used. Undefined if unknown. */
+  readonly beganMs: number | undefined;
 }
 
 export interface Description {
@@ -36,6 +45,8 @@ export function parseOrigin(historyText: string | undefined): Origin {
     ensemble: identity?.id,
     volume: history?.volumeId && isValidId(history.volumeId) ? history.volumeId : undefined,
     ancestors: [...new Set(ancestors)].filter(isValidId),
+    identity,
+    beganMs: identity?.createdMs ?? (Date.parse(history?.first.time ?? '') || undefined),
   };
 }
 
@@ -45,6 +56,19 @@ export function parseOrigin(historyText: string | undefined): Origin {
  */
 export function groupOf({ manifest, origin }: Description): string {
   return origin.ensemble ?? origin.volume ?? `server-${Number(manifest.id) || 'unknown'}`;
+}
+
+export function lastZxidOf({ manifest }: Description): bigint {
+  return BigInt(manifest.last.zxid);
+}
+
+/**
+ * True if the data may belong to a successor of the ensemble that the backup names. A server that keeps running through a
+ * recovery still records the old identity, but a recovery skips `epochGap` epochs, and an election adds only one.
+ */
+export function mayBelongToSuccessor(description: Description): boolean {
+  const { identity } = description.origin;
+  return identity !== undefined && epochOf(lastZxidOf(description)) >= identity.epoch + epochGap;
 }
 
 /** Returns the ancestors for an ensemble that is restored from this backup: the backup's source, then its ancestors. */

@@ -7,10 +7,11 @@ import { exitCodes, OperationalError, quote } from '../../../base/problem.ts';
 import { epochFiles, historyName } from '../../../volume/volume.ts';
 import { type DataSet, parseFileName } from '../../../zookeeper/data/files.ts';
 import type { ContentCounter } from '../contents.ts';
-import { corruptArchive, unsupportedFormat } from '../problems.ts';
+import { corruptArchive, limitExceeded, rejection, unsupportedFormat } from '../problems.ts';
 import { CorruptArchiveError, discard, readAll, tap } from './byte-stream.ts';
 import { DataFileCollector, type DirectoryByKind } from './data-files.ts';
 import { type Origin, parseOrigin } from './description.ts';
+import { checkLimit, LimitError } from './limits.ts';
 import {
   checksumsPath,
   epochPattern,
@@ -43,7 +44,7 @@ export interface Backup {
 /**
  * Reads the whole archive. The caller decides whether the data in it is complete.
  * @param extractTo where to extract the data files; a kind of file without a directory is only scanned
- * @throws {OperationalError} if the archive is corrupt
+ * @throws {OperationalError} if the archive is corrupt, or exceeds a limit
  */
 export async function readBackup(source: Source, extractTo: DirectoryByKind = {}): Promise<Backup> {
   const { path } = source;
@@ -67,6 +68,7 @@ export async function readBackup(source: Source, extractTo: DirectoryByKind = {}
   } catch (error) {
     if (error instanceof CorruptArchiveError)
       throw new OperationalError(exitCodes.files, corruptArchive(path, error.message));
+    if (error instanceof LimitError) throw rejection(limitExceeded(path, error.message));
     throw error;
   }
 }
@@ -81,7 +83,16 @@ async function readEntries(
   const texts = new Map<string, string>();
   const checksums = new Map<string, string>();
   let bytes = 0;
+  let files = 0;
+  let metadataBytes = 0;
+  const countMetadata = ({ length }: string | Buffer): void => {
+    metadataBytes += length;
+    checkLimit('metadataBytes', metadataBytes);
+  };
   for await (const { path, content, isBareSnapshot } of decompressEntries(source)) {
+    files += 1;
+    checkLimit('files', files);
+    countMetadata(path);
     if (!content) {
       rejectLinkToData(source.path, path);
       continue;
@@ -94,7 +105,7 @@ async function readEntries(
     const file = parseFileName(path);
     if (file?.kind === 'log') await dataFiles.addLog(file, chunks);
     else if (file) await dataFiles.addSnapshot(file, chunks, { isBareSnapshot });
-    else if (isMetadataFile(path)) texts.set(path, (await readAll(chunks)).toString());
+    else if (isMetadataFile(path)) texts.set(path, (await readAll(tap(chunks, countMetadata))).toString());
     else await discard(chunks);
     if (path !== checksumsPath) checksums.set(path, hash.digest('hex'));
   }

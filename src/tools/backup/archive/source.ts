@@ -9,9 +9,12 @@ import { snappyMagic } from '../../../zookeeper/data/decompress.ts';
 import { parseFileName } from '../../../zookeeper/data/files.ts';
 import { snapshotMagic } from '../../../zookeeper/data/snapshot.ts';
 import { emptyInput, unreadable, unsupportedCompression, unsupportedFormat } from '../problems.ts';
-import { findBackup, type StoredBackup } from '../store/catalog.ts';
+import type { StoredBackup } from '../store/entry.ts';
+import { findBackup } from '../store/find.ts';
+import type { Request } from '../store/select.ts';
 import { isStoreUrl } from '../store/store.ts';
 import { ByteStream, CorruptArchiveError } from './byte-stream.ts';
+import { LimitError } from './limits.ts';
 import { type Entry, tarEntries } from './tar.ts';
 
 export interface Source {
@@ -22,17 +25,18 @@ export interface Source {
 }
 
 /**
- * Opens the files immediately, so that the caller can then drop privileges. An error is thrown only on the first read, so
- * that the caller handles open errors and read errors in one place.
+ * Opens the files immediately, so that the caller can then drop privileges. A file's error is thrown only on the first
+ * read, so that the caller handles open errors and read errors in one place.
+ * @param request selects a backup if the path is a prefix in object storage
  */
-export async function openSource(path: string): Promise<Source> {
+export async function openSource(path: string, request: Request = {}): Promise<Source> {
+  if (isStoreUrl(path)) return storedSource(await findBackup(path, request));
   try {
-    if (isStoreUrl(path)) return storedSource(await findBackup(path));
     if (path === '-') return { path, entries: streamEntries(path, process.stdin) };
     if (!statSync(path).isDirectory()) return { path, entries: streamEntries(path, openFile(path)) };
     return { path, entries: Readable.from([...directoryEntries(path, '')]) };
   } catch (error) {
-    return { path, entries: failOnRead(error instanceof OperationalError ? error : unreadable(path, error)) };
+    return { path, entries: failOnRead(unreadable(path, error)) };
   }
 }
 
@@ -154,7 +158,8 @@ async function* withReadErrors(path: string, chunks: AsyncIterable<Buffer>): Asy
   try {
     yield* chunks;
   } catch (error) {
-    if (error instanceof OperationalError || error instanceof CorruptArchiveError) throw error;
+    if ([OperationalError, CorruptArchiveError, LimitError].some((kind) => error instanceof kind))
+      throw error;
     // zlib's error codes start with Z_ or ZSTD_.
     if (/^Z(?:STD)?_/.test(errorCode(error)))
       throw new CorruptArchiveError('its compression is corrupt or truncated');

@@ -4,6 +4,7 @@
 // and a map of their positions. The tar packages on npm (tar, tar-stream, modern-tar) do not expand sparse files, which
 // is why this reader exists.
 import { ByteStream, CorruptArchiveError, discard, readAll } from './byte-stream.ts';
+import { checkLimit } from './limits.ts';
 import {
   blockBytes,
   fieldBytes,
@@ -45,14 +46,18 @@ const extensionTypes = [
 /** Yields the files and links in an archive. */
 export async function* tarEntries(stream: ByteStream): AsyncGenerator<Entry> {
   let attributes: Attributes = [];
+  let extensionBytes = 0;
   for (;;) {
     const header = parseHeader(await stream.take(blockBytes));
     if (!header) break;
     if (extensionTypes.includes(header.type)) {
+      extensionBytes += blockBytes + header.bytes;
+      checkLimit('extensionBytes', extensionBytes);
       attributes = [...attributes, ...(await readExtension(stream, header))];
     } else {
       yield* readEntry(stream, header, attributes);
       attributes = [];
+      extensionBytes = 0;
     }
   }
   // Reading to the end validates a compressed stream's trailer, and spares the writer of a pipe from EPIPE.
@@ -75,6 +80,7 @@ async function* readEntry(stream: ByteStream, header: Header, attributes: Attrib
   const { type, block } = header;
   const overrides = new Map(attributes);
   const bytes = validateSize(Number(overrides.get('size') ?? header.bytes));
+  checkLimit('fileBytes', bytes);
   const path = overrides.get('GNU.sparse.name') ?? overrides.get('path') ?? header.path;
   // `stored` is lazy: it starts wherever the stream is when it is first iterated, which is after a GNU sparse map.
   const stored = stream.read(bytes);
@@ -118,6 +124,7 @@ async function readGnuMap(header: Buffer, stream: ByteStream): Promise<SparseMap
     for (let offset = 0; offset + numberBytes < area.length && area[offset] !== 0; offset += numberBytes)
       map.push(parseNumber(area.subarray(offset, offset + numberBytes)));
     if (area.at(-1) === 0) return map;
+    checkLimit('sparseRegions', map.length / 2);
     area = (await stream.take(blockBytes)).subarray(0, continuationBytes);
   }
 }
@@ -150,20 +157,35 @@ async function readInlineMap(data: ByteStream): Promise<SparseMap> {
     partialLine = lines.pop() ?? '';
     if (lines.length === 0) throw new CorruptArchiveError('the map of a sparse file is corrupt');
     numbers.push(...lines.map((line) => validateSize(Number(line))));
+    checkLimit('sparseRegions', regionCount());
   }
   return numbers.slice(1);
 }
 
 const zeros = Buffer.alloc(256 * 1024);
 
-/** Yields the stored regions with zeros in between. One extra iteration adds the zeros after the last region. */
+/** Yields the stored regions with zeros in between. */
 async function* expandSparse(data: ByteStream, map: SparseMap, size: number): AsyncGenerator<Buffer> {
+  const regions = [...listRegions(map, size)];
+  checkLimit(
+    'holeBytes',
+    regions.reduce((sum, { holeBytes }) => sum + holeBytes, 0),
+  );
+  for (const { holeBytes, length } of regions) {
+    for (let hole = holeBytes; hole > 0; hole -= zeros.length) yield zeros.subarray(0, hole);
+    yield* data.read(length);
+  }
+}
+
+/** Yields each region with the hole before it. One extra iteration adds the hole after the last region. */
+function* listRegions(
+  map: SparseMap,
+  size: number,
+): Generator<{ readonly holeBytes: number; readonly length: number }> {
   for (let index = 0, position = 0; index <= map.length; index += 2) {
     // In the extra iteration, the slice is empty, and the defaults describe an empty region at the end of the file.
     const [offset = size, length = 0] = map.slice(index, index + 2);
-    for (let hole = validateSize(offset - position); hole > 0; hole -= zeros.length)
-      yield zeros.subarray(0, hole);
-    yield* data.read(validateSize(length));
+    yield { holeBytes: validateSize(offset - position), length: validateSize(length) };
     position = offset + length;
   }
 }

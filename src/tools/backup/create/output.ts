@@ -1,6 +1,7 @@
 // Sends an archive to the place that --output names, then verifies it and rotates the older backups.
 
 import { statSync } from 'node:fs';
+import { reportError } from '../../../base/exit.ts';
 import { attemptWrite } from '../../../base/files.ts';
 import { logInfo, logProblems } from '../../../base/log.ts';
 import { exitCodes, OperationalError } from '../../../base/problem.ts';
@@ -12,7 +13,8 @@ import { mapInBatches } from '../batches.ts';
 import { formatSummary } from '../format.ts';
 import { backupSpec, invalidFlag } from '../options.ts';
 import { hasProblemId } from '../problems.ts';
-import { backupAt, isObjectUrl, placeBackup, type StoredBackup } from '../store/catalog.ts';
+import { addBackup, backupAt, describeBackups, isObjectUrl, listBackups } from '../store/catalog.ts';
+import type { StoredBackup } from '../store/entry.ts';
 import { openStore } from '../store/open.ts';
 import { isStoreUrl, maxStoreRequests, type Store, type Write } from '../store/store.ts';
 import { verifyBackup } from '../verify.ts';
@@ -33,7 +35,7 @@ export type Output =
   | { readonly kind: 'stdout' }
   | { readonly kind: 'file'; readonly file: StoredBackup }
   /** A directory or prefix, in which the backup gets a timestamped name. */
-  | { readonly kind: 'destination'; readonly store: Store; readonly keep: number | undefined };
+  | { readonly kind: 'destination'; readonly store: Store; readonly keep: number | 'all' | undefined };
 
 /** @throws {OperationalError} if --output or --keep is invalid */
 export async function openOutput(options: RawOptions): Promise<Output> {
@@ -47,7 +49,7 @@ export async function openOutput(options: RawOptions): Promise<Output> {
   const file = await backupAt(location);
   if (keep === undefined) return { kind: 'file', file };
   const expected = 'an existing directory or an S3 prefix when --keep is set';
-  throw invalidFlag('--output', expected, location, '/backups');
+  throw invalidFlag('--output', expected, location, 'DIRECTORY');
 }
 
 function isDirectoryOrPrefix(location: string): boolean {
@@ -67,13 +69,14 @@ export async function saveArchive(archive: Archive, output: Output): Promise<voi
     await writeAndCount(toStdout());
     return logInfo(name, `backup: ${formatSummary(description.manifest, bytes)}`);
   }
-  const backup = output.kind === 'file' ? output.file : await placeBackup(output.store, description);
-  await backup.store.write(backup.name, writeAndCount);
+  if (output.kind === 'file') await output.file.store.write(output.file.name, writeAndCount);
+  const backup =
+    output.kind === 'file' ? output.file : await addBackup(output.store, description, writeAndCount);
   logInfo(name, `${backup.location}: ${formatSummary(description.manifest, bytes)}`);
   if (output.kind !== 'destination' || output.keep === undefined) return;
   // Older backups are deleted only after the new one has been read back intact.
   await verifyOrRemove(backup);
-  await rotate(backup, description, output.keep);
+  if (output.keep !== 'all') await rotate(backup, description, output.keep);
 }
 
 /** Removes a backup that proves corrupt, because a restore would otherwise choose it as the newest. */
@@ -81,13 +84,16 @@ async function verifyOrRemove(backup: StoredBackup): Promise<void> {
   try {
     await verifyBackup(storedSource(backup));
   } catch (error) {
-    if (hasProblemId(error, 'backup-damaged')) await remove(backup);
+    if (!hasProblemId(error, 'backup-damaged')) throw error;
+    // If the store forbids the removal, the operator needs both errors.
+    await remove(backup).catch((failure: unknown) => reportError(name, failure));
     throw error;
   }
 }
 
 async function rotate(latest: StoredBackup, description: Description, keep: number): Promise<void> {
-  const { expired, warnings } = await planRotation(latest, description, keep);
+  const entries = await describeBackups(await listBackups(latest.store));
+  const { expired, warnings } = planRotation({ name: latest.name, description }, entries, keep);
   logProblems(name, warnings);
   await mapInBatches(expired, maxStoreRequests, remove);
 }

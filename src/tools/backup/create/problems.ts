@@ -51,6 +51,16 @@ export function sourceStale(dataDir: string, activeMs: number): Problem {
   };
 }
 
+export function ensembleUnconfirmed(id: string): Problem {
+  return {
+    id: 'backup-ensemble-unconfirmed',
+    severity: 'warning',
+    subject: id,
+    message: `this volume records ensemble ${id}, but its epoch suggests a later recovery, and no other member reports the new ID; the backup is filed under ${id}`,
+    fix: 'restart this server while its peers are running, so that it records the new ID; or back up another member',
+  };
+}
+
 export function notRotated(path: string, reason: string): Problem {
   return {
     id: 'backup-not-rotated',

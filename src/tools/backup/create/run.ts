@@ -9,23 +9,25 @@ import { parseOption, type RawOptions } from '../../../settings/cli/option-value
 import { fullNameOf, resolveHostname } from '../../../settings/hostname.ts';
 import type { Settings } from '../../../settings/resolve.ts';
 import { parseHistory } from '../../../volume/history-json.ts';
-import type { Volume } from '../../../volume/volume.ts';
+import { historyName, type Volume } from '../../../volume/volume.ts';
 import type { DataState } from '../../../zookeeper/data/state.ts';
 import { findInstallation } from '../../../zookeeper/installation.ts';
 import { formatMemberList } from '../../../zookeeper/member-list.ts';
 import { parseOrigin } from '../archive/description.ts';
 import type { Manifest } from '../archive/manifest.ts';
 import { findDataWarnings } from '../check.ts';
+import { startProgress } from '../diagnostics.ts';
 import { formatDirs, resolveSourceDirs } from '../directories.ts';
 import { encodePoint } from '../format.ts';
 import { backupSpec } from '../options.ts';
 import { rejection, unreadable } from '../problems.ts';
+import type { SurveyPeers } from '../survey.ts';
 import { collect } from './collect.ts';
+import { readCurrentHistory } from './current-ensemble.ts';
 import { type Archive, type Output, openOutput, saveArchive } from './output.ts';
 import { readApiAccess } from './pod-exec.ts';
 import { backUpPods } from './pods.ts';
 import { noApiAccess } from './problems.ts';
-import { withProgress } from './progress.ts';
 import { findSourceWarnings, readSourceVolume } from './source-volume.ts';
 import { writeArchive } from './write.ts';
 
@@ -33,10 +35,15 @@ declare const TOOLKIT_VERSION: string;
 
 const { name } = backupSpec;
 
-export async function backUp(options: RawOptions, settings: Settings, host: Host): Promise<Manifest> {
+export async function backUp(
+  options: RawOptions,
+  settings: Settings,
+  host: Host,
+  surveyPeers: SurveyPeers,
+): Promise<Manifest> {
   const pods = parseOption('pods', backupSpec.options.pods, options.get('pods'));
   const output = await openOutput(options);
-  if (!pods) return backUpVolume(options, output, settings, host);
+  if (!pods) return backUpVolume(options, output, settings, host, surveyPeers);
   const api = readApiAccess(process.env);
   if (!api) throw rejection(noApiAccess());
   return backUpPods(api, pods, options.has('all') ? ['--all'] : [], output);
@@ -47,6 +54,7 @@ async function backUpVolume(
   output: Output,
   settings: Settings,
   host: Host,
+  surveyPeers: SurveyPeers,
 ): Promise<Manifest> {
   // The time is taken before the logs are read, so the backup contains everything that was logged up to this time.
   const time = new Date();
@@ -59,10 +67,18 @@ async function backUpVolume(
 
   const manifest = buildManifest(time, volume, state, settings, host);
   const totalBytes = files.reduce((sum, file) => sum + file.bytes, 0);
-  const read = (file: string): string | undefined => readIfPresent(join(dirs.dataDir, file));
+  const history = await readCurrentHistory(volume, state.last.zxid, surveyPeers);
+  const read = (file: string): string | undefined =>
+    file === historyName ? history : readIfPresent(join(dirs.dataDir, file));
   const archive: Archive = {
-    description: { manifest, origin: parseOrigin(volume.history) },
-    writeTo: (write) => writeArchive(files, read, manifest, withProgress(name, totalBytes, write)),
+    description: { manifest, origin: parseOrigin(history) },
+    async writeTo(write) {
+      using progress = startProgress();
+      await writeArchive(files, read, manifest, async (chunk) => {
+        await write(chunk);
+        progress.add(chunk.length, totalBytes);
+      });
+    },
   };
   await saveArchive(archive, output);
   return manifest;

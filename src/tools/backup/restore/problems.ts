@@ -118,13 +118,3 @@ export function peersHaveData(ensembleId: string): Problem {
     fix: `to replace their data too, which discards every write that is not in the backup, run zk-restore --cancel and restore with --replace-ensemble=${ensembleId}; to rebuild only this volume from its peers, cancel and run zk-member resync`,
   };
 }
-
-export function backupSuperseded(location: string, descendantPrefix: string): Problem {
-  return {
-    id: 'restore-backup-superseded',
-    severity: 'error',
-    subject: location,
-    message: `${location} is outdated: ${descendantPrefix} has the backups of a later ensemble with the same data`,
-    fix: `set ZK_RESTORE_FROM=${descendantPrefix} (chart: restore.from); or, to give up that ensemble's writes, run here: zk-restore ${location}`,
-  };
-}

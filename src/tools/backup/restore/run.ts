@@ -20,13 +20,12 @@ import { type DataDirs, distinctDirs } from '../../../volume/volume.ts';
 import type { DataState } from '../../../zookeeper/data/state.ts';
 import { scratchDirectory } from '../archive/extract.ts';
 import { type Backup, readBackup } from '../archive/read.ts';
-import type { Source } from '../archive/source.ts';
+import { openSource, type Source } from '../archive/source.ts';
 import { findDataWarnings } from '../check.ts';
 import { formatContents } from '../contents.ts';
 import { formatPoint } from '../format.ts';
 import { restoreSpec } from '../options.ts';
 import { fileMissing, rejection } from '../problems.ts';
-import { openBackupToRestore } from './choose.ts';
 import { approveRestore } from './confirm.ts';
 import { chooseEpochAbove } from './epoch.ts';
 import { readRecoveryRequest } from './existing-data.ts';
@@ -49,7 +48,8 @@ export async function runRestore(
   }
   const target = parseTarget(options);
   if (path === undefined) return resumePendingRestore(options, destination);
-  const source = await openBackupToRestore(path, target, { isForStartup: options.has('for-startup') });
+  const timeMs = target && 'timeMs' in target ? target.timeMs : undefined;
+  const source = await openSource(path, { timeMs, isForStartup: options.has('for-startup') });
   if (options.has('dry-run')) return dryRun(source, target, options, destination);
   return restore(source, target, options, destination);
 }

@@ -1,24 +1,14 @@
-// Names, lists and finds the backups in a store.
+// Names, lists and describes the backups in a store.
 //
 // In object storage, a backup is PREFIX/ID/zookeeper-TIME.tar, where ID is the ensemble ID or, without one, the volume
 // ID. `groupOf` returns that ID. A directory holds its backups directly. Files with other names are ignored.
 import { exitCodes, OperationalError } from '../../../base/problem.ts';
 import { type Description, groupOf, readDescription } from '../archive/description.ts';
 import { mapInBatches } from '../batches.ts';
+import { corruptArchive } from '../problems.ts';
+import type { CatalogEntry, ListedBackup, StoredBackup } from './entry.ts';
 import { openStore } from './open.ts';
-import { ambiguousBackup, backupNotFound } from './problems.ts';
-import { isStoreUrl, maxStoreRequests, type Store } from './store.ts';
-
-export interface StoredBackup {
-  readonly store: Store;
-  readonly name: string;
-  /** The path or URL. */
-  readonly location: string;
-}
-
-export interface ListedBackup extends StoredBackup {
-  readonly bytes: number;
-}
+import { isStoreUrl, type Listing, maxStoreRequests, type Produce, type Store } from './store.ts';
 
 const backupNamePattern = /^zookeeper-\d{8}T\d{6}Z\.tar$/;
 /** A URL that ends like this names one object. Any other URL is a prefix. */
@@ -39,8 +29,12 @@ export async function backupAt(location: string): Promise<StoredBackup> {
   return { store, name: location.slice(nameStart), location };
 }
 
-/** Chooses the location of a new backup in a destination. */
-export async function placeBackup(destination: Store, description: Description): Promise<StoredBackup> {
+/** Saves a new backup in a destination, under a name that no other backup has. */
+export async function addBackup(
+  destination: Store,
+  description: Description,
+  produce: Produce,
+): Promise<StoredBackup> {
   const store = isStoreUrl(destination.location)
     ? destination.subdirectory(groupOf(description))
     : destination;
@@ -49,9 +43,13 @@ export async function placeBackup(destination: Store, description: Description):
   // named 14:00:02. Only the next minute is checked, so that a name from a wrong clock does not push all later names ahead.
   const hasBackupInMinuteFrom = (timeMs: number): boolean =>
     existing.some(({ name }) => name >= backupNameAt(timeMs) && name < backupNameAt(timeMs + 60_000));
-  let timeMs = Date.parse(description.manifest.time);
-  while (hasBackupInMinuteFrom(timeMs)) timeMs += 1000;
-  return backupIn(store, backupNameAt(timeMs));
+  let timeMs = Date.parse(description.manifest.time) - 1000;
+  const nextName = (): string => {
+    do timeMs += 1000;
+    while (hasBackupInMinuteFrom(timeMs));
+    return backupNameAt(timeMs);
+  };
+  return backupIn(store, await store.create(nextName, produce));
 }
 
 /** Returns a name such as zookeeper-20260301T140000Z.tar. */
@@ -59,20 +57,23 @@ function backupNameAt(timeMs: number): string {
   return `zookeeper-${new Date(timeMs).toISOString().replace(/[-:]|\.\d+/g, '')}.tar`;
 }
 
-/** Returns the backups that are directly in the store, newest first. */
+/** Returns the backups that are directly in the store. */
 export async function listBackups(store: Store): Promise<readonly ListedBackup[]> {
-  const { files } = await store.list();
-  return files
-    .filter(({ name }) => backupNamePattern.test(name))
-    .map(({ name, bytes }) => ({ ...backupIn(store, name), bytes }))
-    .sort(newestFirst);
+  return backupsAmong(store, await store.list());
 }
 
-/** Returns one list of backups, newest first, for the store itself and for each subdirectory. Omits empty lists. */
-export async function listBackupsByEnsemble(store: Store): Promise<readonly (readonly ListedBackup[])[]> {
-  const { directories } = await store.list();
-  const stores = [store, ...directories.map((name) => store.subdirectory(name))];
-  return (await mapInBatches(stores, maxStoreRequests, listBackups)).filter((backups) => backups.length > 0);
+/** Returns the backups in the store and in its subdirectories. */
+export async function listDestination(store: Store): Promise<readonly ListedBackup[]> {
+  const listing = await store.list();
+  const subdirectories = listing.directories.map((name) => store.subdirectory(name));
+  const nested = await mapInBatches(subdirectories, maxStoreRequests, listBackups);
+  return [...backupsAmong(store, listing), ...nested.flat()];
+}
+
+function backupsAmong(store: Store, { files }: Listing): readonly ListedBackup[] {
+  return files
+    .filter(({ name }) => backupNamePattern.test(name))
+    .map(({ name, bytes }) => ({ ...backupIn(store, name), bytes }));
 }
 
 /** Returns undefined if zk-backup did not write the file, or its metadata is corrupt. */
@@ -81,56 +82,20 @@ export function describeBackup({ store, name }: StoredBackup): Promise<Descripti
 }
 
 /**
- * Resolves the URL of an object, or of a prefix that holds the backups of one ensemble, to one backup: the newest.
- * @throws {OperationalError} if the prefix holds no backup, or the backups of several ensembles
+ * Reads the metadata of each backup, or records why it cannot be read.
+ * @throws {OperationalError} if the store is unreachable, which says nothing about a backup
  */
-export async function findBackup(url: string): Promise<StoredBackup> {
-  if (isObjectUrl(url)) return backupAt(url);
-  const candidates = (await listBackupsByEnsemble(await openStore(url))).flatMap(([newest]) => newest ?? []);
-  const [backup, ...others] = candidates;
-  if (!backup) throw new OperationalError(exitCodes.files, backupNotFound(url));
-  if (others.length === 0) return backup;
-  const locations = candidates.map(({ store }) => store.location);
-  throw new OperationalError(exitCodes.usage, ambiguousBackup(url, locations));
-}
-
-/**
- * Finds the ensembles in the same destination that descend from a backup's ensemble, directly or through others. If
- * there is one, it has taken over the data, and this backup is out of date.
- * @returns the newest backup of each descendant, newest first
- */
-export async function findDescendants(backup: StoredBackup): Promise<readonly StoredBackup[]> {
-  const description = await describeBackup(backup);
-  if (!description) return [];
-  const ensembleId = groupOf(description);
-  // Go up from PREFIX/ID/ to PREFIX/, which also holds the backups of the other ensembles.
-  const trailingId = new RegExp(`(?<=/)${ensembleId}/$`);
-  const destination = await openStore(backup.store.location.replace(trailingId, ''));
-  const backupsByEnsemble = await listBackupsByEnsemble(destination);
-  const ensembles = await mapInBatches(backupsByEnsemble, maxStoreRequests, describeNewest);
-  const descendants = new Set<StoredBackup>();
-  // Iterating a Set also visits the IDs that the loop adds, so this finds the descendants of each descendant too.
-  const familyIds = new Set([ensembleId]);
-  for (const id of familyIds)
-    for (const ensemble of ensembles) {
-      if (!ensemble?.description.origin.ancestors.includes(id)) continue;
-      descendants.add(ensemble.backup);
-      familyIds.add(groupOf(ensemble.description));
+export function describeBackups(backups: readonly ListedBackup[]): Promise<readonly CatalogEntry[]> {
+  return mapInBatches(backups, maxStoreRequests, async (backup): Promise<CatalogEntry> => {
+    try {
+      const description = await describeBackup(backup);
+      if (description) return { ...backup, description };
+      const problem = corruptArchive(backup.location, 'it has no valid manifest');
+      return { ...backup, failure: new OperationalError(exitCodes.files, problem) };
+    } catch (error) {
+      const concernsBackup = error instanceof OperationalError && error.status !== exitCodes.unavailable;
+      if (concernsBackup) return { ...backup, failure: error };
+      throw error;
     }
-  return [...descendants].sort(newestFirst);
-}
-
-/** Describes the first backup that is readable, so that one corrupt backup does not hide its ensemble. */
-async function describeNewest(
-  backups: readonly StoredBackup[],
-): Promise<{ readonly backup: StoredBackup; readonly description: Description } | undefined> {
-  for (const backup of backups) {
-    const description = await describeBackup(backup);
-    if (description) return { backup, description };
-  }
-  return undefined;
-}
-
-export function newestFirst(a: StoredBackup, b: StoredBackup): number {
-  return b.name.localeCompare(a.name);
+  });
 }

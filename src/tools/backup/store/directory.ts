@@ -1,22 +1,25 @@
 // Implements a store in a local directory.
 
+import { randomBytes } from 'node:crypto';
 import {
   closeSync,
   createReadStream,
   fsyncSync,
+  linkSync,
   openSync,
   readdirSync,
   renameSync,
   rmSync,
   statSync,
 } from 'node:fs';
-import { join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { deferCleanup } from '../../../base/exit.ts';
 import { attemptWrite, ignoreErrors, removeFile, syncDirectory } from '../../../base/files.ts';
+import { errorCode } from '../../../base/problem.ts';
 import { readAll } from '../archive/byte-stream.ts';
 import { attemptRead, unreadable } from '../problems.ts';
 import { writeAll } from '../write-all.ts';
-import type { Listing, Store, Write } from './store.ts';
+import type { Listing, Produce, Store } from './store.ts';
 
 export function directoryStore(directory: string): Store {
   const locationOf = (name: string): string => join(directory, name);
@@ -24,10 +27,15 @@ export function directoryStore(directory: string): Store {
     location: directory,
     locationOf,
     subdirectory: (name) => directoryStore(locationOf(name)),
+    parent: () => directoryStore(locationOf('..')),
     list: async () => listDirectory(directory),
     read: (name) => readChunks(locationOf(name)),
     readRange: (name, start, length) => readAll(readChunks(locationOf(name), start, start + length - 1)),
-    write: (name, produce) => writeAtomically(directory, name, produce),
+    write: (name, produce) =>
+      writeAtomically(locationOf(name), produce, (temporaryPath) =>
+        renameSync(temporaryPath, locationOf(name)),
+      ),
+    create: (nextName, produce) => createFile(directory, nextName, produce),
     remove: async (name) => void removeFile(locationOf(name)),
   };
 }
@@ -55,23 +63,64 @@ async function* readChunks(path: string, start = 0, end?: number): AsyncGenerato
   }
 }
 
-/** Writes to a temporary file in the same directory and renames it, so that `name` never holds a partial backup. */
-async function writeAtomically(
-  directory: string,
-  name: string,
-  produce: (write: Write) => Promise<void>,
-): Promise<void> {
-  const [path, temporaryPath] = [join(directory, name), join(directory, `.${name}.new`)];
-  const file = attemptWrite(path, () => openSync(temporaryPath, 'w', 0o600));
+/** Host names and process IDs repeat between containers, so only a random name keeps concurrent jobs apart. */
+const temporaryNameOf = (name: string): string => `.${name}.${randomBytes(8).toString('hex')}.new`;
+const temporaryNamePattern = /^\..+\.[0-9a-f]{16}\.new$/;
+const abandonedAfterMs = 24 * 3_600_000;
+
+/** Writes to a temporary file in the same directory, so that no other name ever holds a partial backup. */
+async function writeAtomically<Result>(
+  path: string,
+  produce: Produce,
+  publish: (temporaryPath: string) => Result,
+): Promise<Result> {
+  const directory = dirname(path);
+  ignoreErrors(() => removeAbandonedFiles(directory));
+  const temporaryPath = join(directory, temporaryNameOf(basename(path)));
+  const file = attemptWrite(path, () => openSync(temporaryPath, 'wx', 0o600));
   using _ = deferCleanup(() => rmSync(temporaryPath, { force: true }));
   try {
     await produce((chunk) => writeAll(path, file, chunk));
-    attemptWrite(path, () => {
+    return attemptWrite(path, () => {
       fsyncSync(file);
-      renameSync(temporaryPath, path);
+      const result = publish(temporaryPath);
       syncDirectory(directory);
+      return result;
     });
   } finally {
     closeSync(file);
+  }
+}
+
+/** A killed job leaves its temporary file behind, and no later job reuses the name. */
+function removeAbandonedFiles(directory: string): void {
+  for (const name of readdirSync(directory).filter((entry) => temporaryNamePattern.test(entry))) {
+    const path = join(directory, name);
+    if (Date.now() - statSync(path).mtimeMs > abandonedAfterMs) rmSync(path);
+  }
+}
+
+function createFile(directory: string, nextName: () => string, produce: Produce): Promise<string> {
+  let name = nextName();
+  return writeAtomically(join(directory, name), produce, (temporaryPath) => {
+    while (!publishIfFree(temporaryPath, join(directory, name))) name = nextName();
+    return name;
+  });
+}
+
+/** Returns false if `path` exists. Unlike a rename, a link never replaces a file. */
+function publishIfFree(temporaryPath: string, path: string): boolean {
+  try {
+    try {
+      linkSync(temporaryPath, path);
+    } catch {
+      // Some file systems, such as SMB shares, have no hard links. An empty file then reserves the name.
+      closeSync(openSync(path, 'wx', 0o600));
+      renameSync(temporaryPath, path);
+    }
+    return true;
+  } catch (error) {
+    if (errorCode(error) === 'EEXIST') return false;
+    throw error;
   }
 }

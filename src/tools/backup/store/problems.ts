@@ -1,6 +1,9 @@
 // Defines the problems of backup stores.
 import { exitCodes, OperationalError, type Problem } from '../../../base/problem.ts';
 import type { Environment } from '../../../settings/sources.ts';
+import type { UnreadableBackup } from './entry.ts';
+import { asSdkError } from './s3-retry.ts';
+import type { Ambiguity } from './select.ts';
 
 /** The message does not repeat the URL, which may contain credentials. */
 export function invalidStoreUrl(): Problem {
@@ -33,22 +36,81 @@ export function backupNotFound(location: string): Problem {
   };
 }
 
-export function ambiguousBackup(location: string, ensembleLocations: readonly string[]): Problem {
+/** @param isForStartup startup rejects the prefix of an ancestor, but zk-restore on the waiting server accepts any prefix */
+export function ambiguousBackup(
+  location: string,
+  { reason, candidates }: Ambiguity,
+  isForStartup: boolean,
+): Problem {
+  const list = candidates.map(({ prefix, newest }) => `${prefix} (${newest.description.manifest.time})`);
+  const action = isForStartup
+    ? 'run zk-restore PREFIX on this server, with one of these prefixes'
+    : 'specify one of these prefixes';
   return {
     id: 'backup-ambiguous',
     severity: 'error',
     subject: location,
-    message: `${location} holds the backups of several ensembles: ${ensembleLocations.join(', ')}`,
-    fix: `specify one of these prefixes; zk-backup list ${location} shows their backups`,
+    message: `${location} holds the backups of several ensembles, and ${reason}: ${list.join(', ')}`,
+    fix: `${action}; zk-backup list ${location} shows their backups`,
   };
 }
 
-/** The properties of the errors that the AWS SDK throws. */
-interface SdkError {
-  readonly name?: string;
-  /** Set for a network or TLS error. */
-  readonly code?: string;
-  readonly $metadata?: { readonly httpStatusCode?: number };
+export function backupSuperseded(location: string, descendantPrefix: string): Problem {
+  return {
+    id: 'restore-backup-superseded',
+    severity: 'error',
+    subject: location,
+    message: `${location} is outdated: ${descendantPrefix} has the backups of a later ensemble with the same data`,
+    fix: `set ZK_RESTORE_FROM=${descendantPrefix} (chart: restore.from); or, to give up that ensemble's writes, run here: zk-restore ${location}`,
+  };
+}
+
+/** Keeps the ID and the exit code of the failure, and adds its consequence. */
+export function laterBackupUnreadable(
+  { failure }: UnreadableBackup,
+  readable: string,
+  timeMs: number | undefined,
+): OperationalError {
+  const target = timeMs === undefined ? '' : `--to-time=${new Date(timeMs).toISOString()} `;
+  const problems = failure.problems.map((problem) => ({
+    ...problem,
+    message: `${problem.message}; it may have writes that ${readable} lacks`,
+    fix: `${problem.fix}; or, to give up those writes, run zk-restore ${target}${readable}`,
+  }));
+  return new OperationalError(failure.status, problems);
+}
+
+/** @param others the number of earlier backups under the same prefix that cannot be read either */
+export function backupSkipped({ location, failure }: UnreadableBackup, others: number): Problem {
+  const subject = others === 0 ? 'an earlier backup' : `${others + 1} earlier backups, such as this one`;
+  return {
+    id: 'backup-skipped',
+    severity: 'warning',
+    subject: location,
+    message: `skipping ${subject}: ${failure.problems[0]?.message}`,
+    fix: 'no action is needed, unless a skipped backup has a higher zxid than the selected backup',
+  };
+}
+
+export function invalidCaBundle(path: string, reason: string): Problem {
+  return {
+    id: 'invalid-value',
+    severity: 'error',
+    subject: 'AWS_CA_BUNDLE',
+    message: `AWS_CA_BUNDLE: ${path} ${reason}`,
+    fix: "set AWS_CA_BUNDLE to a mounted file with the PEM certificate of the store's CA, or unset it",
+  };
+}
+
+/** The message does not repeat the URL, which may contain credentials. */
+export function invalidProxy(name: string): Problem {
+  return {
+    id: 'invalid-value',
+    severity: 'error',
+    subject: name,
+    message: `${name}: expected the URL of an HTTP or HTTPS proxy`,
+    fix: `set ${name}=http://HOST:PORT, or unset both ${name} and ${name.toLowerCase()}`,
+  };
 }
 
 /**
@@ -61,7 +123,7 @@ export function storeFailure(
   error: unknown,
   environment: Environment,
 ): OperationalError {
-  const { name = 'Error', code, $metadata }: SdkError = error instanceof Error ? error : {};
+  const { name = 'Error', code, $metadata } = asSdkError(error);
   const status = $metadata?.httpStatusCode;
   const endpoint = describeEndpoint(environment);
   const failure = (exitCode: number, id: Problem['id'], reason: string, fix: string) => {
@@ -76,6 +138,20 @@ export function storeFailure(
       `the bucket does not exist at ${endpoint}`,
       'create the bucket, or correct its name or AWS_ENDPOINT_URL',
     );
+  if (name === 'InvalidObjectState')
+    return failure(
+      exitCodes.configuration,
+      'backup-archived',
+      'it is in an archive storage class, such as Glacier (InvalidObjectState)',
+      'retrieve the object from the archive, for example with aws s3api restore-object',
+    );
+  if (name === 'PreconditionFailed')
+    return failure(
+      exitCodes.files,
+      'backup-store-failed',
+      'another process created or replaced the object meanwhile',
+      'run the command again',
+    );
   if (action === 'open')
     return failure(
       exitCodes.configuration,
@@ -88,20 +164,22 @@ export function storeFailure(
       exitCodes.configuration,
       'backup-store-denied',
       `${endpoint} denied access (${name})`,
-      `check the credentials and the clock, and that the credentials may ${action} objects under this prefix`,
+      `check the credentials and the clock, and that the credentials may ${action} objects under this prefix${action === 'delete' ? '; if the bucket forbids deletes, use --keep=all (chart: backup.retain=all)' : ''}`,
     );
   if (status === undefined)
     return failure(
       exitCodes.unavailable,
       'backup-store-unreachable',
       `the connection to ${endpoint} failed (${code ?? name})`,
-      'check AWS_ENDPOINT_URL, DNS and network policies; for a private CA, set NODE_EXTRA_CA_CERTS',
+      'check AWS_ENDPOINT_URL, HTTPS_PROXY, NO_PROXY, DNS and network policies; for a private CA, set AWS_CA_BUNDLE',
     );
   return failure(
     exitCodes.files,
     'backup-store-failed',
     `${endpoint} responded with HTTP status ${status} (${name})`,
-    "check that AWS_ENDPOINT_URL is the store's S3 API and that AWS_REGION is the bucket's region, and see the store's log",
+    status >= 500
+      ? "see the store's status and log, and try again later"
+      : "check that AWS_ENDPOINT_URL is the store's S3 API and that AWS_REGION is the bucket's region, and see the store's log",
   );
 }
 

@@ -1,176 +1,125 @@
-// Wraps the AWS SDK's S3 client in the few operations that a store needs. This file and the SDK form a separate bundle.
-// It imports no other module of the toolkit, because the bundle would get its own copy of OperationalError.
-import { createHash } from 'node:crypto';
+// Wraps the AWS SDK's S3 client in the few operations that a store needs. This file, its imports and the SDK form a separate
+// bundle. They must not import src/base, because the bundle would get its own copy of OperationalError.
 import { IncomingMessage } from 'node:http';
-import { setImmediate as nextTurn } from 'node:timers/promises';
-import {
-  AbortMultipartUploadCommand,
-  type CompletedPart,
-  CompleteMultipartUploadCommand,
-  CreateMultipartUploadCommand,
-  DeleteObjectCommand,
-  GetObjectCommand,
-  paginateListObjectsV2,
-  S3Client,
-  type S3ClientConfig,
-  UploadPartCommand,
-  type UploadPartRequest,
-} from '@aws-sdk/client-s3';
-import type { Listing, Write } from './store.ts';
+import { DeleteObjectCommand, GetObjectCommand, ListObjectsV2Command } from '@aws-sdk/client-s3';
+import { type Connection, connect, idleTimeoutMs } from './s3-connection.ts';
+import type { S3Options } from './s3-environment.ts';
+import { Upload } from './s3-upload.ts';
+import type { Listing, Produce } from './store.ts';
 
-const connectionTimeoutMs = 10_000;
-const idleTimeoutMs = 120_000;
-/** Some servers send nothing while they join the parts of a large object, and a retry would find the upload gone. */
-const completionTimeoutMs = 900_000;
-/** S3 allows 10,000 parts, so this size limits a backup to 78 GiB. */
-const partBytes = 8 * 1024 ** 2;
-/** Each part in flight holds one buffer, so this number bounds the memory of an upload. */
-const maxPartsInFlight = 4;
+export interface Chunk {
+  readonly content: Buffer;
+  readonly objectBytes: number | undefined;
+}
 
-/** Creates a client with the SDK's standard sources of credentials, region and endpoint. */
-async function createClient(socketTimeout: number): Promise<S3Client> {
-  const { AWS_ENDPOINT_URL, AWS_ENDPOINT_URL_S3, AWS_S3_FORCE_PATH_STYLE, AWS_DEFAULT_REGION } = process.env;
-  const config: S3ClientConfig = {
-    // Most S3-compatible servers have no DNS name for each bucket.
-    forcePathStyle: AWS_S3_FORCE_PATH_STYLE
-      ? AWS_S3_FORCE_PATH_STYLE === 'true'
-      : Boolean(AWS_ENDPOINT_URL_S3 || AWS_ENDPOINT_URL),
-    followRegionRedirects: true,
-    // Many S3-compatible servers reject the SDK's default CRC checksums. Each part has a Content-MD5 header instead.
-    requestChecksumCalculation: 'WHEN_REQUIRED',
-    responseChecksumValidation: 'WHEN_REQUIRED',
-    expectContinueHeader: false,
-    requestHandler: { connectionTimeout: connectionTimeoutMs, socketTimeout },
-  };
-  // The SDK requires a region, but many S3-compatible servers have none, and AWS redirects to the bucket's region.
-  const region = await new S3Client(config).config.region().catch(() => AWS_DEFAULT_REGION || 'us-east-1');
-  return new S3Client({ ...config, region });
+/** The state of a download, which can span several requests. `end` is exclusive. */
+interface Download {
+  readonly key: string;
+  readonly end: number;
+  position: number;
+  /** Identifies the content that the first response had. */
+  version?: string;
 }
 
 /** One bucket. Its methods throw the SDK's errors. */
 export class Bucket {
-  readonly #client: S3Client;
+  readonly #connection: Connection;
   readonly #name: string;
 
-  private constructor(client: S3Client, name: string) {
-    this.#client = client;
+  private constructor(connection: Connection, name: string) {
+    this.#connection = connection;
     this.#name = name;
   }
 
-  /** Resolves the credentials, but does not contact the store. */
-  static async open(name: string): Promise<Bucket> {
-    const client = await createClient(idleTimeoutMs);
-    await client.config.credentials();
-    return new Bucket(client, name);
+  /** @param note receives a message when the store is slow, or a request is repeated */
+  static async open(name: string, options: S3Options, note: (message: string) => void): Promise<Bucket> {
+    return new Bucket(await connect(options, note), name);
   }
 
   /** @param prefix empty, or ends with a slash */
   async list(prefix: string): Promise<Listing> {
+    const { client, send } = this.#connection;
     const files: Listing['files'][number][] = [];
     const directories: string[] = [];
-    const request = { Bucket: this.#name, Prefix: prefix, Delimiter: '/' };
-    for await (const page of paginateListObjectsV2({ client: this.#client }, request)) {
+    let ContinuationToken: string | undefined;
+    do {
+      const request = { Bucket: this.#name, Prefix: prefix, Delimiter: '/', ContinuationToken };
+      const page = await send(() => client.send(new ListObjectsV2Command(request)));
       for (const { Key = '', Size = 0 } of page.Contents ?? [])
         files.push({ name: Key.slice(prefix.length), bytes: Size });
       for (const { Prefix = '' } of page.CommonPrefixes ?? [])
         directories.push(Prefix.slice(prefix.length).replace(/\/$/, ''));
-    }
+      ContinuationToken = page.NextContinuationToken;
+    } while (ContinuationToken);
     return { files, directories };
   }
 
-  /** @param range the value of an HTTP Range header */
-  async *read(key: string, range?: string): AsyncGenerator<Buffer> {
-    const { Body } = await this.#client.send(
-      new GetObjectCommand({ Bucket: this.#name, Key: key, Range: range }),
+  /** Downloads an object or a part of it. A broken download resumes at the first byte that is missing. */
+  async *read(key: string, position = 0, length = Number.POSITIVE_INFINITY): AsyncGenerator<Chunk> {
+    const download: Download = { key, position, end: position + length };
+    let response = this.#request(download);
+    const nextChunk = (): Promise<IteratorResult<Chunk>> =>
+      response.next().catch((error: unknown) => {
+        response = this.#request(download);
+        throw error;
+      });
+    try {
+      for (;;) {
+        const { done, value } = await this.#connection.send(nextChunk);
+        if (done) return;
+        yield value;
+      }
+    } finally {
+      await response.return(undefined);
+    }
+  }
+
+  /** Requests the rest of a download, and advances its position. */
+  async *#request(download: Download): AsyncGenerator<Chunk> {
+    const { key, position, end } = download;
+    const last = Number.isFinite(end) ? end - 1 : '';
+    const Range = position === 0 && last === '' ? undefined : `bytes=${position}-${last}`;
+    const { Body, ETag, ContentRange, ContentLength } = await this.#connection.client.send(
+      new GetObjectCommand({ Bucket: this.#name, Key: key, Range }),
     );
     if (!(Body instanceof IncomingMessage)) throw new Error('the response has no body');
     // The SDK's timeout ends when the response headers arrive.
-    const timeout = Object.assign(new Error('the download stalled'), { code: 'ETIMEDOUT' });
     Body.socket?.setTimeout(idleTimeoutMs);
-    yield* Body.once('timeout', () => Body.destroy(timeout));
+    Body.once('timeout', () => Body.destroy(sdkError('TimeoutError')));
+    const objectBytes = ContentRange ? Number(ContentRange.split('/')[1]) : ContentLength;
+    download.version ??= ETag ?? '';
+    if (download.version !== (ETag ?? '')) {
+      Body.destroy();
+      throw sdkError('PreconditionFailed');
+    }
+    // A server that ignores the range sends the whole object.
+    let offset = ContentRange ? position : 0;
+    for await (const received of Body as AsyncIterable<Buffer>) {
+      const content = received.subarray(download.position - offset, end - offset);
+      offset += received.length;
+      download.position += content.length;
+      if (content.length > 0) yield { content, objectBytes };
+      if (offset > end) return;
+    }
   }
 
   async remove(key: string): Promise<void> {
-    await this.#client.send(new DeleteObjectCommand({ Bucket: this.#name, Key: key }));
+    const { client, send } = this.#connection;
+    await send(() => client.send(new DeleteObjectCommand({ Bucket: this.#name, Key: key })));
   }
 
-  /**
-   * Uploads an object in parts. The object does not exist until the upload is completed, so a failed or killed upload
-   * leaves nothing that looks like a backup.
-   */
-  async write(key: string, produce: (write: Write) => Promise<void>): Promise<void> {
-    const object = { Bucket: this.#name, Key: key };
-    const { UploadId } = await this.#client.send(
-      new CreateMultipartUploadCommand({ ...object, ContentType: 'application/x-tar' }),
-    );
-    const upload = { ...object, UploadId };
-    const Parts: CompletedPart[] = [];
-    try {
-      await splitIntoParts(produce, async (Body, PartNumber) => {
-        const { ETag } = await this.#client.send(uploadPartCommand({ ...upload, PartNumber }, Body));
-        Parts[PartNumber - 1] = { PartNumber, ETag };
-      });
-      const client = await createClient(completionTimeoutMs);
-      await client.send(new CompleteMultipartUploadCommand({ ...upload, MultipartUpload: { Parts } }));
-    } catch (error) {
-      // Aborting frees the uploaded parts. If that fails too, the first error is the more useful one.
-      await this.#client.send(new AbortMultipartUploadCommand(upload)).catch(() => {});
-      throw error;
-    }
+  async write(key: string, produce: Produce): Promise<void> {
+    await (await Upload.start(this.#connection, this.#name, key)).finish(produce);
+  }
+
+  /** Writes an object under the first key that is free, and returns that key. */
+  async create(nextKey: () => string, produce: Produce): Promise<string> {
+    const upload = await Upload.startAtFreeKey(this.#connection, this.#name, nextKey);
+    await upload.finish(produce);
+    return upload.key;
   }
 }
 
-/**
- * The store checks the part against its MD5 digest, which a bucket with Object Lock requires. The signature covers that
- * digest, so the SDK need not hash the part a second time.
- */
-function uploadPartCommand(request: UploadPartRequest, Body: Buffer): UploadPartCommand {
-  const ContentMD5 = createHash('md5').update(Body).digest('base64');
-  const command = new UploadPartCommand({ ...request, Body, ContentMD5 });
-  command.middlewareStack.add(
-    (next) => (args) => {
-      // In the build step, the request is an HTTP request.
-      const { headers } = args.request as { headers: Record<string, string> };
-      headers['x-amz-content-sha256'] = 'UNSIGNED-PAYLOAD';
-      return next(args);
-    },
-    { step: 'build' },
-  );
-  return command;
-}
-
-/** Collects the chunks that `produce` writes into parts, which are numbered from 1, and sends several concurrently. */
-async function splitIntoParts(
-  produce: (write: Write) => Promise<void>,
-  sendPart: (part: Buffer, partNumber: number) => Promise<void>,
-): Promise<void> {
-  // Oldest first. Each promise returns its buffer for reuse.
-  const inFlight: Promise<Buffer>[] = [];
-  let buffer: Buffer = Buffer.allocUnsafe(partBytes);
-  let filledBytes = 0;
-  let partNumber = 0;
-  const sendBuffer = (part: Buffer): void => {
-    partNumber += 1;
-    const sent = sendPart(part.subarray(0, filledBytes), partNumber).then(() => part);
-    // The failure is thrown where the part is awaited. Until then, it must not count as an unhandled rejection.
-    sent.catch(() => {});
-    inFlight.push(sent);
-    filledBytes = 0;
-  };
-  await produce(async (chunk) => {
-    for (let offset = 0; offset < chunk.length; ) {
-      if (filledBytes === partBytes) {
-        sendBuffer(buffer);
-        const oldest = inFlight.length === maxPartsInFlight ? inFlight.shift() : undefined;
-        buffer = (await oldest) ?? Buffer.allocUnsafe(partBytes);
-      }
-      const copiedBytes = chunk.copy(buffer, filledBytes, offset);
-      filledBytes += copiedBytes;
-      offset += copiedBytes;
-    }
-    // Sockets make progress, and signals are delivered, only between turns of the event loop.
-    await nextTurn();
-  });
-  sendBuffer(buffer);
-  await Promise.all(inFlight);
+function sdkError(name: string): Error {
+  return Object.assign(new Error(name), { name });
 }

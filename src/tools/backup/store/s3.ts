@@ -1,42 +1,66 @@
 // Implements a store under a prefix of an S3 bucket, and translates the SDK's errors into problems.
 import { OperationalError } from '../../../base/problem.ts';
-import { readAll } from '../archive/byte-stream.ts';
+import { logNote, startProgress } from '../diagnostics.ts';
 import { storeFailure } from './problems.ts';
-import type { Bucket } from './s3-client.ts';
+import type { Bucket, Chunk } from './s3-client.ts';
+import { normalizeVariables, readS3Options } from './s3-environment.ts';
+import { asSdkError } from './s3-retry.ts';
 import type { Store } from './store.ts';
 
 /**
  * @param segments the parts of the prefix between its slashes
- * @throws {OperationalError} if there are no credentials
+ * @throws {OperationalError} if a variable is invalid, or there are no credentials
  */
 export async function openS3Store(bucketName: string, segments: readonly string[]): Promise<Store> {
+  // The SDK reads its variables from the process's environment.
+  Object.assign(process.env, normalizeVariables(process.env));
+  const options = readS3Options(process.env);
   // The AWS SDK is in a separate bundle, which no other code loads.
   const { Bucket } = await import('./s3-client.ts');
   const bucketUrl = `s3://${bucketName}`;
-  const bucket = await Bucket.open(bucketName).catch(failWith('open', bucketUrl));
-  return s3Store(bucket, bucketUrl, segments.map((segment) => `${segment}/`).join(''));
+  const note = (message: string): void => logNote(`${bucketUrl}: ${message}`);
+  const bucket = await Bucket.open(bucketName, options, note).catch(failWith('open', bucketUrl));
+  return s3Store(bucket, bucketUrl, segments);
 }
 
-function s3Store(bucket: Bucket, bucketUrl: string, prefix: string): Store {
+function s3Store(bucket: Bucket, bucketUrl: string, segments: readonly string[]): Store {
+  const prefix = segments.map((segment) => `${segment}/`).join('');
   const location = `${bucketUrl}/${prefix}`;
-  async function* read(name: string, range?: string): AsyncGenerator<Buffer> {
+  async function* read(name: string, position?: number, length?: number): AsyncGenerator<Chunk> {
     try {
-      yield* bucket.read(prefix + name, range);
+      yield* bucket.read(prefix + name, position, length);
     } catch (error) {
-      const isPastTheEnd = error instanceof Error && error.name === 'InvalidRange';
+      const isPastTheEnd = asSdkError(error).name === 'InvalidRange';
       if (!isPastTheEnd) failWith('read', location + name)(error);
     }
   }
   return {
     location,
     locationOf: (name) => location + name,
-    subdirectory: (name) => s3Store(bucket, bucketUrl, `${prefix}${name}/`),
+    subdirectory: (name) => s3Store(bucket, bucketUrl, [...segments, name]),
+    parent: () => s3Store(bucket, bucketUrl, segments.slice(0, -1)),
     list: () => bucket.list(prefix).catch(failWith('list', location)),
-    read,
-    readRange: (name, start, length) => readAll(read(name, `bytes=${start}-${start + length - 1}`)),
+    read: (name) => withProgress(read(name)),
+    async readRange(name, position, length) {
+      const contents: Buffer[] = [];
+      for await (const { content } of read(name, position, length)) contents.push(content);
+      return Buffer.concat(contents);
+    },
     write: (name, produce) => bucket.write(prefix + name, produce).catch(failWith('write', location + name)),
+    async create(nextName, produce) {
+      const key = await bucket.create(() => prefix + nextName(), produce).catch(failWith('write', location));
+      return key.slice(prefix.length);
+    },
     remove: (name) => bucket.remove(prefix + name).catch(failWith('delete', location + name)),
   };
+}
+
+async function* withProgress(chunks: AsyncIterable<Chunk>): AsyncGenerator<Buffer> {
+  using progress = startProgress();
+  for await (const { content, objectBytes } of chunks) {
+    if (objectBytes) progress.add(content.length, objectBytes);
+    yield content;
+  }
 }
 
 /** Returns an error handler. An OperationalError comes from the data being written, not from the store. */

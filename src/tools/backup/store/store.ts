@@ -7,6 +7,9 @@ export const maxStoreRequests = 16;
 /** Writes one chunk, and resolves when the caller may reuse the chunk and write the next. */
 export type Write = (chunk: Buffer) => Promise<void>;
 
+/** Writes the content of a file. The file appears only if this succeeds. */
+export type Produce = (write: Write) => Promise<void>;
+
 /** The direct children of a store. */
 export interface Listing {
   readonly files: readonly { readonly name: string; readonly bytes: number }[];
@@ -19,12 +22,19 @@ export interface Store {
   readonly location: string;
   locationOf(name: string): string;
   subdirectory(name: string): Store;
+  parent(): Store;
   list(): Promise<Listing>;
   read(name: string): AsyncIterable<Buffer>;
   /** Returns fewer than `length` bytes at the end of the file. */
   readRange(name: string, position: number, length: number): Promise<Buffer>;
-  /** Creates a file from the chunks that `produce` writes. The file appears only if `produce` succeeds. */
-  write(name: string, produce: (write: Write) => Promise<void>): Promise<void>;
+  /** Creates or replaces a file. */
+  write(name: string, produce: Produce): Promise<void>;
+  /**
+   * Creates a file without replacing another, even one that a concurrent process creates.
+   * @param nextName returns another name on each call, until a name is free
+   * @returns the name of the file
+   */
+  create(nextName: () => string, produce: Produce): Promise<string>;
   remove(name: string): Promise<void>;
 }
 

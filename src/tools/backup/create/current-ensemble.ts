@@ -1,0 +1,36 @@
+// Finds the ensemble that a volume's data belongs to. A server records its identity only at startup, so a server that kept
+// running through a recovery has the new ensemble's writes under the old ID.
+import { OperationalError } from '../../../base/problem.ts';
+import { findJoinedSuccessor } from '../../../startup/decision/lineage.ts';
+import { identityOf, type PeerStates } from '../../../startup/decision/peer-state.ts';
+import { parseHistory, renderHistory } from '../../../volume/history-json.ts';
+import type { Volume } from '../../../volume/volume.ts';
+import { epochOf } from '../../../zookeeper/data/zxid.ts';
+import { epochGap, parseIdentity, renderIdentity } from '../../../zookeeper/ensemble-id.ts';
+import { logWarnings } from '../diagnostics.ts';
+import type { SurveyPeers } from '../survey.ts';
+import { ensembleUnconfirmed } from './problems.ts';
+
+/** Returns the volume history for the backup, with the identity of the ensemble that last wrote to the volume. */
+export async function readCurrentHistory(
+  volume: Volume,
+  lastZxid: bigint,
+  surveyPeers: SurveyPeers,
+): Promise<string | undefined> {
+  const history = parseHistory(volume.history);
+  const identity = parseIdentity(history?.ensemble);
+  const epoch = Math.max(epochOf(lastZxid), volume.fingerprint.epoch?.value || 0);
+  // A recovery skips `epochGap` epochs, so the peers are almost never queried without one.
+  if (!history || epoch < (identity?.epoch ?? 0) + epochGap) return volume.history;
+  const peers = await surveyPeers().catch((error: unknown): PeerStates => {
+    // A backup needs only the volume, so it must work without valid server settings.
+    if (error instanceof OperationalError) return new Map();
+    throw error;
+  });
+  const known = [...peers.values()].flatMap((state) => identityOf(state) ?? []);
+  const successor = findJoinedSuccessor({ identity, epoch }, known);
+  if (successor) return renderHistory({ ...history, ensemble: renderIdentity(successor) });
+  const hadPeers = history.started.members.servers.size > 1;
+  if (identity && hadPeers && known.length === 0) logWarnings([ensembleUnconfirmed(identity.id)]);
+  return volume.history;
+}

@@ -1,0 +1,82 @@
+// Resolves an s3:// URL to one backup: reads the destination's catalog, and reports the decision of select.ts.
+import { exitCodes, OperationalError } from '../../../base/problem.ts';
+import { groupOf } from '../archive/description.ts';
+import { logNote, logWarnings } from '../diagnostics.ts';
+import { hasProblemId, rejection } from '../problems.ts';
+import { backupAt, describeBackup, describeBackups, isObjectUrl, listDestination } from './catalog.ts';
+import { type CatalogEntry, isReadable, latestNameFirst, type StoredBackup } from './entry.ts';
+import { isFiledUnder } from './lineage.ts';
+import { openStore } from './open.ts';
+import {
+  ambiguousBackup,
+  backupNotFound,
+  backupSkipped,
+  backupSuperseded,
+  laterBackupUnreadable,
+} from './problems.ts';
+import { checkObjectForStartup, type Request, type Selection, selectBackup } from './select.ts';
+import type { Store } from './store.ts';
+
+/** @throws {OperationalError} if there is no backup, or another backup may have writes that the selected one lacks */
+export function findBackup(url: string, request: Request): Promise<StoredBackup> {
+  return isObjectUrl(url) ? findObject(url, request) : findUnderPrefix(url, request);
+}
+
+async function findObject(url: string, request: Request): Promise<StoredBackup> {
+  const object = await backupAt(url);
+  const description = request.isForStartup ? await describeBackup(object) : undefined;
+  if (!description) return object;
+  const destination = isFiledUnder(object, groupOf(description)) ? object.store.parent() : object.store;
+  const catalog = await describeBackups(await listDestination(destination));
+  return report(url, checkObjectForStartup({ ...object, bytes: 0, description }, catalog), request);
+}
+
+async function findUnderPrefix(url: string, request: Request): Promise<StoredBackup> {
+  const store = await openStore(url);
+  const entries = await describeBackups(await listDestination(store));
+  const [latest] = entries.toSorted(latestNameFirst);
+  if (!latest) throw new OperationalError(exitCodes.files, backupNotFound(url));
+  const catalog = [...entries, ...(await readOtherPrefixes(store, entries, request))];
+  const selection = selectBackup(store.location, catalog, request);
+  // Reading the backup then shows why it is unreadable, or succeeds if another tool wrote it.
+  return selection.kind === 'none-readable' ? latest : report(url, selection, request);
+}
+
+/** If the store is an ensemble's prefix, returns the rest of its destination. */
+async function readOtherPrefixes(
+  store: Store,
+  entries: readonly CatalogEntry[],
+  { isForStartup }: Request,
+): Promise<readonly CatalogEntry[]> {
+  if (!entries.filter(isReadable).some(({ description }) => isFiledUnder({ store }, groupOf(description))))
+    return [];
+  try {
+    const backups = await listDestination(store.parent());
+    return await describeBackups(backups.filter(({ location }) => !location.startsWith(store.location)));
+  } catch (error) {
+    // An operator's credentials may cover only the prefix that the command names.
+    if (!isForStartup && hasProblemId(error, 'backup-store-denied')) return [];
+    throw error;
+  }
+}
+
+function report(url: string, selection: Selection, { isForStartup = false, timeMs }: Request): StoredBackup {
+  switch (selection.kind) {
+    case 'none-readable':
+      throw new OperationalError(exitCodes.files, backupNotFound(url));
+    case 'ambiguous':
+      throw new OperationalError(exitCodes.usage, ambiguousBackup(url, selection, isForStartup));
+    case 'superseded':
+      throw rejection(backupSuperseded(selection.backup.location, selection.descendant.prefix));
+    case 'blocked':
+      throw laterBackupUnreadable(selection.unreadable, selection.backup.location, timeMs);
+    case 'selected': {
+      const { backup, line, skipped } = selection;
+      // A lifecycle rule can archive hundreds of backups, so there is one warning for each prefix.
+      for (const [latest, ...others] of Map.groupBy(skipped, ({ store }) => store.location).values())
+        if (latest) logWarnings([backupSkipped(latest, others.length)]);
+      if (line.length > 1) logNote(`${url}: following the line of descent ${line.join(' -> ')}`);
+      return backup;
+    }
+  }
+}

@@ -1,0 +1,76 @@
+// Groups the backups of a destination by ensemble. A standalone server without an identity counts as an ensemble too.
+import { findJoinedSuccessor } from '../../../startup/decision/lineage.ts';
+import { epochOf } from '../../../zookeeper/data/zxid.ts';
+import { groupOf, lastZxidOf } from '../archive/description.ts';
+import { type CatalogEntry, isReadable, newestFirst, type ReadableBackup } from './entry.ts';
+
+export interface BackedUpEnsemble {
+  readonly id: string;
+  /** The location that selects this ensemble. */
+  readonly prefix: string;
+  readonly newest: ReadableBackup;
+  /** Newest first. */
+  readonly backups: readonly ReadableBackup[];
+  /** The IDs of the ensembles that this one was restored from, was recovered from, or replaced. */
+  readonly ancestors: readonly string[];
+  readonly beganMs: number;
+  readonly lastBackupMs: number;
+}
+
+/**
+ * Corrects the origin of each backup whose server had kept running through a recovery. zk-backup asks the other members
+ * for the new identity, but they may be unreachable, and earlier releases did not ask.
+ */
+export function withCurrentEnsembles(entries: readonly CatalogEntry[]): readonly CatalogEntry[] {
+  const origins = entries.filter(isReadable).map(({ description }) => description.origin);
+  const identities = origins.flatMap(({ identity }) => identity ?? []);
+  return entries.map((entry) => {
+    if (!isReadable(entry)) return entry;
+    const { manifest, origin } = entry.description;
+    // Without an identity, nothing relates the data to the ensemble that was recovered.
+    if (!origin.identity) return entry;
+    const data = { identity: origin.identity, epoch: epochOf(lastZxidOf(entry.description)) };
+    const successor = findJoinedSuccessor(data, identities);
+    const current = successor && origins.find(({ identity }) => identity === successor);
+    return current
+      ? { ...entry, description: { manifest, origin: { ...current, volume: origin.volume } } }
+      : entry;
+  });
+}
+
+/** Returns the ensembles, the most recently created first. */
+export function groupByEnsemble(entries: readonly CatalogEntry[]): readonly BackedUpEnsemble[] {
+  const readable = entries.filter(isReadable).sort(newestFirst);
+  const groups = Map.groupBy(readable, ({ description }) => groupOf(description));
+  return [...groups]
+    .flatMap(([id, [newest, ...older]]) => (newest ? summarize(id, newest, older) : []))
+    .sort((a, b) => b.beganMs - a.beganMs);
+}
+
+function summarize(id: string, newest: ReadableBackup, older: readonly ReadableBackup[]): BackedUpEnsemble {
+  const backups = [newest, ...older];
+  const timesMs = backups.map(takenAtMs);
+  const { ancestors, beganMs = Math.min(...timesMs) } = newest.description.origin;
+  const prefix = backups.find((backup) => isFiledUnder(backup, id))?.store.location ?? newest.location;
+  return { id, prefix, newest, backups, ancestors, beganMs, lastBackupMs: Math.max(...timesMs) };
+}
+
+export function isFiledUnder({ store }: Pick<CatalogEntry, 'store'>, id: string): boolean {
+  return store.location.endsWith(`/${id}/`);
+}
+
+export function takenAtMs({ description }: ReadableBackup): number {
+  return Date.parse(description.manifest.time);
+}
+
+/** Returns the ensembles that descend from an ensemble, directly or through others, in their given order. */
+export function findDescendants(
+  id: string,
+  ensembles: readonly BackedUpEnsemble[],
+): readonly BackedUpEnsemble[] {
+  // Iterating a Set also visits the IDs that the loop adds.
+  const familyIds = new Set([id]);
+  for (const familyId of familyIds)
+    for (const ensemble of ensembles) if (ensemble.ancestors.includes(familyId)) familyIds.add(ensemble.id);
+  return ensembles.filter((ensemble) => ensemble.id !== id && familyIds.has(ensemble.id));
+}

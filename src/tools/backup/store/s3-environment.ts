@@ -1,0 +1,85 @@
+// Reads the variables that the AWS CLI honors and the AWS SDK does not, or reads more strictly.
+import { readText } from '../../../base/files.ts';
+import { boolean, invalidValue, type Parser, wholeNumber } from '../../../base/parsers.ts';
+import { errorCode, exitCodes, OperationalError, type Problem } from '../../../base/problem.ts';
+import type { Environment } from '../../../settings/sources.ts';
+import { invalidCaBundle, invalidProxy } from './problems.ts';
+
+export interface S3Options {
+  readonly forcePathStyle: boolean;
+  readonly defaultRegion: string;
+  /** Limits the attempts for one request. Otherwise, only time limits them. */
+  readonly maxAttempts: number | undefined;
+  /** The certificates to trust instead of the default ones. */
+  readonly ca: string | undefined;
+  /** The proxy variables for Node's HTTP agents. */
+  readonly proxyEnv: Environment;
+}
+
+/** Returns the AWS_* variables as the SDK needs them. A Secret that `echo` has filled ends with a newline. */
+export function normalizeVariables(environment: Environment): Environment {
+  const variables = Object.entries(environment).filter(([name]) => name.startsWith('AWS_'));
+  const normalize = (text: string): string =>
+    text.trim().replace(/^(?:true|false)$/i, (word) => word.toLowerCase());
+  return Object.fromEntries(variables.map(([name, text = '']) => [name, normalize(text)]));
+}
+
+/** @throws {OperationalError} if a variable is invalid */
+export function readS3Options(environment: Environment): S3Options {
+  const { AWS_ENDPOINT_URL, AWS_ENDPOINT_URL_S3, AWS_DEFAULT_REGION, AWS_CA_BUNDLE } = environment;
+  const parse = <Value>(name: string, parser: Parser<Value>, example: string): Value | undefined => {
+    const text = environment[name];
+    if (!text) return undefined;
+    const result = parser.parse(text);
+    if (result.ok) return result.value;
+    throw invalid(invalidValue(name, result.expected, text, `${name}=${example}`));
+  };
+  return {
+    // Most S3-compatible servers have no DNS name for each bucket.
+    forcePathStyle:
+      parse('AWS_S3_FORCE_PATH_STYLE', boolean, 'true') ?? Boolean(AWS_ENDPOINT_URL_S3 || AWS_ENDPOINT_URL),
+    // The SDK requires a region, but many S3-compatible servers have none, and AWS redirects to the bucket's region.
+    defaultRegion: AWS_DEFAULT_REGION || 'us-east-1',
+    maxAttempts: parse('AWS_MAX_ATTEMPTS', wholeNumber(1, 1_000_000), '3'),
+    ca: AWS_CA_BUNDLE ? readCaBundle(AWS_CA_BUNDLE) : undefined,
+    proxyEnv: {
+      HTTPS_PROXY: readProxy(environment, 'HTTPS_PROXY'),
+      HTTP_PROXY: readProxy(environment, 'HTTP_PROXY'),
+      NO_PROXY: readExceptions(environment),
+    },
+  };
+}
+
+function readCaBundle(path: string): string {
+  let text: string;
+  try {
+    text = readText(path);
+  } catch (error) {
+    throw invalid(invalidCaBundle(path, `cannot be read (${errorCode(error)})`));
+  }
+  if (!text.includes('CERTIFICATE-----')) throw invalid(invalidCaBundle(path, 'has no PEM certificate'));
+  return text;
+}
+
+/** Node would ignore a proxy without a scheme. */
+function readProxy(environment: Environment, name: string): string | undefined {
+  const text = readEitherCase(environment, name);
+  if (text === '') return undefined;
+  const url = URL.parse(text.includes('://') ? text : `http://${text}`);
+  if (url?.protocol !== 'http:' && url?.protocol !== 'https:') throw invalid(invalidProxy(name));
+  return url.href;
+}
+
+/** For the AWS CLI, example.com includes its subdomains. For Node, only .example.com does. */
+function readExceptions(environment: Environment): string {
+  const hosts = readEitherCase(environment, 'NO_PROXY').match(/[^\s,]+/g) ?? [];
+  return hosts.flatMap((host) => [host, `.${host}`]).join(',');
+}
+
+function readEitherCase(environment: Environment, name: string): string {
+  return (environment[name.toLowerCase()] || environment[name] || '').trim();
+}
+
+function invalid(problem: Problem): OperationalError {
+  return new OperationalError(exitCodes.configuration, problem);
+}

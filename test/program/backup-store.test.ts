@@ -1,0 +1,302 @@
+// Tests zk-backup and zk-restore against an S3 server that misbehaves, with prepared data directories.
+import { readFileSync, truncateSync } from 'node:fs';
+import { connect } from 'node:net';
+import { join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { renderHeader } from '../../src/tools/backup/archive/tar-header.ts';
+import type { History } from '../../src/volume/history.ts';
+import { settingsOf, writeData, writeHistory } from '../support/process/data-directories.ts';
+import { FakeS3, type Intercept, type S3Request, s3Error } from '../support/process/fake-s3.ts';
+import { fakeServer } from '../support/process/fake-server.ts';
+import { writeLargeData } from '../support/process/large-data.ts';
+import { printedIds, type RunResult, run, temporaryDirectory } from '../support/process/run.ts';
+import { createCertificate } from '../support/server/certificates.ts';
+
+const url = 's3://backups/zk';
+const outcomeOf = ({ status, stderr }: RunResult) => [status, ...printedIds(stderr)];
+const isDownload = ({ operation, headers }: S3Request): boolean =>
+  operation === 'get' && !/-\d/.test(headers.range ?? '');
+
+/** Starts a store, and creates a volume of the ensemble aaaa with sample data or about `mebibytes` of data. */
+async function setUp({ mebibytes = 0, tls = undefined as Parameters<typeof FakeS3.start>[0] } = {}) {
+  const s3 = await FakeS3.start(tls);
+  const directory = temporaryDirectory();
+  const dirs = { dataDir: join(directory.path, 'data'), dataLogDir: join(directory.path, 'data') };
+  if (mebibytes) writeLargeData(dirs.dataDir, mebibytes);
+  else writeData(dirs);
+  writeHistory(dirs, { ensemble: 'aaaa,created=1,epoch=0' });
+  const zkBackup = (args: readonly string[], overrides = {}) =>
+    run('zk-backup', args, { ...settingsOf(dirs), ...s3.environment, ...overrides });
+  const empty = settingsOf({ dataDir: join(directory.path, 'new'), dataLogDir: join(directory.path, 'new') });
+  return {
+    s3,
+    dirs,
+    zkBackup,
+    backUp: (keep = '1', overrides = {}) => zkBackup([`--output=${url}`, `--keep=${keep}`], overrides),
+    /** Stores a backup with the name of the year, and returns its key. */
+    async store(
+      id: string,
+      year: number,
+      history: Partial<History> = { ensemble: `${id},created=1,epoch=0` },
+    ) {
+      writeHistory(dirs, history);
+      const key = `zk/${id}/zookeeper-${year}0101T000000Z.tar`;
+      expect(await zkBackup([`--output=s3://backups/${key}`])).toMatchObject({ status: 0 });
+      return key;
+    },
+    restoreAtStartup: (path: string, ...flags: readonly string[]) =>
+      run('zk-restore', ['--dry-run', '--for-startup', ...flags, url + path], {
+        ...empty,
+        ...s3.environment,
+      }),
+    async [Symbol.asyncDispose]() {
+      await s3[Symbol.asyncDispose]();
+      directory[Symbol.dispose]();
+    },
+  };
+}
+
+/** Applies `fault` to the first `count` requests that match. */
+function failing(count: number, matches: (request: S3Request) => boolean, fault: Intercept): Intercept {
+  let remaining = count;
+  return (request, serve) => (matches(request) && remaining-- > 0 ? fault(request, serve) : serve());
+}
+
+describe('selection', () => {
+  it('restores the highest zxid, although a stale backup is later', async () => {
+    await using test = await setUp();
+    const current = await test.store('aaaa', 2001);
+    truncateSync(join(test.dirs.dataDir, 'version-2/log.200000005'), 200);
+    await test.store('aaaa', 2002);
+    expect((await test.restoreAtStartup('/aaaa')).stderr).toContain(`${current}: whole`);
+  });
+
+  it('follows a line of descent from a destination, but not to a target time or from an ancestor', async () => {
+    await using test = await setUp();
+    const first = await test.store('aaaa', 2001);
+    const latest = await test.store('bbbb', 2002, {
+      ensemble: `bbbb,created=${Date.now()},epoch=0,from=aaaa`,
+    });
+    const { stderr } = await test.restoreAtStartup('');
+    expect(stderr).toContain('line of descent aaaa -> bbbb');
+    expect(stderr).toContain(`${latest}: whole`);
+    expect(outcomeOf(await test.restoreAtStartup('', '--to-time=1s'))).toEqual([64, 'backup-ambiguous']);
+    for (const path of ['/aaaa/', first.replace('zk', '')])
+      expect(outcomeOf(await test.restoreAtStartup(path))).toEqual([78, 'restore-backup-superseded']);
+
+    await test.store('aaaa', 2003);
+    expect((await test.restoreAtStartup('')).stderr).toMatch(/backup-ambiguous.*zk\/bbbb\/.*zk\/aaaa\//);
+  });
+
+  it('skips an earlier archived backup, and reports the reason for a later one', async () => {
+    await using test = await setUp();
+    await test.store('aaaa', 2002);
+    const archived = await test.store('bbbb', 2001);
+    const isArchived = ({ key }: S3Request): boolean => key.includes('bbbb');
+    test.s3.intercept = failing(Infinity, isArchived, () => s3Error(403, 'InvalidObjectState'));
+    expect(outcomeOf(await test.restoreAtStartup('/aaaa'))).toEqual([0, 'backup-skipped']);
+    test.s3.objects.set(archived.replace('2001', '2003'), Buffer.alloc(1));
+    expect(outcomeOf(await test.restoreAtStartup('/aaaa'))).toEqual([78, 'backup-archived']);
+  });
+
+  it('needs access to the other prefixes only at startup', async () => {
+    await using test = await setUp();
+    await test.store('aaaa', 2001);
+    const listsDestination = ({ query }: S3Request): boolean => query.get('prefix') === 'zk/';
+    test.s3.intercept = failing(Infinity, listsDestination, () => s3Error(403, 'AccessDenied'));
+    expect(outcomeOf(await test.zkBackup(['verify', `${url}/aaaa`]))).toEqual([0]);
+    expect(outcomeOf(await test.restoreAtStartup('/aaaa'))).toEqual([78, 'backup-store-denied']);
+  });
+});
+
+describe('retention', () => {
+  it('keeps a backup that cannot be read after one 503, and deletes it once a retry reads it', async () => {
+    await using test = await setUp();
+    const old = await test.store('aaaa', 2001);
+    const failOnce = () =>
+      failing(
+        1,
+        ({ key }) => key === old,
+        () => s3Error(503, 'SlowDown'),
+      );
+    test.s3.intercept = failOnce();
+    expect(outcomeOf(await test.backUp('1', { AWS_MAX_ATTEMPTS: '1' }))).toContain('backup-not-rotated');
+    expect(test.s3.objects.has(old)).toBe(true);
+    test.s3.intercept = failOnce();
+    await test.backUp();
+    expect(test.s3.objects.has(old)).toBe(false);
+  });
+
+  it('verifies the backup and deletes nothing with --keep=all', async () => {
+    await using test = await setUp();
+    await test.store('aaaa', 2001);
+    expect(await test.backUp('all')).toMatchObject({ status: 0 });
+    expect(test.s3.requests.some(isDownload)).toBe(true);
+    expect(test.s3.objects.size).toBe(2);
+  });
+
+  it.each<[string, Intercept]>([
+    [
+      'backup-limit-exceeded',
+      () => ({ status: 200, body: renderHeader({ path: 'a', bytes: 2 ** 41, modifiedMs: 0 }) }),
+    ],
+    ['backup-store-unreachable', (_, serve) => ({ ...serve(), breakAfter: 0 })],
+  ])('deletes no backup if reading the new one back fails with %s', async (id, fault) => {
+    await using test = await setUp();
+    await test.store('aaaa', 2001);
+    test.s3.intercept = failing(Infinity, isDownload, fault);
+    expect(outcomeOf(await test.backUp('1', { AWS_MAX_ATTEMPTS: '2' })).at(-1)).toBe(id);
+    expect(test.s3.objects.size).toBe(2);
+  });
+});
+
+describe('an upload', () => {
+  const isCompletion = ({ operation }: S3Request): boolean => operation === 'complete';
+
+  it('takes another name if a concurrent job has started with the same name', async () => {
+    await using test = await setUp();
+    test.s3.intercept = failing(
+      1,
+      ({ operation }) => operation === 'start',
+      (_, serve) => serve() && serve(),
+    );
+    await test.backUp();
+    const [taken, free] = test.s3.requests
+      .filter(({ operation }) => operation === 'start')
+      .map(({ key }) => key);
+    expect([...test.s3.objects.keys()]).toEqual([free]);
+    expect(free).not.toBe(taken);
+  });
+
+  it.each([
+    ['start', 0],
+    ['complete', 74],
+  ])('does not replace an object that appears at its %s request', async (appearsAt, status) => {
+    await using test = await setUp();
+    const other = Buffer.from('another job');
+    test.s3.intercept = failing(
+      1,
+      ({ operation }) => operation === appearsAt,
+      ({ key }, serve) => {
+        test.s3.objects.set(key, other);
+        return serve();
+      },
+    );
+    expect(await test.backUp('all')).toMatchObject({ status });
+    expect([...test.s3.objects.values()]).toContain(other);
+  });
+
+  it.each<[string, Intercept]>([
+    [
+      'loses the reply to the completion',
+      failing(1, isCompletion, (_, serve) => ({ ...serve(), breakAfter: 0 })),
+    ],
+    [
+      'has no conditional writes',
+      (request, serve) => (request.headers['if-none-match'] ? s3Error(501, 'NotImplemented') : serve()),
+    ],
+    [
+      'denies the list of uploads',
+      failing(
+        1,
+        ({ operation }) => operation === 'list-uploads',
+        () => s3Error(403, 'AccessDenied'),
+      ),
+    ],
+    [
+      'is busy for five parts',
+      failing(
+        5,
+        ({ operation }) => operation === 'part',
+        () => s3Error(503, 'SlowDown'),
+      ),
+    ],
+  ])('succeeds if the store %s', async (_, intercept) => {
+    await using test = await setUp();
+    test.s3.intercept = intercept;
+    expect(await test.backUp()).toMatchObject({ status: 0 });
+    expect(test.s3.objects.size).toBe(1);
+  });
+
+  it('is redirected to the region of the bucket only once', async () => {
+    await using test = await setUp();
+    const hasWrongRegion = ({ headers }: S3Request): boolean =>
+      !headers.authorization?.includes('/eu-west-1/');
+    const redirect = s3Error(301, 'PermanentRedirect', { 'x-amz-bucket-region': 'eu-west-1' });
+    test.s3.intercept = failing(Infinity, hasWrongRegion, () => redirect);
+    expect(await test.backUp()).toMatchObject({ status: 0 });
+    expect(test.s3.requests.filter(hasWrongRegion)).toHaveLength(1);
+  });
+});
+
+describe('a broken download', () => {
+  const breakAfter = 300_000;
+
+  it.each<[string, () => Intercept]>([
+    [
+      'resumes',
+      () =>
+        failing(Infinity, isDownload, (_, serve) => {
+          const reply = serve();
+          return (reply.body?.length ?? 0) > breakAfter ? { ...reply, breakAfter } : reply;
+        }),
+    ],
+    [
+      'is repeated if the store ignores ranges',
+      () => {
+        const breakOnce = failing(1, isDownload, (_, serve) => ({ ...serve(), breakAfter }));
+        return (request, serve) => breakOnce(request, () => serve({ ...request, headers: {} }));
+      },
+    ],
+  ])('%s', async (_, createIntercept) => {
+    await using test = await setUp({ mebibytes: 2 });
+    await test.store('aaaa', 2001);
+    test.s3.intercept = createIntercept();
+    expect(await test.zkBackup(['verify', url])).toMatchObject({ status: 0 });
+    expect(test.s3.requests.filter(isDownload).length).toBeGreaterThan(1);
+  });
+
+  it('fails if the object was replaced', async () => {
+    await using test = await setUp();
+    const key = await test.store('aaaa', 2001);
+    test.s3.intercept = failing(1, isDownload, (_, serve) => {
+      const reply = serve();
+      test.s3.objects.set(key, Buffer.alloc(10_000));
+      return { ...reply, breakAfter: 1000 };
+    });
+    expect(outcomeOf(await test.zkBackup(['verify', url]))).toEqual([74, 'backup-store-failed']);
+  });
+});
+
+describe('the variables of the AWS CLI', () => {
+  it('may be capitalized, or end with a newline', async () => {
+    await using test = await setUp();
+    const variables = Object.entries({
+      ...test.s3.environment,
+      AWS_S3_FORCE_PATH_STYLE: 'True',
+      AWS_USE_FIPS_ENDPOINT: 'False',
+    });
+    const overrides = Object.fromEntries(variables.map(([name, value]) => [name, `${value}\n`]));
+    expect(await test.backUp('1', overrides)).toMatchObject({ status: 0 });
+  });
+
+  it('select a CA and a proxy', async () => {
+    using directory = temporaryDirectory();
+    const { pem, certificate } = await createCertificate(directory.path, 'IP:127.0.0.1');
+    await using test = await setUp({ tls: { key: readFileSync(pem), cert: readFileSync(pem) } });
+    await using proxy = await fakeServer((client) =>
+      client.once('data', () => {
+        client.write('HTTP/1.1 200 OK\r\n\r\n');
+        client.pipe(connect(test.s3.port, '127.0.0.1').on('error', () => client.destroy())).pipe(client);
+      }),
+    );
+    expect(outcomeOf(await test.backUp()).at(-1)).toBe('backup-store-unreachable');
+    const variables = { AWS_CA_BUNDLE: certificate, HTTPS_PROXY: `127.0.0.1:${proxy.port}` };
+    expect(await test.backUp('1', { ...variables, NO_PROXY: 'a.example, 127.0.0.1' })).toMatchObject({
+      status: 0,
+    });
+    expect(proxy.connections()).toBe(0);
+    expect(await test.backUp('1', variables)).toMatchObject({ status: 0 });
+    expect(proxy.received()).toContain(`CONNECT 127.0.0.1:${test.s3.port}`);
+  });
+});

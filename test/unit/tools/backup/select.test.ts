@@ -1,0 +1,236 @@
+// Tests which backup a URL selects. A backup is written as ID@HOUR, and its zxid is the hour unless a case sets it.
+import { describe, expect, it } from 'vitest';
+import type { CatalogEntry, ReadableBackup } from '../../../../src/tools/backup/store/entry.ts';
+import {
+  checkObjectForStartup,
+  type Request,
+  type Selection,
+  selectBackup,
+} from '../../../../src/tools/backup/store/select.ts';
+import { zxidOf } from '../../../../src/zookeeper/data/zxid.ts';
+import {
+  type BackupFacts,
+  corrupt,
+  destination,
+  labelOf,
+  msAt,
+  stored,
+} from '../../../support/process/catalog.ts';
+
+const startup = { isForStartup: true };
+const at = (hour: number): Request => ({ timeMs: msAt(hour) });
+const from = (ancestor: string, beganHour: number | null): BackupFacts => ({
+  ancestors: [ancestor],
+  beganHour,
+});
+
+function summarize(selection: Selection): string {
+  switch (selection.kind) {
+    case 'none-readable':
+      return 'none';
+    case 'ambiguous':
+      return `${selection.reason}: ${selection.candidates.map(({ id }) => id).join(' ')}`;
+    case 'superseded':
+      return `${labelOf(selection.backup)} is superseded by ${selection.descendant.prefix.replace(destination, '')}`;
+    case 'blocked':
+      return `${labelOf(selection.backup)} is blocked by ${labelOf(selection.unreadable)}`;
+    case 'selected': {
+      const { backup, line, skipped } = selection;
+      const via = line.length > 1 ? [`via ${line.join(' ')}`] : [];
+      return [labelOf(backup), ...via, ...skipped.map((entry) => `skipping ${labelOf(entry)}`)].join(' ');
+    }
+  }
+}
+
+/** Also checks that the order of the listing does not matter. */
+function select(path: string, catalog: readonly CatalogEntry[], request: Request = {}): string {
+  const result = summarize(selectBackup(destination + path, catalog, request));
+  expect(summarize(selectBackup(destination + path, catalog.toReversed(), request))).toBe(result);
+  return result;
+}
+
+describe("an ensemble's prefix", () => {
+  it('selects the highest zxid, although a stale member was backed up later', () => {
+    expect(select('a/', [stored('a', 1), stored('a', 2, { zxid: 9n }), stored('a', 3)])).toBe('a@2');
+  });
+
+  it('selects the later of two backups with the same zxid', () => {
+    expect(select('a/', [stored('a', 1, { zxid: 9n }), stored('a', 2, { zxid: 9n })])).toBe('a@2');
+  });
+
+  it('ignores an unrelated ensemble and an ancestor, even with later backups', () => {
+    const catalog = [stored('a', 5), stored('b', 3, from('a', 2)), stored('c', 6)];
+    expect(select('b/', catalog, startup)).toBe('b@3');
+  });
+
+  it('is rejected at startup in favor of the latest descendant, but not for an operator', () => {
+    const catalog = [stored('a', 1), stored('b', 3, from('a', 2)), stored('c', 5, from('b', 4))];
+    expect(select('a/', catalog, startup)).toBe('a@1 is superseded by c/');
+    expect(select('a/', catalog)).toBe('a@1');
+  });
+
+  it('selects nothing without a readable backup', () => {
+    expect(select('a/', [corrupt('a', 2), stored('b', 1)])).toBe('none');
+  });
+});
+
+describe('a destination', () => {
+  it.each<[string, readonly CatalogEntry[], string]>([
+    ['one ensemble', [stored('a', 1), stored('a', 2)], 'a@2'],
+    [
+      'one line of descent',
+      [stored('a', 1, { zxid: 99n }), stored('b', 3, from('a', 2)), stored('c', 5, from('b', 4))],
+      'c@5 via a b c',
+    ],
+    [
+      'an ancestor backed up as its descendant began',
+      [stored('a', 2), stored('b', 3, from('a', 2))],
+      'b@3 via a b',
+    ],
+    [
+      'a replaced ensemble beside the source of the restore',
+      [
+        stored('a', 1),
+        stored('b', 3, { beganHour: 2 }),
+        stored('c', 5, { ancestors: ['b', 'a'], beganHour: 4 }),
+      ],
+      'c@5 via a b c',
+    ],
+    [
+      'unrelated ensembles',
+      [stored('a', 1), stored('b', 3, { beganHour: 2 })],
+      'they form several lines of descent: b a',
+    ],
+    [
+      'two restores of one ensemble',
+      [stored('a', 1), stored('b', 3, from('a', 2)), stored('c', 5, from('a', 4))],
+      'they form several lines of descent: c b a',
+    ],
+    [
+      'a clone whose original continued',
+      [stored('a', 1, { zxid: 9n }), stored('a', 3), stored('b', 4, from('a', 2))],
+      'a was backed up after its descendant b began: b a',
+    ],
+    [
+      'a clone earlier in the line',
+      [stored('a', 3), stored('b', 4, from('a', 2)), stored('c', 6, from('b', 5))],
+      'a was backed up after its descendant b began: c b a',
+    ],
+    [
+      'a descendant that is dated only by its first backup',
+      [stored('a', 3), stored('b', 2, from('a', null)), stored('b', 4, from('a', null))],
+      'a was backed up after its descendant b began: b a',
+    ],
+  ])('handles %s', (_, catalog, expected) => {
+    expect(select('', catalog, startup)).toBe(expected);
+  });
+
+  it('accepts a target time only for a single ensemble', () => {
+    const catalog = [stored('a', 1), stored('b', 3, from('a', 2))];
+    expect(select('', catalog, at(3))).toBe('a target time needs a single ensemble: b a');
+    expect(select('', catalog.slice(1), at(3))).toBe('b@3');
+  });
+
+  it('tells ensembles apart whose backups were copied into one directory', () => {
+    const prefix = destination;
+    const catalog = [stored('a', 1, { prefix, zxid: 9n }), stored('b', 3, { prefix, ...from('a', 2) })];
+    expect(select('', catalog)).toBe('zk@3 via a b');
+  });
+});
+
+describe('an unreadable backup', () => {
+  const readable = stored('a', 5);
+
+  it('is skipped in any prefix if its name is earlier', () => {
+    const catalog = [corrupt('a', 1), corrupt('b', 4), readable];
+    for (const path of ['a/', ''])
+      expect(select(path, catalog, startup)).toBe('a@5 skipping b@4 skipping a@1');
+  });
+
+  it.each([
+    ['a', 6],
+    ['b', 6],
+    ['b', 5],
+  ])('blocks a startup as %s@%i', (id, hour) => {
+    const catalog = [corrupt('a', 1), corrupt(id, hour), readable];
+    expect(select('a/', catalog, startup)).toBe(`a@5 is blocked by ${id}@${hour}`);
+  });
+
+  it("blocks an operator only under the operator's URL", () => {
+    expect(select('a/', [corrupt('a', 6), readable])).toBe('a@5 is blocked by a@6');
+    expect(select('', [corrupt('b', 6), readable])).toBe('a@5 is blocked by b@6');
+    expect(select('a/', [corrupt('b', 6), readable])).toBe('a@5');
+  });
+});
+
+describe('a target time', () => {
+  const catalog = [stored('a', 2), stored('a', 4), stored('a', 6)];
+
+  it.each([
+    [1, 'a@2'],
+    [3, 'a@4'],
+    [4, 'a@4'],
+    [7, 'a@6'],
+  ])('at hour %i selects %s', (hour, expected) => {
+    expect(select('a/', catalog, at(hour))).toBe(expected);
+  });
+
+  it('selects by time among the backups of an idle ensemble', () => {
+    const idle = [2, 4, 6].map((hour) => stored('a', hour, { zxid: 1n, lastWriteHour: 1 }));
+    expect(select('a/', idle, at(3))).toBe('a@4');
+  });
+
+  // The target is hour 3, and the backup at hour 4 ends at zxid 4.
+  it.each<[string, number, ReadableBackup, string]>([
+    ['an earlier backup has a higher zxid', 3, stored('a', 2, { zxid: 5n }), 'a@6'],
+    ['a later backup has more writes up to the time', 2, stored('a', 5, { lastWriteHour: 3 }), 'a@5'],
+    ['a later backup has only later writes', 2, stored('a', 5, { lastWriteHour: 4 }), 'a@4'],
+    ['it has a write after the time', 4, stored('a', 2, { zxid: 5n }), 'a@4'],
+  ])('judges whether the first backup after it is stale if %s', (_, lastWriteHour, other, expected) => {
+    expect(select('a/', [stored('a', 4, { lastWriteHour }), other, stored('a', 6)], at(3))).toBe(expected);
+  });
+});
+
+describe('a backup that a server filed under the old ID after a recovery', () => {
+  const recovered = stored('b', 3, { ...from('a', 2), recoveredAtEpoch: 70_000, zxid: zxidOf(70_001, 1) });
+  const misfiled = stored('a', 4, { zxid: zxidOf(70_001, 50) });
+  const catalog = [stored('a', 1), recovered, misfiled];
+
+  it('counts for the recovered ensemble', () => {
+    expect(select('b/', catalog, startup)).toBe('a@4');
+    expect(select('', catalog, startup)).toBe('a@4 via a b');
+  });
+
+  it('does not count for the old ensemble', () => {
+    expect(select('a/', catalog)).toBe('a@1');
+    expect(select('a/', catalog, startup)).toBe('a@1 is superseded by b/');
+  });
+
+  it('is selected if the old prefix has nothing else', () => {
+    expect(select('a/', [recovered, misfiled], startup)).toBe('a@4');
+  });
+
+  it('is not superseded by its own ensemble', () => {
+    expect(summarize(checkObjectForStartup(misfiled, catalog))).toBe('a@4');
+  });
+
+  it('is not assumed for a volume without an identity', () => {
+    const afterNone = stored('b', 3, { ...from('none', 2), recoveredAtEpoch: 70_000 });
+    const unrelated = stored('c', 4, { hasIdentity: false, zxid: zxidOf(80_000, 1) });
+    expect(select('b/', [afterNone, unrelated], startup)).toBe('b@3');
+  });
+});
+
+describe('an object at startup', () => {
+  const object = stored('a', 2);
+
+  it.each<[string, CatalogEntry, string]>([
+    ['a newer backup of its ensemble', stored('a', 3), 'a@2'],
+    ['a later unreadable backup of its ensemble', corrupt('a', 3), 'a@2'],
+    ['an earlier unreadable backup elsewhere', corrupt('b', 1), 'a@2 skipping b@1'],
+    ['a later unreadable backup elsewhere', corrupt('b', 3), 'a@2 is blocked by b@3'],
+    ['a descendant', stored('b', 4, from('a', 3)), 'a@2 is superseded by b/'],
+  ])('handles %s', (_, other, expected) => {
+    expect(summarize(checkObjectForStartup(object, [other]))).toBe(expected);
+  });
+});
