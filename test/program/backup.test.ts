@@ -424,6 +424,21 @@ describe('zk-restore', () => {
     expect(Number(readDataFiles(backup.dirs)?.currentEpoch)).toBeGreaterThan(2e9);
   });
 
+  it('leaves the data alone if another restore is running, or if no epoch is left', async () => {
+    using backup = await createSampleBackup();
+    writeFileSync(join(backup.dirs.dataDir, 'version-2/acceptedEpoch'), '2147483647');
+    const before = readDataFiles(backup.dirs);
+    const restore = ['zk-restore', ['--replace=0x2ffffffff', backup.file], settingsOf(backup.dirs)] as const;
+    const whileLocked = [
+      'flock',
+      join(backup.dirs.dataDir, 'zk-restore.lock'),
+      launcherPath('zk-restore'),
+    ] as const;
+    expect(await runForOutcome(...restore, whileLocked)).toEqual([78, 'restore-in-progress']);
+    expect(await runForOutcome(...restore)).toEqual([78, 'restore-epoch-exhausted']);
+    expect(readDataFiles(backup.dirs)).toEqual(before);
+  });
+
   it("opens root's backup before it drops privileges", async ({ skip }) => {
     skip(process.getuid?.() !== 0, 'needs root');
     using backup = await createSampleBackup();

@@ -68,6 +68,11 @@ it.each(['static', 'dynamic'])(
     );
     await pods.pod(2).untilPrinted('restores the backup in ZK_RESTORE_FROM');
     expect(await Promise.all(pods.all.map((pod) => pod.mode()))).toEqual([undefined, undefined, undefined]);
+
+    // The destination leads to the restored ensemble.
+    await reinstall(pods, { ...settings, ZK_RESTORE_FROM: s3.url });
+    await first.untilPrinted(`line of descent ${originalId} -> ${laterId}`);
+    await expectOnAll(pods, '/later');
   },
 );
 

@@ -1,0 +1,31 @@
+// Tests that a backup fails if the server changes a file after it was collected, as it can after an election.
+import { truncateSync, utimesSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { collect } from '../../../../src/tools/backup/create/collect.ts';
+import { writeArchive } from '../../../../src/tools/backup/create/write.ts';
+import { stored } from '../../../support/process/catalog.ts';
+import { writeData } from '../../../support/process/data-directories.ts';
+import { temporaryDirectory } from '../../../support/process/run.ts';
+
+it.each<[string, (path: string) => void]>([
+  ['log.200000005', (path) => truncateSync(path, 100)],
+  ['snapshot.200000006', (path) => utimesSync(path, 2, 2)],
+])('rejects a change of %s', async (name, change) => {
+  using directory = temporaryDirectory();
+  const dirs = { dataDir: directory.path, dataLogDir: directory.path };
+  writeData(dirs);
+  using collected = await collect(dirs, { includeOlder: false });
+  change(join(directory.path, 'version-2', name));
+  const { manifest } = stored('aaaa', 1).description;
+  await expect(
+    writeArchive(
+      collected.files,
+      () => undefined,
+      manifest,
+      async () => {},
+    ),
+  ).rejects.toMatchObject({
+    problems: [{ id: 'backup-changed-meanwhile', subject: name }],
+  });
+});
