@@ -14,7 +14,7 @@ import { findVolumeErrors } from '../server/validate.ts';
 import { writeFiles } from '../server/write.ts';
 import {
   expireRecoveryFlags,
-  findRestoreDeadline,
+  findOverdueReason,
   recoveryFlagsExpired,
   requestExpired,
 } from '../volume/expiry.ts';
@@ -39,10 +39,9 @@ export function writeProgress(program: string, server: MemberServer, progress: W
 /**
  * The flags --lost and --discard-newer let a recovery discard other members' writes. They expire, so that a forgotten request
  * cannot do that at an unrelated restart. Returns true if they had expired, and were removed from the request.
- * @param startedAt when this startup began. Flags that were valid then stay valid for as long as it waits for its peers.
  */
 export function dropExpiredRecoveryFlags(program: string, server: MemberServer, startedAt: string): boolean {
-  const expired = expireRecoveryFlags(server.volumeState.request, { volume: server.volume, time: startedAt });
+  const expired = expireRecoveryFlags(server.volumeState.request, server, startedAt);
   if (!expired) return false;
   const { dataDir, dataLogDir } = server.settings.values;
   writeFile(markerPath(dataLogDir), renderRequest(expired.request));
@@ -70,11 +69,12 @@ export function acceptRecovery(
  * Cancels a restore whose deadline passed before the other members had all restarted for it. This only requests the undo;
  * the repair stage of the next pipeline pass moves this volume's earlier data back.
  */
-export function giveUpRestore(program: string, { settings: { values }, volumeState }: MemberServer): void {
-  const { history } = volumeState;
+export function giveUpRestore(program: string, server: MemberServer): void {
+  const { values } = server.settings;
+  const { history } = server.volumeState;
   if (history === undefined) throw new Error('a restored volume has no history');
   requestUndo(values, history.started.time);
-  const reason = `it had not replaced the ensemble by ${findRestoreDeadline(volumeState)}`;
+  const reason = `it had not replaced the ensemble yet, and ${findOverdueReason(server)}`;
   logProblems(program, [requestExpired(values.dataDir, 'restore', reason)]);
 }
 

@@ -7,6 +7,9 @@
 // A request expires at its deadline, or as soon as the epoch on this volume changes: the server has then taken part in an
 // election instead of carrying out the request. An election during the intended restart does not count, because this server
 // is down and its epoch stays the same.
+//
+// A request also expires if the clock is before its staging time. That clock is wrong, as on a node that has booted without
+// NTP, and cannot show whether the deadline has passed.
 
 import { matching } from '../base/parsers.ts';
 import type { Problem } from '../base/problem.ts';
@@ -16,6 +19,8 @@ import type { VolumeState } from './state.ts';
 import type { Volume } from './volume.ts';
 
 const defaultLifetimeMinutes = 30;
+/** How far the clock may lag behind the clock that staged the request, which can be another node's. */
+const clockToleranceMs = 60_000;
 const unitsMs: Readonly<Record<string, number>> = { s: 1_000, m: 60_000, h: 3_600_000 };
 
 export const defaultLifetimeMs = defaultLifetimeMinutes * 60_000;
@@ -32,9 +37,14 @@ export const lifetimeOption = {
   example: '--expire-after=2h',
 };
 
-export interface Expiry {
-  /** The time at which the request expires, in ISO 8601 format. */
+/** The times between which a request is valid, in ISO 8601 format. */
+interface Validity {
+  /** Undefined if an earlier release recorded the request. */
+  readonly stagedAt?: string | undefined;
   readonly deadline: string;
+}
+
+export interface Expiry extends Validity {
   /** The volume's epoch when the request was recorded. */
   readonly epoch: number;
 }
@@ -45,8 +55,13 @@ export interface VolumeAtTime {
   readonly time: string;
 }
 
+interface RestoredVolumeAtTime {
+  readonly volumeState: VolumeState;
+  readonly time: string;
+}
+
 export function createExpiry({ volume, time }: VolumeAtTime, lifetimeMs: number): Expiry {
-  return { deadline: addTime(time, lifetimeMs), epoch: currentEpoch(volume) };
+  return { stagedAt: time, deadline: addTime(time, lifetimeMs), epoch: currentEpoch(volume) };
 }
 
 /**
@@ -59,10 +74,9 @@ export function findExpiryReason(
   { volume, time }: VolumeAtTime,
 ): string | undefined {
   if (expiry === undefined) return 'it was recorded by an earlier release, without a deadline';
-  if (hasPassed(expiry.deadline, time)) return `it expired at ${expiry.deadline}`;
   const epoch = currentEpoch(volume);
-  if (epoch === expiry.epoch) return undefined;
-  return `this server has taken part in an election since the request (epoch ${expiry.epoch}, now ${epoch})`;
+  const election = `this server has taken part in an election since the request (epoch ${expiry.epoch}, now ${epoch})`;
+  return findTimeReason(expiry, time) ?? (epoch === expiry.epoch ? undefined : election);
 }
 
 /**
@@ -70,47 +84,57 @@ export function findExpiryReason(
  * Only these flags can discard a member's writes, so the rest of the request has no deadline. The flags never expire if:
  * - startup has already accepted the request, because peers may have acted on it; or
  * - an earlier release recorded no deadline. Dropping the flags could then keep the ensemble down.
+ * @param startedAt when this startup began. Flags that were valid then stay valid while it waits for its peers.
  */
 export function expireRecoveryFlags(
   request: RecoveryRequest | undefined,
-  current: VolumeAtTime,
+  { volume, time }: VolumeAtTime,
+  startedAt = time,
 ): { readonly request: RecoveryRequest; readonly reason: string } | undefined {
   const expiry = parseExpiry(request?.expiry ?? '');
   const isAcceptedByStartup = request?.proposedIdentity !== undefined;
   if (!request || !expiry || isAcceptedByStartup) return undefined;
-  const reason = findExpiryReason(expiry, current);
+  // Either the request was staged during this startup, or the clock was wrong when the startup began.
+  const isStagedLater = isBeforeStaging(expiry, startedAt);
+  const reason = findExpiryReason(expiry, { volume, time: isStagedLater ? time : startedAt });
   if (reason === undefined) return undefined;
   return { request: { ...request, lost: [], discardsNewer: false, expiry: undefined }, reason };
 }
 
 /**
- * Returns the deadline of a restore whose backup is on the volume, but whose server has not started yet. The server waits
- * for the other members to restart, and they may still be accepting writes that the restore would discard. So at the
- * deadline, startup undoes the restore (startup/decision/restore.ts). Returns undefined if no deadline applies.
+ * Returns the reason why a restore has expired whose backup is on the volume, but whose server has not started yet. The
+ * server waits for the other members to restart, and they may still be accepting writes that the restore would discard.
+ * Startup therefore undoes an overdue restore (startup/decision/restore.ts).
  */
-export function findRestoreDeadline({ history, request }: VolumeState): string | undefined {
+export function findOverdueReason({
+  volumeState: { history, request },
+  time,
+}: RestoredVolumeAtTime): string | undefined {
   if (!request || !history || !isJustRestored(history)) return undefined;
-  if (history.restoreDeadline !== undefined) return history.restoreDeadline;
+  const stagedAt = history.started.time;
   // Earlier releases recorded no deadline. If such a restore replaces an ensemble, it gets the default lifetime.
-  const replacesEnsemble = request.replaces !== undefined;
-  const restoredAt = history.started.time;
-  return replacesEnsemble ? addTime(restoredAt, defaultLifetimeMs) : undefined;
+  const defaultDeadline = request.replaces === undefined ? undefined : addTime(stagedAt, defaultLifetimeMs);
+  const deadline = history.restoreDeadline ?? defaultDeadline;
+  return deadline === undefined ? undefined : findTimeReason({ stagedAt, deadline }, time);
 }
 
-export function isRestoreOverdue(server: {
-  readonly volumeState: VolumeState;
-  readonly time: string;
-}): boolean {
-  const deadline = findRestoreDeadline(server.volumeState);
-  return deadline !== undefined && hasPassed(deadline, server.time);
+export function isRestoreOverdue(server: RestoredVolumeAtTime): boolean {
+  return findOverdueReason(server) !== undefined;
 }
 
 export function addTime(time: string, durationMs: number): string {
   return new Date(Date.parse(time) + durationMs).toISOString();
 }
 
-function hasPassed(deadline: string, time: string): boolean {
-  return Date.parse(time) >= Date.parse(deadline);
+function findTimeReason(validity: Validity, time: string): string | undefined {
+  const { stagedAt, deadline } = validity;
+  if (isBeforeStaging(validity, time))
+    return `it was requested at ${stagedAt}, but the clock shows ${time} and must be corrected`;
+  return Date.parse(time) >= Date.parse(deadline) ? `it expired at ${deadline}` : undefined;
+}
+
+function isBeforeStaging({ stagedAt }: Validity, time: string): boolean {
+  return stagedAt !== undefined && Date.parse(time) < Date.parse(stagedAt) - clockToleranceMs;
 }
 
 /** A standalone server has no epoch, which is treated as 0. */
@@ -118,14 +142,16 @@ function currentEpoch({ fingerprint }: VolumeAtTime['volume']): number {
   return fingerprint.epoch?.value ?? 0;
 }
 
-export function renderExpiry({ deadline, epoch }: Expiry): string {
-  return `expires=${deadline},epoch=${epoch}`;
+/** The staging time comes last, where earlier releases ignore it. */
+export function renderExpiry({ stagedAt, deadline, epoch }: Expiry): string {
+  return `expires=${deadline},epoch=${epoch}${stagedAt === undefined ? '' : `,staged=${stagedAt}`}`;
 }
 
-/** Finds the result of `renderExpiry` anywhere in the text. */
+/** Finds the result of `renderExpiry` anywhere in the text. Returns undefined if it is missing or has an invalid time. */
 export function parseExpiry(text: string): Expiry | undefined {
-  const [, deadline = '', epoch] = /expires=(\S+),epoch=(-?\d+)/.exec(text) ?? [];
-  return Number.isNaN(Date.parse(deadline)) ? undefined : { deadline, epoch: Number(epoch) };
+  const [, deadline = '', epoch, stagedAt] = /expires=(\S+),epoch=(-?\d+)(?:,staged=(\S*))?/.exec(text) ?? [];
+  const hasInvalidTime = [deadline, stagedAt ?? deadline].some((time) => Number.isNaN(Date.parse(time)));
+  return hasInvalidTime ? undefined : { stagedAt, deadline, epoch: Number(epoch) };
 }
 
 export function requestExpired(

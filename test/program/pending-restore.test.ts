@@ -13,6 +13,7 @@ import {
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, it, onTestFinished } from 'vitest';
+import { addTime } from '../../src/volume/expiry.ts';
 import { lockPath } from '../../src/volume/lock.ts';
 import type { DataDirs } from '../../src/volume/volume.ts';
 import { settingsOf, writeData, writeHistory } from '../support/process/data-directories.ts';
@@ -39,9 +40,10 @@ const applied = { isApplied: true, problems: [] };
 const discarded = { isApplied: false, problems: ['request-expired'] };
 
 it.each([
-  ['applies a restore if the epoch is unchanged', '2', applied],
-  ['discards a restore after an election', '3', discarded],
-])('%s', async (_, epoch, expected) => {
+  ['applies a restore if the epoch is unchanged', '2', 0, applied],
+  ['discards a restore after an election', '3', 0, discarded],
+  ['discards a restore if the clock is a day behind', '2', 86_400_000, discarded],
+])('%s', async (_, epoch, clockLagMs, expected) => {
   const [dirs, backup] = [createVolume(), createVolume()];
   writeData(dirs);
   writeData({ ...backup, dataLogDir: backup.dataDir });
@@ -55,6 +57,12 @@ it.each([
   );
   expect(staged.stderr).toContain('the restore expires at');
   writeFileSync(`${dirs.dataDir}/version-2/currentEpoch`, epoch);
+  // Moving the recorded times forward has the same effect as setting the clock back.
+  const expiryFile = `${dirs.dataDir}/zk-restore/expiry`;
+  writeFileSync(
+    expiryFile,
+    readFileSync(expiryFile, 'utf8').replace(/\d{4}-[^,]+?Z/g, (time) => addTime(time, clockLagMs)),
+  );
   expect(await finishPendingRestore(dirs)).toEqual(expected);
 });
 

@@ -4,13 +4,14 @@ import {
   createExpiry,
   expireRecoveryFlags,
   findExpiryReason,
-  findRestoreDeadline,
+  findOverdueReason,
+  isRestoreOverdue,
   lifetimeOption,
   parseExpiry,
   renderExpiry,
   type VolumeAtTime,
 } from '../../../src/volume/expiry.ts';
-import { buildRestoredHistory } from '../../../src/volume/history.ts';
+import { buildRestoredHistory, type History } from '../../../src/volume/history.ts';
 import { renderHistory } from '../../../src/volume/history-json.ts';
 import { parseRequest } from '../../../src/volume/marker.ts';
 import { resolveVolumeState } from '../../../src/volume/state.ts';
@@ -27,6 +28,12 @@ it.each([
   ['keeps a request until its deadline', volumeAt('14:29:59', 7), undefined],
   ['keeps a request if the server reconnects to the same leader', volumeAt('14:01:00', 7, 99), undefined],
   ['drops a request at its deadline', volumeAt('14:30:00', 7), expect.stringContaining('14:30:00')],
+  ['keeps a request if the clock is a minute behind', volumeAt('13:59:00', 7), undefined],
+  [
+    'drops a request if the clock is further behind',
+    volumeAt('13:58:59', 7),
+    expect.stringContaining('the clock shows'),
+  ],
   ['drops a request after an election', volumeAt('14:01:00', 8), expect.stringContaining('epoch 7, now 8')],
 ])('%s', (_, current, reason) => {
   expect(findExpiryReason(expiry, current)).toEqual(reason);
@@ -36,9 +43,31 @@ it.each([7, -1])('stores an expiry with epoch %i', (epoch) => {
   expect(parseExpiry(renderExpiry({ ...expiry, epoch }))).toEqual({ ...expiry, epoch });
 });
 
-it.each(['', 'expires=soon,epoch=7'])('drops a request whose expiry is "%s"', (text) => {
-  expect(findExpiryReason(parseExpiry(text), volumeAt('14:00:00', 7))).toBeDefined();
+it.each([
+  ['keeps', '01:00:00', undefined],
+  ['drops', '14:30:00', expect.stringContaining('expired')],
+])("%s an earlier release's request without a staging time at %s", (_, clock, reason) => {
+  const stored = 'expires=2026-03-01T14:30:00.000Z,epoch=7';
+  const parsed = parseExpiry(stored);
+  expect(findExpiryReason(parsed, volumeAt(clock, 7))).toEqual(reason);
+  expect(parsed && renderExpiry(parsed)).toBe(stored);
 });
+
+it('stores the deadline and the epoch where earlier releases read them', () => {
+  expect(/expires=(\S+),epoch=(-?\d+)/.exec(renderExpiry(expiry))?.slice(1)).toEqual([expiry.deadline, '7']);
+});
+
+it('treats a standalone server, which has no epoch, as epoch 0', () => {
+  const standalone = { volume: { fingerprint: emptyFingerprint }, time: '2026-03-01T14:00:00Z' };
+  expect(createExpiry(standalone, 1_000).epoch).toBe(0);
+});
+
+it.each(['', 'expires=soon,epoch=7', 'expires=2026-03-01T14:30:00Z,epoch=7,staged=earlier'])(
+  'drops a request whose expiry is "%s"',
+  (text) => {
+    expect(findExpiryReason(parseExpiry(text), volumeAt('14:00:00', 7))).toBeDefined();
+  },
+);
 
 it('parses durations, and requires a unit', () => {
   const parsed = ['90s', '30m', '2h', '30', '0m'].map((text) => lifetimeOption.parser.parse(text));
@@ -51,30 +80,89 @@ it('parses durations, and requires a unit', () => {
   ]);
 });
 
-it.each([
-  ['the recorded deadline', 'restored\n', '2026-03-01T16:00:00.000Z', '2026-03-01T16:00:00.000Z'],
-  ['no deadline onto an empty volume', 'restored\n', undefined, undefined],
-  [
-    '30 minutes if an earlier release applied it',
-    'chosen\nreplaces none\n',
-    undefined,
-    '2026-03-01T14:30:00.000Z',
-  ],
-])('gives an applied restore %s', (_, marker, restoreDeadline, expected) => {
+const recordedDeadline = '2026-03-01T16:00:00.000Z';
+
+/** Returns a volume onto which a backup was restored at 14:00. */
+function restoredVolume(marker: string | undefined, changes: Partial<History>, clock: string) {
   const history = buildRestoredHistory({ id: 1, zookeeper: null, toolkit: '', time: '2026-03-01T14:00:00Z' });
   const volume = {
     ...emptyVolume,
     hasValidSnapshot: true,
     marker,
-    history: renderHistory({ ...history, restoreDeadline }),
+    history: renderHistory({ ...history, ...changes }),
   };
-  expect(findRestoreDeadline(resolveVolumeState(volume))).toBe(expected);
+  return { volumeState: resolveVolumeState(volume), time: `2026-03-01T${clock}Z` };
+}
+
+it.each<[string, string | undefined, Partial<History>, string, RegExp | undefined]>([
+  [
+    'keeps an applied restore until its deadline',
+    'restored\n',
+    { restoreDeadline: recordedDeadline },
+    '15:59:59',
+    undefined,
+  ],
+  [
+    'gives up an applied restore at its deadline',
+    'restored\n',
+    { restoreDeadline: recordedDeadline },
+    '16:00:00',
+    /expired at .*T16:00/,
+  ],
+  [
+    'gives up an applied restore if the clock is behind',
+    'restored\n',
+    { restoreDeadline: recordedDeadline },
+    '13:58:59',
+    /the clock shows/,
+  ],
+  [
+    'prefers the recorded deadline to the default',
+    'chosen\nreplaces none\n',
+    { restoreDeadline: recordedDeadline },
+    '15:00:00',
+    undefined,
+  ],
+  ['keeps a restore onto an empty volume late', 'restored\n', {}, '23:00:00', undefined],
+  ['keeps a restore onto an empty volume if the clock is behind', 'restored\n', {}, '01:00:00', undefined],
+  ["keeps an earlier release's restore for 30 minutes", 'chosen\nreplaces none\n', {}, '14:29:59', undefined],
+  [
+    "gives up an earlier release's restore after 30 minutes",
+    'chosen\nreplaces none\n',
+    {},
+    '14:30:00',
+    /expired at .*T14:30/,
+  ],
+  [
+    'keeps a restore that has no request left',
+    undefined,
+    { restoreDeadline: recordedDeadline },
+    '23:00:00',
+    undefined,
+  ],
+  [
+    'keeps a restore on which a server has started',
+    'restored\n',
+    { restoreDeadline: recordedDeadline, volumeId: 'a' },
+    '23:00:00',
+    undefined,
+  ],
+])('%s', (_, marker, changes, clock, reason) => {
+  const server = restoredVolume(marker, changes, clock);
+  expect(findOverdueReason(server)).toEqual(reason && expect.stringMatching(reason));
+  expect(isRestoreOverdue(server)).toBe(reason !== undefined);
+});
+
+it('finds no overdue restore on a volume without a history', () => {
+  const volumeState = resolveVolumeState({ ...emptyVolume, hasValidSnapshot: true, marker: 'restored\n' });
+  expect(isRestoreOverdue({ volumeState, time: '2026-03-01T23:00:00Z' })).toBe(false);
 });
 
 const deadlineLine = `expiry ${renderExpiry(createExpiry(volumeAt('13:30:00', 7), 30 * 60_000))}\n`;
 
 it.each([
   ['keeps the flags of a recovery before the deadline', '13:59:59', deadlineLine, false],
+  ['removes the flags of a recovery if the clock is behind', '13:28:59', deadlineLine, true],
   ['removes the flags of a recovery after the deadline', '14:00:00', deadlineLine, true],
   [
     'keeps the flags of an accepted recovery',
@@ -88,4 +176,19 @@ it.each([
   expect(expireRecoveryFlags(request, volumeAt(time, 7))?.request).toEqual(
     isExpired ? parseRequest('chosen of 1 2 3\n') : undefined,
   );
+});
+
+it.each([
+  ['keeps flags that were valid when the startup began', '13:45:00', '20:00:00', false],
+  ['keeps flags that were staged during the startup', '10:00:00', '13:31:00', false],
+  ['removes expired flags if the clock was corrected during the startup', '10:00:00', '20:00:00', true],
+])('%s', (_title, startedAt, now, isExpired) => {
+  const request = parseRequest(`chosen of 1 2 3\nlost 2 3\n${deadlineLine}`);
+  const expired = expireRecoveryFlags(request, volumeAt(now, 7), volumeAt(startedAt, 7).time);
+  expect(expired !== undefined).toBe(isExpired);
+});
+
+it('removes the flags of a recovery after an election', () => {
+  const request = parseRequest(`chosen of 1 2 3\nlost 2 3\n${deadlineLine}`);
+  expect(expireRecoveryFlags(request, volumeAt('13:45:00', 8))?.reason).toContain('election');
 });
