@@ -233,6 +233,7 @@ export type ProblemId =
   | 'restore-epoch-exhausted'
   | 'restore-from-failed'
   | 'restore-from-needs-entrypoint'
+  | 'restore-from-withheld'
   | 'restore-in-progress'
   | 'restore-not-finished'
   | 'restore-over-data'

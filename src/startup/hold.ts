@@ -81,7 +81,7 @@ export class VolumeErrorHold {
     logProblems(program, problems);
     logInfo(
       program,
-      'startup is on hold: run the fix in this container, and startup continues automatically',
+      'startup is on hold: run the fix in this container, and startup continues automatically; if the fix changes a value and no pod is ready, delete the pods after the upgrade',
     );
   }
 

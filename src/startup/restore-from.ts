@@ -55,7 +55,7 @@ export async function restoreBackup(
 /** Keeps the liveness probe passing during a long download, and shows the peers that this volume is still empty. */
 async function answerProbesAndPeers(server: MemberServer, reason: () => string): Promise<Listener> {
   const input = buildSurveyInput(server);
-  const hello = encodeHello(buildHello(input, input.self));
+  const hello = encodeHello(buildHello(input, { ...input.self, content: 'empty' }));
   const { listen } = await createPeerIo(server);
   return listen(server.settings.values.clientPort, listenAddress(server), () => hello, { reason });
 }
@@ -94,7 +94,7 @@ export function restoreFromFailed(settings: Settings, error: string): Problem {
     severity: 'error',
     subject,
     message: `${subject} was not restored, so the servers wait and retry: ${error}`,
-    fix: `follow the fix that zk-restore printed in this server's log; to start with no data instead, unset ${subject}`,
+    fix: `follow the fix that zk-restore printed in this server's log; to start with no data instead, unset ${subject}; in Kubernetes, delete the pods after you change a value, because a rolling update waits for a ready pod`,
   };
 }
 

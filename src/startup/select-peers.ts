@@ -29,20 +29,23 @@ export interface MemberSources {
 /** Returns the peers to query, in the order of their IDs. A member whose address is unknown is omitted. */
 export function selectPeers(server: MemberServer, sources: MemberSources): readonly Member[] {
   const { mode, ensemble } = server;
-  const { stored = [], hasNewAddresses } = sources;
+  const { stored = [] } = sources;
   const knownIds = [
     ...findRequiredIds(server, sources),
     ...toIds(ensemble.members),
     ...(mode === 'static' ? [] : toIds(stored)),
   ];
   const guessedIds = searchesForUnknownMembers(server, sources) ? guessPodIds(server, knownIds) : [];
-  // A volume that was copied from another ensemble stores that ensemble's addresses, which must not be queried.
-  const findStoredMember = (id: number) =>
-    hasNewAddresses ? undefined : stored.find((member) => member.id === id);
+  const findStoredMember = (id: number) => selectStoredAddresses(sources).find((member) => member.id === id);
   return [...new Set([...knownIds, ...guessedIds])]
     .filter((id) => id !== ensemble.myId)
     .toSorted((a, b) => a - b)
     .flatMap((id) => findConfiguredMember(server, id) ?? findStoredMember(id) ?? []);
+}
+
+/** A copied or renamed volume stores the addresses of the original ensemble, which must not be queried. */
+export function selectStoredAddresses({ stored = [], hasNewAddresses }: MemberSources): readonly Member[] {
+  return hasNewAddresses ? [] : stored;
 }
 
 /**

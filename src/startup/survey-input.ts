@@ -16,7 +16,7 @@ import { findProperty } from '../config/jvm/flags.ts';
 import type { DesiredMembers } from '../server/desired-members.ts';
 import { bootstrapSizeTooLarge, waitingForMembers } from '../server/membership-problems.ts';
 import type { MemberServer, Server } from '../server/server.ts';
-import { displayName } from '../settings/resolve.ts';
+import { displayName, type Settings } from '../settings/resolve.ts';
 import { parseDynamicConfig } from '../volume/dynamic-config/format.ts';
 import { isRestoreOverdue } from '../volume/expiry.ts';
 import { isJustRestored } from '../volume/history.ts';
@@ -34,7 +34,13 @@ import { type QuorumConfig, toQuorumConfig } from '../zookeeper/quorum.ts';
 import type { LocalState } from './decision/state.ts';
 import type { QuorumPortFallback } from './peers/addresses.ts';
 import type { SurveyInput } from './peers/survey-once.ts';
-import { findRequiredIds, type MemberSources, selectPeers, toIds } from './select-peers.ts';
+import {
+  findRequiredIds,
+  type MemberSources,
+  selectPeers,
+  selectStoredAddresses,
+  toIds,
+} from './select-peers.ts';
 
 /** @param desired the StatefulSet's replicas; undefined if the API server has not been queried */
 export function buildSurveyInput(server: MemberServer, desired?: DesiredMembers): SurveyInput {
@@ -44,8 +50,9 @@ export function buildSurveyInput(server: MemberServer, desired?: DesiredMembers)
   const configuredList = toMemberList(server.ensemble);
   const self: LocalState = {
     ...describeVolume(server),
+    content: classifyContent(server, desired),
     ...describeMemberLists(server, lists),
-    hasNewAddresses: sources.hasNewAddresses,
+    hasNewAddresses: server.volumeState.content === 'data' && sources.hasNewAddresses,
     startsWithoutQuorum: !server.settings.values.waitForQuorum || hasReadOnlyMode(server),
     queriedIds: toIds(peers),
     // The servers that must reply before a new ensemble starts.
@@ -57,6 +64,7 @@ export function buildSurveyInput(server: MemberServer, desired?: DesiredMembers)
   return {
     self,
     otherMembers: peers,
+    storedMembers: selectStoredAddresses(sources),
     members: configuredList,
     lastMembers: lists.lastServed,
     clientPort: server.settings.values.clientPort,
@@ -91,14 +99,13 @@ function collectMemberSources(
   { lastServed, committed, pending }: VolumeLists,
   desired: DesiredMembers | undefined,
 ): MemberSources {
-  const { ensemble, volumeState } = server;
+  const { ensemble } = server;
   return {
     stored: committed && toMembers([...committed.servers.values(), ...(pending?.servers.values() ?? [])]),
     desired,
     holdsRestoredBackup: holdsRestoredBackup(server),
     wasSoleVoter: lastServed !== undefined && toQuorumConfig(lastServed, ensemble.myId).voters.length === 1,
-    hasNewAddresses:
-      volumeState.content === 'data' && findDisjointAddresses(lastServed?.servers, ensemble) !== undefined,
+    hasNewAddresses: findDisjointAddresses(lastServed?.servers, ensemble) !== undefined,
   };
 }
 
@@ -108,7 +115,6 @@ function describeVolume(server: MemberServer) {
   const hasAgreedToBootstrap = preparedVoters !== undefined;
   return {
     id: server.ensemble.myId,
-    content: classifyContent(server),
     isPrepared: hasAgreedToBootstrap,
     preparedVoters: preparedVoters ?? [],
     // The current mode, and the modes that the server may switch to after it has seen its peers.
@@ -148,17 +154,26 @@ function holdsRestoredBackup({ volumeState: { isRecoverySource, history } }: Ser
  * A volume without data is `empty` if it may help to bootstrap a new ensemble, and `lost` if the ensemble is known to exist.
  * The files on the volume decide that, unless ZK_ENSEMBLE_STATE overrides them.
  */
-function classifyContent({
-  volumeState: { content },
-  settings,
-  ensemble,
-}: MemberServer): LocalState['content'] {
+function classifyContent(server: MemberServer, desired: DesiredMembers | undefined): LocalState['content'] {
+  const {
+    volumeState: { content },
+    settings,
+    ensemble,
+  } = server;
   if (content === 'data') return content;
   const { ensembleState, restoreFrom } = settings.values;
-  // ZK_RESTORE_FROM restores its backup only if every volume is `empty`. Reporting `lost` would block that restore forever.
-  if (ensembleState === 'existing' && restoreFrom === undefined) return 'lost';
+  const mayRestore = restoreFrom !== undefined && areMembersCertain(server, desired);
+  if (ensembleState === 'existing' && !mayRestore) return 'lost';
   // In an ensemble of several servers, `new` is ignored, because the peers may still have the data that this volume lost.
   return ensembleState === 'new' && ensemble.members.length === 1 ? 'empty' : content;
+}
+
+/**
+ * Invariant: ZK_RESTORE_FROM overrides `existing` only if no member can be unknown to this server. A dynamic ensemble may
+ * have grown beyond the list in the settings, and its added members may be serving behind a network partition.
+ */
+function areMembersCertain({ mode }: Server, desired: DesiredMembers | undefined): boolean {
+  return mode === 'static' || (desired?.kind === 'members' && !desired.isConfiguredList);
 }
 
 function describeMemberLists(server: MemberServer, { lastServed, committed, pending }: VolumeLists) {
@@ -217,11 +232,14 @@ function chooseQuorumPortFallback({
 
 /** Returns the notes that are logged while a server with dynamic membership waits. */
 function explainWait(
-  { settings }: Server,
+  { settings, volumeState }: Server,
   self: LocalState,
   desired: DesiredMembers,
   peers: readonly Member[],
 ): readonly Problem[] {
+  const isRestoreWithheld =
+    self.isRestoreFromSet && volumeState.content === 'empty' && self.content === 'lost';
+  if (isRestoreWithheld && self.knowsDesiredMembers) return [restoreFromWithheld(settings)];
   const isSoleMember = self.requiredIds.every((id) => id === self.id);
   const hasLostOnlyCopy = isSoleMember && self.content === 'lost';
   const needsMemberList = self.memberStatus === 'needs-list-from-peer' && !self.isRecoverySource;
@@ -233,4 +251,16 @@ function explainWait(
   const size = self.configuredList.voters.length + self.configuredList.observers.length;
   const replicas = desired.members.length;
   return replicas < size ? [bootstrapSizeTooLarge(displayName(settings, 'replicas'), size, replicas)] : [];
+}
+
+function restoreFromWithheld(settings: Settings): Problem {
+  const subject = displayName(settings, 'restoreFrom');
+  const ensembleState = displayName(settings, 'ensembleState');
+  return {
+    id: 'restore-from-withheld',
+    severity: 'note',
+    subject,
+    message: `${subject} is not restored, because ${ensembleState} is existing and the ensemble may have members that this server does not know`,
+    fix: `start the other members, or reconnect this server to them; to restore on purpose, which gives up the writes that are not in the backup, verify that no member still has data, and restart every member with ${ensembleState}=auto`,
+  };
 }

@@ -134,7 +134,7 @@ function checkCanQueryPeers({ leaf, path, purpose }: ReadableBundle, server: Tls
     id: 'certificate-cannot-ask-peers',
     severity: 'warning',
     finding:
-      'lacks the usage client auth; a server with an empty volume could not query its peers over TLS and would wait indefinitely',
+      "lacks the usage client auth, so this server cannot query its peers over TLS; with an empty volume it would wait indefinitely, and with another ensemble's volume it would start and could overwrite this ensemble's data",
     fix: 'reissue it with the usages server auth and client auth',
   });
 }
@@ -160,7 +160,7 @@ function checkOpenSslAccepts(bundle: ReadableBundle, time: string): Problem | un
     id: 'certificate-for-java-alone',
     severity: 'warning',
     subject: bundle.path,
-    message: `${bundle.path}: Java accepts certificate ${bundle.leaf.subject}, but OpenSSL rejects it because ${reasons.join(', and ')}; startup checks and non-Java clients would fail to connect`,
+    message: `${bundle.path}: Java accepts certificate ${bundle.leaf.subject}, but OpenSSL rejects it because ${reasons.join(', and ')}; non-Java clients would fail to connect, and startup could not query the peers or detect another ensemble's volume`,
     fix: 'reissue it with the usages server auth and client auth, from an unexpired CA whose constraints allow it',
   };
 }

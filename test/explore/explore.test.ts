@@ -7,10 +7,11 @@ import { decide } from '../../src/startup/decision/decide.ts';
 import type { Decision } from '../../src/startup/decision/decision.ts';
 import { rejectIncompatiblePeers } from '../../src/startup/decision/incompatible-peers.ts';
 import { buildOutcome } from '../../src/startup/decision/outcome.ts';
-import { hasNoData, idsWhere } from '../../src/startup/decision/peer-state.ts';
+import { hasNoData, idsWhere, noReply, type PeerState } from '../../src/startup/decision/peer-state.ts';
 import { hasAcceptedRecovery, type LocalState } from '../../src/startup/decision/state.ts';
 import { findExpiryReason } from '../../src/volume/expiry.ts';
 import { distance, hasQuorum } from '../../src/zookeeper/quorum.ts';
+import { runningAtConnectionLimit, stoppedBehindProxy } from './adapter/closed-ports.ts';
 import { createProduct } from './adapter/product.ts';
 import type { Rules } from './adapter/startup.ts';
 import { applyFiles, paths } from './adapter/volume.ts';
@@ -79,6 +80,16 @@ function replacing(kind: Decision['kind'], change: (decision: Decision) => Decis
     },
   };
 }
+
+/** Disables a rule by replacing one kind of reply. */
+function mistaking(actual: PeerState, assumed: PeerState): Partial<Rules> {
+  const replace = (state: PeerState) => (state === actual ? assumed : state);
+  return {
+    decide: (self, peers) => decide(self, new Map([...peers].map(([id, state]) => [id, replace(state)]))),
+  };
+}
+
+const running: PeerState = { kind: 'running-without-quorum', reportedVoters: undefined };
 
 const start = (): Decision => ({ kind: 'start' });
 
@@ -213,6 +224,38 @@ it.each<DisabledRule>([
     assuming({ declaredLostIds: [1, 2, 3] }),
     'dynamic: recover while the peers are only down',
     /^data loss/,
+  ],
+  [
+    'treating a stopped peer behind a proxy as absent',
+    mistaking(stoppedBehindProxy, running),
+    'dynamic: a volume of an earlier installation in a simultaneous restart, behind proxies',
+    /^(data loss|divergence)/,
+  ],
+  [
+    'probing the election port before a bootstrap or a restore',
+    mistaking(runningAtConnectionLimit, noReply),
+    'dynamic: added servers at their connection limit',
+    /^split brain/,
+  ],
+  [
+    'probing the election port before a recovery',
+    mistaking(runningAtConnectionLimit, noReply),
+    'dynamic: recover while the lost members serve at their connection limit',
+    /^split brain/,
+  ],
+  [
+    'probing the election port before a restart',
+    mistaking(runningAtConnectionLimit, noReply),
+    'static: procedure: restart while the peers are at their connection limit',
+    /^outage/,
+  ],
+  [
+    'preferring ZK_ENSEMBLE_STATE=existing to ZK_RESTORE_FROM',
+    {
+      decide: (self, peers) => decide(self.content === 'lost' ? { ...self, content: 'empty' } : self, peers),
+    },
+    'dynamic: grown from one without an API server, ZK_RESTORE_FROM on a partitioned server',
+    /^split brain/,
   ],
   [
     'surveying the committed members in a recovery',

@@ -57,6 +57,7 @@ async function createMember() {
     if (word === 'zkbf') peers.queries += 1;
     if (mode === undefined) return `${notServing}zk-entrypoint: error[volume-full]: on hold`;
     if (word === 'srvr') return srvrReply(peers.zxid).replace('leader', mode);
+    if (word === 'envi') return 'Environment:\n';
     return word === 'conf' ? `${lines.join('\n')}\nversion=0` : '';
   };
   for (const [index, { client: port }] of ports.slice(1).entries()) {

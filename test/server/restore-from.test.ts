@@ -33,6 +33,9 @@ async function expectOnAll(pods: Pods, path: string): Promise<void> {
   for (const { address } of pods.all) await untilRead(address, path, path);
 }
 
+/** These servers have no StatefulSet, so `existing` allows the restore only with static membership. */
+const ensembleState = (membership: string) => (membership === 'static' ? 'existing' : 'auto');
+
 it.each(['static', 'dynamic'])(
   'restores three empty volumes once, and never restores stale data (%s membership)',
   async (membership) => {
@@ -44,7 +47,10 @@ it.each(['static', 'dynamic'])(
     await write(pods, '/original');
     await backUp(pods, s3.url);
     const [originalId] = readdirSync(s3.directory);
-    const settings = { ZK_RESTORE_FROM: `${s3.url}/${originalId}/`, ZK_ENSEMBLE_STATE: 'existing' };
+    const settings = {
+      ZK_RESTORE_FROM: `${s3.url}/${originalId}/`,
+      ZK_ENSEMBLE_STATE: ensembleState(membership),
+    };
 
     await reinstall(pods, settings);
     await expectOnAll(pods, '/original');
@@ -99,7 +105,7 @@ it.each(['static', 'dynamic'])(
     const settings = {
       ZK_RESTORE_FROM: `${s3.url}/${id}`,
       ZK_RESTORE_TO_TIME: time,
-      ZK_ENSEMBLE_STATE: 'existing',
+      ZK_ENSEMBLE_STATE: ensembleState(membership),
     };
     await reinstall(pods, settings);
     await pod.untilPrinted('error[restore-from-failed]');

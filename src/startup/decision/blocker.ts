@@ -19,6 +19,7 @@ export interface Blocker {
  */
 export type BlockCause =
   | AbsenceCause
+  | 'unidentified'
   | 'may-have-data'
   | 'no-data'
   | 'too-few-members'
@@ -49,6 +50,8 @@ const advice = {
 /** Describes a peer for which no rule has a more specific explanation. */
 export function describeBlocker(self: WaitingPeer, id: number, state: PeerState | undefined): Blocker {
   if (state === undefined) return { id, reason: 'no answer yet', cause: 'down' };
+  if (state.kind === 'running-without-quorum' && state.queryFailure !== undefined)
+    return { id, reason: `is running, but cannot be queried: ${state.queryFailure}`, cause: 'unidentified' };
   switch (state.kind) {
     case 'absent':
       return { id, reason: state.reason, cause: state.cause };

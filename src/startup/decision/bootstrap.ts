@@ -14,6 +14,7 @@
 import { hasQuorum, without } from '../../zookeeper/quorum.ts';
 import { type Decision, waitFor } from './decision.ts';
 import {
+  isUnidentified,
   isWaitingWithData,
   isWaitingWithEmptyVolume,
   type PeerState,
@@ -47,7 +48,7 @@ function findPreparedVoters(self: WaitingPeer, peers: PeerStates): readonly numb
 
 function startIfAllAreReady(self: WaitingPeer, peers: PeerStates): Decision {
   // This server may have been prepared for a bootstrap that was abandoned.
-  const idsWithData = configuredPeerIds(self).filter((id) => hasDataFromBeforeBootstrap(peers.get(id)));
+  const idsWithData = configuredPeerIds(self).filter((id) => mayHaveDataFromBeforeBootstrap(peers.get(id)));
   if (idsWithData.length > 0) return waitFor(self, peers, idsWithData);
   const unreadyIds = otherVoterIds(self).filter((id) => !isReady(self, id, peers.get(id)));
   if (unreadyIds.length === 0 || mayStartWithoutUnpreparedVoters(self, peers)) return { kind: 'start' };
@@ -55,8 +56,8 @@ function startIfAllAreReady(self: WaitingPeer, peers: PeerStates): Decision {
 }
 
 /** A running peer may have got its data from this bootstrap, but not if it last served with another member list. */
-function hasDataFromBeforeBootstrap(state: PeerState | undefined): boolean {
-  return isWaitingWithData(state) || startedWithDataAndChangedList(state);
+function mayHaveDataFromBeforeBootstrap(state: PeerState | undefined): boolean {
+  return isWaitingWithData(state) || startedWithDataAndChangedList(state) || isUnidentified(state);
 }
 
 /** True if this server has recorded the voter, and the voter no longer needs this server's replies. */

@@ -26,7 +26,7 @@ export function hideIgnoredPeers(self: LocalState, peers: PeerStates): PeerState
 }
 
 /** True if the reply came from another deployment, as happens when a stale DNS record points to a reused pod IP. */
-function isOtherDeployment(self: LocalState, { identity, configuration }: ServingPeer): boolean {
+export function isOtherDeployment(self: LocalState, { identity, configuration }: ServingPeer): boolean {
   if (configuration === undefined) return false;
   const sharesHost = listHosts(configuration.servers).some((host) => self.hosts.includes(host));
   if (sharesHost) return false;

@@ -8,7 +8,7 @@
 // read-only mode, which disables the rule, as does ZK_WAIT_FOR_QUORUM=false.
 
 import { hasQuorum, without } from '../../zookeeper/quorum.ts';
-import { type BlockCause, type Blocker, describeBlocker } from './blocker.ts';
+import { type Blocker, describeBlocker } from './blocker.ts';
 import type { Decision } from './decision.ts';
 import { hasInheritedAllWrites, isSameEnsemble } from './lineage.ts';
 import { expectedPeerIds, idsWhere, type PeerState, type PeerStates, runsZooKeeper } from './peer-state.ts';
@@ -59,9 +59,8 @@ function hasDataOfEnsemble(self: LocalState, peer: WaitingPeer): boolean {
   return isSameEnsemble(self, peer) || hasInheritedAllWrites(self.identity, peer);
 }
 
-/** The cause selects the advice in the log, which is "start these servers" unless something more specific is wrong. */
+/** A peer that is on hold prints its own fix. Every other reason gets the advice that lists all ways to end this wait. */
 function describeMissingMember(self: LocalState, id: number, state: PeerState | undefined): Blocker {
-  const specificCauses: readonly BlockCause[] = ['dns-failure', 'on-hold', 'unexpected-process'];
   const blocker = describeBlocker(self, id, state);
-  return specificCauses.includes(blocker.cause) ? blocker : { ...blocker, cause: 'too-few-members' };
+  return blocker.cause === 'on-hold' ? blocker : { ...blocker, cause: 'too-few-members' };
 }

@@ -18,6 +18,8 @@ export type PeerState =
 interface RunningPeer extends StartedPeer {
   readonly kind: 'running-without-quorum';
   readonly startedAs?: StartedAs | undefined;
+  /** Set if the peer is up, but does not answer the query. It may then even be serving, in any ensemble. */
+  readonly queryFailure?: string;
 }
 
 /** ZooKeeper is serving clients as part of a quorum. */
@@ -78,6 +80,11 @@ export function runsZooKeeper(state: PeerState | undefined): state is RunningPee
   return state?.kind === 'running-without-quorum' || state?.kind === 'serving';
 }
 
+/** True if the peer is up, but nothing else is known about it. */
+export function isUnidentified(state: PeerState | undefined): boolean {
+  return state?.kind === 'running-without-quorum' && state.queryFailure !== undefined;
+}
+
 export function isWaitingWithData(state: PeerState | undefined): boolean {
   return state?.kind === 'waiting' && state.peer.content === 'data';
 }
@@ -121,7 +128,7 @@ export function keepLastReplies(
   return new Map([...current, ...remembered]);
 }
 
-/** A connection that closes without a reply looks like a running server that reports no member list. */
+/** A running server that reports no member list has not reported its identity either. */
 function isSilent(state: PeerState | undefined): boolean {
   if (state === undefined || state.kind === 'absent') return true;
   return state.kind === 'running-without-quorum' && !state.reportedVoters;

@@ -5,7 +5,7 @@
 // therefore waits for every peer that is:
 //
 // - absent, unless the operator has declared it lost (`--lost`);
-// - serving, which means that it is part of a quorum;
+// - serving, which means that it is part of a quorum, or unidentified, because it may be serving;
 // - running without a quorum, because such a peer does not report its last write; the exceptions are below;
 // - waiting with newer data, unless the operator discards that data (`--discard-newer`);
 // - another recovery source that takes precedence.
@@ -17,7 +17,7 @@ import { isNewer } from '../../zookeeper/data/zxid.ts';
 import { descendsFrom } from '../../zookeeper/ensemble-id.ts';
 import { hasQuorum } from '../../zookeeper/quorum.ts';
 import { type Blocker, describeBlocker } from './blocker.ts';
-import { expectedPeerIds, idsWhere, type PeerState, type PeerStates } from './peer-state.ts';
+import { expectedPeerIds, idsWhere, isUnidentified, type PeerState, type PeerStates } from './peer-state.ts';
 import { isCoveredByAcceptance, isReplacedBy } from './restore.ts';
 import { type LocalState, lastServedOrConfiguredList, type WaitingPeer, wasStandalone } from './state.ts';
 
@@ -33,6 +33,7 @@ export function findRecoveryBlockers(self: LocalState, peers: PeerStates): reado
 
 function whyWaitForPeer(self: LocalState, id: number, peers: PeerStates): Why {
   const state = peers.get(id);
+  if (isUnidentified(state)) return describeBlocker(self, id, state);
   switch (state?.kind) {
     case 'serving':
     case 'standalone':

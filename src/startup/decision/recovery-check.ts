@@ -11,6 +11,7 @@ import type { LocalState } from './state.ts';
 
 const causesThatWaitingCannotResolve = [
   'ensemble-still-running',
+  'unidentified',
   'running-quorum',
   'may-have-newer-data',
   'running-observer',

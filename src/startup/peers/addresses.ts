@@ -1,4 +1,4 @@
-// Chooses the ports on which servers query each other.
+// Chooses the addresses and ports on which servers query each other.
 //
 // Queries normally go to the client port. ZooKeeper's members never use that port among themselves, so it may be missing
 // from the member list, or blocked by a firewall. The quorum and election ports are the fallback.
@@ -17,22 +17,34 @@ export interface QuorumPortFallback {
 export interface PeerAddresses {
   /** The peers to query, including observers. */
   readonly otherMembers: readonly Member[];
+  /** The entries of the stored list, whose addresses ZooKeeper uses. They differ from the settings if a member has moved. */
+  readonly storedMembers?: readonly Member[];
   /** This server's client port, which is also assumed for members whose entry has none. */
   readonly clientPort: number;
   /** Undefined if only client ports are used. */
   readonly quorumPortFallback?: QuorumPortFallback | undefined;
 }
 
-export function peerAddress(member: Member, addresses: PeerAddresses): PeerAddress {
+/** Returns the member's distinct addresses, the stored ones first. */
+export function listAddresses(member: Member, addresses: PeerAddresses): readonly PeerAddress[] {
+  // A stored entry normally has no client port, and then takes the configured one.
+  const stored = (addresses.storedMembers ?? [])
+    .filter(({ id }) => id === member.id)
+    .map((entry) => ({ ...member, ...entry }));
+  const all = [...stored, member].map((entry) => peerAddress(entry, addresses));
+  return [...new Map(all.map((address) => [JSON.stringify(address), address])).values()];
+}
+
+function peerAddress(member: Member, addresses: PeerAddresses): PeerAddress {
   const { id, host, clientPort, serverPort, electionPort } = member;
   const { otherMembers, quorumPortFallback } = addresses;
-  const address = { id, host, port: clientPort ?? addresses.clientPort };
+  const address = { id, host, port: clientPort ?? addresses.clientPort, electionPort };
   if (!quorumPortFallback || !usesFallback(member, quorumPortFallback)) return address;
   const allMembers = [quorumPortFallback.localEntry, ...otherMembers];
   const hasOtherMemberOnHost = allMembers.some((other) => other.id !== id && other.host === host);
   // A shared host matters only if the client port is a guess, because the port may then belong to another member.
   const sharesHost = hasOtherMemberOnHost && clientPort === undefined;
-  return { ...address, fallback: { serverPort, electionPort, sharesHost } };
+  return { ...address, fallback: { serverPort, sharesHost } };
 }
 
 /**

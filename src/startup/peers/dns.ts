@@ -14,6 +14,7 @@ export type Lookup =
 
 /** Longer than the 5 seconds after which the resolver tries its next DNS server. */
 const defaultTimeoutMs = 6_000;
+const threadPoolSize = 32;
 
 /** A lookup cannot be cancelled and occupies a thread, so callers share one pending lookup per host. */
 const pendingLookups = new Map<string, Promise<Lookup>>();
@@ -39,8 +40,17 @@ function startLookup(host: string, resolve: typeof resolveAddresses): Promise<Lo
   return lookup;
 }
 
+/**
+ * Node runs lookups on half of its four pool threads. If DNS drops the queries for two unknown names, such as guessed pod
+ * names, the members' lookups would queue behind them. The first use of the pool sets its size from this variable.
+ */
 function resolveAddresses(host: string): Promise<readonly LookupAddress[]> {
-  return systemLookup(host, { all: true });
+  const userSize = process.env.UV_THREADPOOL_SIZE;
+  process.env.UV_THREADPOOL_SIZE = String(threadPoolSize);
+  const addresses = systemLookup(host, { all: true });
+  if (userSize === undefined) delete process.env.UV_THREADPOOL_SIZE;
+  else process.env.UV_THREADPOOL_SIZE = userSize;
+  return addresses;
 }
 
 /** Finds out whether a host is this machine, by binding to its addresses. Returns undefined if the name does not resolve. */

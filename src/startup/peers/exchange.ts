@@ -6,13 +6,13 @@ import { problemEntry } from '../../base/log.ts';
 import type { Member } from '../../zookeeper/member.ts';
 import type { PeerStates } from '../decision/peer-state.ts';
 import type { LocalState, WaitingPeer } from '../decision/state.ts';
-import { listenOnQuorumPort, peerAddress } from './addresses.ts';
+import { listenOnQuorumPort } from './addresses.ts';
 import { buildHello, type Hello } from './hello.ts';
 import type { PeerIo } from './io.ts';
 import type { Listener } from './listener.ts';
 import { Poller, pollIntervalMs } from './poller.ts';
 import { unknownPeer } from './problems.ts';
-import { queryPeer } from './query.ts';
+import { queryMember } from './query-member.ts';
 import { Responder } from './responder.ts';
 import type { SurveyInput } from './survey-once.ts';
 
@@ -125,7 +125,7 @@ export class Exchange {
   }
 
   #query(member: Member) {
-    return queryPeer(peerAddress(member, this.#server), this.#buildVerifiedHello(), this.#io.network);
+    return queryMember(member, this.#server, this.#buildVerifiedHello(), this.#io.network);
   }
 
   /** Re-reads the volume first, so that no peer acts on outdated state, such as an empty volume that now has data. */

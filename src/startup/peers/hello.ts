@@ -50,8 +50,11 @@ export interface MemberLists {
   readonly lastMembers: MemberList | undefined;
 }
 
-/** Converts this server's state to the wire format. Optional flags are omitted when they are false. */
-export function buildHello(lists: MemberLists, self: WaitingPeer): Hello {
+/** Requires the optional fields too, so that a conversion that omits a new field does not compile. */
+type EveryField<T> = { readonly [Key in keyof Required<T>]: T[Key] };
+
+/** Optional flags are omitted when they are false. */
+export function buildHello(lists: MemberLists, self: WaitingPeer): EveryField<Hello> {
   return {
     id: self.id,
     volume: self.content,
@@ -78,8 +81,7 @@ export function buildHello(lists: MemberLists, self: WaitingPeer): Hello {
   };
 }
 
-/** Converts a received hello to the state that the decision rules read. */
-export function toWaitingPeer(hello: Hello): WaitingPeer {
+export function toWaitingPeer(hello: Hello): EveryField<Omit<WaitingPeer, 'startedMs'>> {
   return {
     id: hello.id,
     content: hello.volume,
@@ -110,7 +112,7 @@ export function encodeHello(hello: Hello): string {
 }
 
 /** Returns undefined if the line is not a hello. Unknown fields and invalid optional fields are ignored. */
-export function decodeHello(line: string): Hello | undefined {
+export function decodeHello(line: string): EveryField<Hello> | undefined {
   try {
     const json: Partial<Record<string, unknown>> = JSON.parse(line);
     const { id, volume, stage } = json;

@@ -29,6 +29,8 @@ const fixes: Readonly<Record<BlockCause, string>> = {
     'choose the server whose data to keep, and run zk-member resync --force on the others, which discards their writes',
   'has-newer-data':
     'run zk-member recover on that server instead; or, to discard the writes that only it has, run zk-member recover --discard-newer here',
+  unidentified:
+    'check that these servers are below ZK_MAX_CLIENT_CNXNS, list this server as a member, and accept its certificate; or restart them, so that they report their data',
   'running-quorum':
     'wait for an election; if there is none, restart these servers, so that they report their data',
   'may-have-newer-data':
@@ -53,7 +55,7 @@ const fixes: Readonly<Record<BlockCause, string>> = {
   'tls-failed':
     "check that these servers use TLS, and that their certificates and this server's trust each other",
   'too-few-members':
-    'start these servers, or scale the StatefulSet up to its previous size; if a majority of the volumes is lost, run zk-member recover on the server with the newest data, which discards the writes that it lacks; to start without waiting, set ZK_WAIT_FOR_QUORUM=false',
+    "start these servers, or scale the StatefulSet up to its previous size; if they are running, correct their addresses in the member list or in DNS; to start without waiting, set ZK_WAIT_FOR_QUORUM=false, which lets another ensemble's volume overwrite this ensemble's data; if a majority of the volumes is lost, run zk-member recover on the server with the newest data, which discards the writes that it lacks",
   down: 'start these servers, with empty volumes if theirs are lost',
   'also-waiting': 'check the logs of these servers to see what they are waiting for',
   'no-data':

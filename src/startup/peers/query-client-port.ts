@@ -1,8 +1,12 @@
 // Finds out what is behind a peer's client port.
 //
-// The query starts with a hello, a line of JSON that describes this server's volume. A peer that has not started ZooKeeper
-// yet replies with its own hello. ZooKeeper closes the connection instead, and is then queried with the four-letter commands
-// `srvr` for its role, `envi` for how it was started, and `conf` for its member list.
+// The query starts with a hello. A peer that has not started ZooKeeper yet replies with its own hello. ZooKeeper closes the
+// connection instead, and is then queried with the four-letter commands `srvr` for its role, `envi` for how it was started,
+// and `conf` for its member list.
+//
+// Invariant: only an answer is evidence. ZooKeeper answers every one of these commands, even if it does not allow it. A
+// connection that closes without a reply may come from a proxy whose backend is down, but also from a live ZooKeeper that is
+// at `maxClientCnxns` or expects TLS.
 
 import { parseMemberList } from '../../zookeeper/member-list.ts';
 import { toQuorumConfig } from '../../zookeeper/quorum.ts';
@@ -17,18 +21,32 @@ import {
 import type { AbsenceCause, PeerState, ReportedVoters, ServingPeer } from '../decision/peer-state.ts';
 import { decodeHello, toWaitingPeer } from './hello.ts';
 
-/** The peer's state, or a reply from a server with an unexpected ID. */
 export type PortResult =
   | PeerState
-  | { readonly kind: 'other-server'; readonly id: number; readonly electionPort?: number | undefined };
+  | { readonly kind: 'other-server'; readonly id: number; readonly electionPort?: number | undefined }
+  /** A process accepted the connection, but did not answer. `cause` applies if no ZooKeeper is running there. */
+  | { readonly kind: 'unanswered'; readonly cause: AbsenceCause; readonly reason: string };
+
+/** A process answered `srvr`, but closed the connection on a later command. */
+const incomplete = { kind: 'incomplete' } as const;
+type Attempt = PortResult | typeof incomplete;
 
 /** Sends a command to one port of the peer, on a new connection. */
 export type Send = (command: string) => Promise<Reply>;
 
+/**
+ * An incomplete attempt is repeated, because its commands may have reached different processes. Behind a proxy, a peer that
+ * opens its port between the hello and `srvr` would otherwise pass for a running server without an identity.
+ */
 export async function queryClientPort(send: Send, id: number, helloCommand: string): Promise<PortResult> {
-  const reply = await send(helloCommand);
-  if (!isAnsweredOrClosed(reply)) return absentAfterReply(reply);
-  return parseHelloReply(reply, id) ?? queryZooKeeper(send, id);
+  const attempt = async (): Promise<Attempt> => {
+    const reply = await send(helloCommand);
+    if (reply.kind !== 'answer' && reply.kind !== 'closed') return describeFailure(reply);
+    return parseHelloReply(reply, id) ?? queryZooKeeper(send, id);
+  };
+  const first = await attempt();
+  const result = first.kind === 'incomplete' ? await attempt() : first;
+  return result.kind === 'incomplete' ? unidentified('only srvr is answered') : result;
 }
 
 /** Returns undefined if the reply is not a hello. */
@@ -41,20 +59,18 @@ export function parseHelloReply(reply: Reply, expectedId: number): PortResult | 
 }
 
 /** An unrecognized reply counts as a running server, because such a server may have data. */
-async function queryZooKeeper(send: Send, id: number): Promise<PortResult> {
+async function queryZooKeeper(send: Send, id: number): Promise<Attempt> {
   const srvr = await send('srvr');
-  if (!isAnsweredOrClosed(srvr)) return absentAfterReply(srvr);
-  // A server is on hold if its own startup checks rejected its volume. It answers `srvr` with that error.
-  if (readHoldReason(replyText(srvr))) return absent('on-hold', 'its volume is refused');
-  const status = parsePartialSrvr(replyText(srvr));
+  if (srvr.kind !== 'answer') return describeFailure(srvr);
+  if (readHoldReason(srvr.text)) return absent('on-hold', 'its volume is refused');
+  const status = parsePartialSrvr(srvr.text);
   const mode = status?.mode;
   if (mode === 'standalone') return { kind: 'standalone' };
 
-  // This toolkit publishes how it started the server, including the ensemble identity, in the class path that `envi` lists.
-  // If the command fails, report the peer as absent, or it would look like a server that has no identity.
+  // Without the reply to `envi`, the peer would look like a server that has no identity.
   const envi = await send('envi');
-  if (!isAnsweredOrClosed(envi)) return absentAfterReply(envi);
-  const { voters, startedAs, identity, membershipMode } = parsePublishedState(replyText(envi)) ?? {};
+  if (envi.kind !== 'answer') return envi.kind === 'closed' ? incomplete : describeFailure(envi);
+  const { voters, startedAs, identity, membershipMode } = parsePublishedState(envi.text) ?? {};
   const published = { identity, membershipMode };
   // Without a quorum, a server answers neither conf nor mntr.
   if (mode === undefined || mode === 'read-only')
@@ -67,8 +83,10 @@ async function addMemberList(
   send: Send,
   id: number,
   peer: Omit<ServingPeer, 'reportedVoters'>,
-): Promise<PortResult> {
-  const conf = replyText(await send('conf'));
+): Promise<Attempt> {
+  const reply = await send('conf');
+  if (reply.kind !== 'answer') return incomplete;
+  const conf = reply.text;
   const reportedId = readServerId(conf) ?? id;
   if (reportedId !== id) {
     const server = parseMemberList(conf.split('\n')).servers.get(reportedId);
@@ -82,7 +100,8 @@ async function addMemberList(
   const { identity, membershipMode } = peer;
   if (membershipMode && membershipMode !== 'static')
     return { kind: 'running-without-quorum', reportedVoters: undefined, identity, membershipMode };
-  return { ...peer, configuration, reportedVoters: await queryVoterCount(send) };
+  const mntr = await send('mntr');
+  return mntr.kind === 'answer' ? { ...peer, reportedVoters: parseVoterCount(mntr.text) } : incomplete;
 }
 
 function parseConfReply(conf: string): ReportedConfiguration | undefined {
@@ -92,25 +111,20 @@ function parseConfReply(conf: string): ReportedConfiguration | undefined {
 }
 
 /** The fallback for a server that does not allow `conf`. Since ZooKeeper 3.6, `mntr` reports the number of voters. */
-async function queryVoterCount(send: Send): Promise<ReportedVoters | undefined> {
-  const count = /^zk_quorum_size\t(\d+)/m.exec(replyText(await send('mntr')))?.[1];
+function parseVoterCount(mntr: string): ReportedVoters | undefined {
+  const count = /^zk_quorum_size\t(\d+)/m.exec(mntr)?.[1];
   return count === undefined ? undefined : { count: Number(count) };
 }
 
-/** True if the peer replied or closed the connection, which is how ZooKeeper responds to an unknown command. */
-function isAnsweredOrClosed({ kind }: Reply): boolean {
-  return kind === 'answer' || kind === 'closed';
-}
-
-function replyText(reply: Reply): string {
-  return reply.kind === 'answer' ? reply.text : '';
+export function unidentified(queryFailure: string): PeerState {
+  return { kind: 'running-without-quorum', reportedVoters: undefined, queryFailure };
 }
 
 export function absent(cause: AbsenceCause, reason: string): PeerState {
   return { kind: 'absent', cause, reason };
 }
 
-function absentAfterReply(reply: Reply): PeerState {
+function describeFailure(reply: Exclude<Reply, { kind: 'answer' }>): PortResult {
   switch (reply.kind) {
     case 'refused':
       return absent('down', 'connection refused');
@@ -121,9 +135,8 @@ function absentAfterReply(reply: Reply): PeerState {
     case 'unreachable':
       return absent('down', `no connection (${reply.code})`);
     case 'tls-failed':
-      return absent('tls-failed', `TLS failed (${reply.code})`);
+      return { kind: 'unanswered', cause: 'tls-failed', reason: `TLS failed (${reply.code})` };
     case 'closed':
-    case 'answer':
-      return absent('unexpected-process', 'unexpected reply');
+      return { kind: 'unanswered', cause: 'down', reason: 'connection closed without a reply' };
   }
 }

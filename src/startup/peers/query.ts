@@ -1,36 +1,43 @@
 // Queries one peer, to find out whether it is still waiting to start ZooKeeper, running without a quorum, serving or absent.
 //
-// The query normally needs only the peer's client port (query-client-port.ts). A firewall may block that port. It may also be
-// a guess: if the member list omits it, this server's own client port is assumed. If the peer is not found there, its quorum
-// and election ports are tried too.
-//
-// A hello is the toolkit's own message (hello.ts). It describes the sender's volume, and is sent like a four-letter command.
+// The query normally needs only the peer's client port (query-client-port.ts). If that port accepts connections but does not
+// answer, the election port shows whether ZooKeeper is running. The client port may also be blocked by a firewall, or be a
+// guess: if the member list omits it, this server's own client port is assumed. The quorum port is the fallback for that.
 
 import type { LookupAddress } from 'node:dns';
 import type { LookupFunction } from 'node:net';
-import { inspectQuorumPorts, sendCommand } from '../../zookeeper/four-letter.ts';
+import { sendCommand } from '../../zookeeper/four-letter.ts';
 import type { PeerState } from '../decision/peer-state.ts';
 import { type Lookup, lookUpHost } from './dns.ts';
 import { encodeHello, type Hello } from './hello.ts';
 import { helloPrefix } from './listener.ts';
 import { withPodNameCheck } from './pod-name.ts';
-import { absent, type PortResult, parseHelloReply, queryClientPort, type Send } from './query-client-port.ts';
+import { electionProbeMs, staysOpen } from './probe.ts';
+import {
+  absent,
+  type PortResult,
+  parseHelloReply,
+  queryClientPort,
+  type Send,
+  unidentified,
+} from './query-client-port.ts';
 
 /** A peer that is up accepts the connection quickly, but may be too busy to reply immediately. */
 const connectWithinMs = 1_000;
 const timeoutMs = 5_000;
+const quorumProbeMs = 1_000;
 
 export interface PeerAddress {
   readonly id: number;
   readonly host: string;
   readonly port: number;
-  readonly fallback?: FallbackPorts;
+  readonly electionPort: number;
+  readonly fallback?: Fallback;
 }
 
-interface FallbackPorts {
+interface Fallback {
   /** The quorum port. */
   readonly serverPort: number;
-  readonly electionPort: number;
   /** True if another member has the same host, and may therefore be the one that listens on the guessed port. */
   readonly sharesHost: boolean;
 }
@@ -43,14 +50,17 @@ export interface Network {
 
 export const systemNetwork: Network = { lookup: withPodNameCheck(lookUpHost), sendCommand };
 
-interface Query extends PeerAddress {
-  /** Describes this server's volume. A peer that is waiting too replies with a description of its own. */
-  readonly helloCommand: string;
-  readonly lookup: LookupFunction;
-  readonly network: Network;
+/** The connections of one query. */
+interface Ports {
+  readonly sendTo: (port: number) => Send;
+  readonly staysOpen: (port: number, durationMs: number) => Promise<boolean>;
 }
 
-/** Returns the peer's state. Every step has a timeout, so the query finishes within about half a minute. */
+interface Query extends PeerAddress, Ports {
+  readonly helloCommand: string;
+}
+
+/** Returns the peer's state. Every step has a timeout. */
 export async function queryPeer(
   address: PeerAddress,
   hello: Hello,
@@ -60,27 +70,33 @@ export async function queryPeer(
   const resolved = await network.lookup(host);
   if (resolved.kind !== 'found') return absentAfterLookup(resolved);
   const helloCommand = helloPrefix + encodeHello(hello);
-  const query = { ...address, helloCommand, lookup: fixedLookup(resolved.addresses), network };
+  const query = { ...address, helloCommand, ...openPorts(host, resolved.addresses, network) };
 
-  const result = await queryClientPort(sendTo(port, query), id, helloCommand);
-  if (fallback && mayHaveMissedPeer(result, fallback)) {
-    const state = await findOnQuorumPorts(query, fallback);
+  const result = await queryClientPort(query.sendTo(port), id, helloCommand);
+  if (fallback && mayHaveMissedPeer(result, address)) {
+    const state = await findOnQuorumPort(query, fallback, result);
     if (state) return state;
     // On a shared host, the reply on the client port may be from another member, so it is dropped.
     if (fallback.sharesHost) return absent('down', `no reply on quorum port ${fallback.serverPort}`);
+  } else if (result.kind === 'unanswered') {
+    const state = await findOnElectionPort(query);
+    if (state) return state;
   }
   if (result.kind === 'other-server')
     return absent('unexpected-process', `${host}:${port} is server ${result.id}`);
-  return result;
+  return result.kind === 'unanswered' ? absent(result.cause, result.reason) : result;
 }
 
 /** True if the client port's result may not describe this peer: the port was unreachable, or another server may own it. */
-function mayHaveMissedPeer(result: PortResult, { electionPort, sharesHost }: FallbackPorts): boolean {
+function mayHaveMissedPeer(result: PortResult, { electionPort, fallback }: PeerAddress): boolean {
+  const sharesHost = fallback?.sharesHost === true;
   switch (result.kind) {
     // Server 1 replied instead of server 2, which may still run on that host with another client port. But if server 1 has
     // server 2's election port, server 2 cannot be running there: two processes cannot listen on one port.
     case 'other-server':
       return result.electionPort !== electionPort;
+    case 'unanswered':
+      return true;
     case 'absent':
       return result.cause === 'down' || sharesHost;
     // Only `conf` and the hello contain the server ID. Without either, the reply may be from another server on the host.
@@ -94,29 +110,57 @@ function mayHaveMissedPeer(result: PortResult, { electionPort, sharesHost }: Fal
   }
 }
 
-async function findOnQuorumPorts(query: Query, ports: FallbackPorts): Promise<PeerState | undefined> {
-  const { id, host, helloCommand, lookup, network } = query;
-  // A waiting peer also answers hellos on its quorum port.
-  const reply = await sendTo(ports.serverPort, query)(helloCommand);
-  const helloResult = parseHelloReply(reply, id);
+/** A waiting peer also answers hellos on its quorum port. */
+async function findOnQuorumPort(
+  query: Query,
+  { serverPort }: Fallback,
+  clientPortResult: PortResult,
+): Promise<PeerState | undefined> {
+  const reply = await query.sendTo(serverPort)(query.helloCommand);
+  const helloResult = parseHelloReply(reply, query.id);
   if (helloResult) return helloResult.kind === 'waiting' ? helloResult : undefined;
-  if (reply.kind === 'timeout' || reply.kind === 'unreachable') return undefined;
+  const isHostDown =
+    clientPortResult.kind !== 'unanswered' && (reply.kind === 'timeout' || reply.kind === 'unreachable');
+  return isHostDown ? undefined : findOnElectionPort(query);
+}
 
-  // ZooKeeper does not answer a hello, but its open ports show whether it runs and whether it leads.
-  const presence = await inspectQuorumPorts({ ...ports, host, lookup }, network.sendCommand);
-  if (!presence) return undefined;
-  if (!ports.sharesHost) {
+/** Every running member listens on its election port, and only the leader listens on its quorum port. */
+async function findOnElectionPort(query: Query): Promise<PeerState | undefined> {
+  const { id, port, electionPort, fallback, helloCommand } = query;
+  const isRunning = () => query.staysOpen(electionPort, electionProbeMs);
+  if (!(await isRunning())) return undefined;
+  if (!fallback?.sharesHost) {
     // ZooKeeper may have opened its ports just after the first attempt. Only the client port reports the ensemble identity.
-    const retried = await queryClientPort(sendTo(query.port, query), id, helloCommand);
-    if (retried.kind !== 'absent' && retried.kind !== 'other-server') return retried;
+    const retried = await queryClientPort(query.sendTo(port), id, helloCommand);
+    if (retried.kind !== 'absent' && retried.kind !== 'other-server' && retried.kind !== 'unanswered')
+      return retried;
+    // A server that has stopped since the first probe does not answer either.
+    if (!(await isRunning())) return undefined;
+    if (retried.kind === 'unanswered') return unidentified(retried.reason);
   }
-  return presence === 'leader'
+  if (!fallback) return unidentified('no reply on its client port');
+  return (await query.staysOpen(fallback.serverPort, quorumProbeMs))
     ? { kind: 'serving', mode: 'leader', reportedVoters: undefined }
     : { kind: 'running-without-quorum', reportedVoters: undefined };
 }
 
-function sendTo(port: number, { host, lookup, network }: Query): Send {
-  return (command) => network.sendCommand({ host, port, word: command, connectWithinMs, timeoutMs, lookup });
+/**
+ * A proxy can take seconds to find that its backend is unreachable, and keeps the connection open until then. A probe must
+ * therefore outlast the connections that were closed earlier in the same query.
+ */
+function openPorts(host: string, addresses: readonly LookupAddress[], { sendCommand: send }: Network): Ports {
+  const lookup = fixedLookup(addresses);
+  let slowestCloseMs = 0;
+  return {
+    sendTo: (port) => async (word) => {
+      const startMs = performance.now();
+      const reply = await send({ host, port, word, connectWithinMs, timeoutMs, lookup });
+      if (reply.kind === 'closed') slowestCloseMs = Math.max(slowestCloseMs, performance.now() - startMs);
+      return reply;
+    },
+    staysOpen: (port, durationMs) =>
+      staysOpen({ host, port, lookup, timeoutMs: durationMs + 2 * slowestCloseMs }, send),
+  };
 }
 
 /** Lets all the commands of a query share one DNS lookup. Node tries the addresses in turn. */

@@ -1,16 +1,16 @@
-// Adds TLS to the exchange with peers. Hellos, the state queries between waiting servers, use TLS on the client port.
-// A running peer may bind that port to loopback only. A request that is refused there is therefore sent again, to the
-// peer's secure client port.
+// Adds TLS to the exchange with peers. Hellos use TLS on the client port. A running peer may bind that port to loopback, so
+// a request that gets no answer there is sent again, to the peer's secure client port.
 
 import type { ConnectionOptions } from 'node:tls';
 import type { PeerCredentials } from '../../tls/connect.ts';
 import type { PeerIo } from './io.ts';
 import { helloPrefix, helloServerName } from './listener.ts';
+import { probeBytes } from './probe.ts';
 
 export interface SecurePorts {
   /** The credentials for sending and receiving hellos, or undefined to use plaintext. */
   readonly hello: PeerCredentials | undefined;
-  /** The port and options to retry with if a peer refuses the connection on its plaintext port. */
+  /** The port and options to retry with if a peer does not answer on its plaintext port. */
   readonly commands: { readonly port: number; readonly tls: ConnectionOptions } | undefined;
 }
 
@@ -22,15 +22,17 @@ export function withTls(io: PeerIo, { hello, commands }: SecurePorts): PeerIo {
     network: {
       ...network,
       async sendCommand(request) {
-        // An empty command only checks whether a quorum or election port is open, so it must not be sent to another port.
-        if (request.word === '') return network.sendCommand(request);
+        if (request.word === probeBytes) return network.sendCommand(request);
         const isHello = request.word.startsWith(helloPrefix);
         const reply = await network.sendCommand(
           isHello && hello ? { ...request, tls: helloOptions(hello, request.host) } : request,
         );
-        return reply.kind === 'refused' && commands
-          ? network.sendCommand({ ...request, ...commands })
-          : reply;
+        if (!commands) return reply;
+        if (reply.kind === 'refused') return network.sendCommand({ ...request, ...commands });
+        // A proxy closes the connection instead of refusing it. ZooKeeper closes it on a hello on either port.
+        if (reply.kind !== 'closed' || isHello) return reply;
+        const secureReply = await network.sendCommand({ ...request, ...commands });
+        return secureReply.kind === 'answer' || secureReply.kind === 'tls-failed' ? secureReply : reply;
       },
     },
     listen: (port, address, reply, options) =>

@@ -3,10 +3,10 @@
 import type { Problem } from '../../base/problem.ts';
 import { noReply, type PeerStates } from '../decision/peer-state.ts';
 import type { LocalState } from '../decision/state.ts';
-import { type PeerAddresses, peerAddress } from './addresses.ts';
+import type { PeerAddresses } from './addresses.ts';
 import { buildHello, type MemberLists } from './hello.ts';
 import type { PeerIo } from './io.ts';
-import { queryPeer } from './query.ts';
+import { queryMember } from './query-member.ts';
 
 /** What this server tells its peers, and where it finds them. */
 export interface SurveyInput extends PeerAddresses, MemberLists {
@@ -23,7 +23,7 @@ export async function surveyOnce(
   const timeout = pause(surveyTimeoutMs).then(() => noReply);
   const hello = buildHello(input, input.self);
   const replies = input.otherMembers.map(async (member) => {
-    const state = await Promise.race([queryPeer(peerAddress(member, input), hello, network), timeout]);
+    const state = await Promise.race([queryMember(member, input, hello, network), timeout]);
     return [member.id, state] as const;
   });
   return new Map(await Promise.all(replies));

@@ -2,13 +2,12 @@
 // StatefulSet's replicas or from ZK_SERVERS. zk-member removes every member that is not desired, so this file also decides
 // when a member that neither source lists must still be kept.
 
-import { once } from 'node:events';
-import { connect } from 'node:net';
-import { errorCode } from '../../base/problem.ts';
 import { queryDesiredMembers } from '../../server/desired-members.ts';
+import { electionProbeMs, probeBytes } from '../../startup/peers/probe.ts';
 import { listMembers, type MemberIdAndRole } from '../../volume/dynamic-config/format.ts';
 import type { Servers } from '../../zookeeper/member-list.ts';
 import type { ServerLine } from '../../zookeeper/server-line.ts';
+import type { Reply } from '../../zookeeper/status.ts';
 import type { LocalMember } from './local-member.ts';
 import { queryTimeoutMs } from './query.ts';
 
@@ -51,34 +50,27 @@ const absenceCodes = ['ECONNREFUSED', 'EHOSTUNREACH', 'ENOTFOUND'];
 export async function isGone(local: LocalMember, line: ServerLine | undefined): Promise<boolean> {
   if (line === undefined) return false;
   const { host, client, electionPort } = line;
-  if (client) return isClientPortClosed(local, host, client.port);
+  const isElectionPortClosed = async (timeoutMs: number) => {
+    const reply = await local.sendCommand({ host, port: electionPort, word: probeBytes, timeoutMs });
+    return reply.kind === 'closed' || provesAbsence(reply);
+  };
+  // Without a client port in the line, this server's is assumed. On a shared host, as on localhost, a reply could come from
+  // another member, and the absent one would never be removed.
+  const sharesHost = local.instance.settings.values.members?.some((member) => member.host === host);
+  if (!client && sharesHost) return isElectionPortClosed(electionProbeMs);
 
-  // The line has no client port, so try the election port.
-  if (!(await isElectionPortClosed(host, electionPort))) return false;
-  // A running server briefly closes its election port when the members change, so confirm on the client port, which is
-  // assumed to be the same as this server's. Skip that if a member in ZK_SERVERS shares the host, as on localhost: a reply
-  // could come from that member, and the absent one would never be removed.
-  const hasListedMemberOnHost = local.instance.settings.values.members?.some(
-    (member) => member.host === host,
-  );
-  if (hasListedMemberOnHost) return true;
-  return isClientPortClosed(local, host, local.port);
+  const reply = await local.sendCommand({
+    host,
+    port: client?.port ?? local.port,
+    word: 'srvr',
+    timeoutMs: queryTimeoutMs,
+  });
+  if (client && provesAbsence(reply)) return true;
+  // A proxy closes the connection if its backend is down, but so does a live server at `maxClientCnxns`. The election port
+  // alone would not do, because a running server briefly closes it when the members change.
+  return (reply.kind === 'closed' || provesAbsence(reply)) && isElectionPortClosed(queryTimeoutMs);
 }
 
-async function isClientPortClosed(local: LocalMember, host: string, port: number): Promise<boolean> {
-  const reply = await local.sendCommand({ host, port, word: 'srvr', timeoutMs: queryTimeoutMs });
+function provesAbsence(reply: Reply): boolean {
   return reply.kind === 'refused' || (reply.kind === 'unreachable' && absenceCodes.includes(reply.code));
-}
-
-/** Disconnects immediately, because an idle connection blocks ZooKeeper's election listener. */
-async function isElectionPortClosed(host: string, port: number): Promise<boolean> {
-  const socket = connect({ host, port });
-  try {
-    await once(socket, 'connect', { signal: AbortSignal.timeout(queryTimeoutMs) });
-    return false;
-  } catch (error) {
-    return absenceCodes.includes(errorCode(error));
-  } finally {
-    socket.destroy();
-  }
 }

@@ -3,14 +3,19 @@
 
 import {
   isSameOrEarlierVersionOf,
-  listMembers,
   type MemberIdAndRole,
   parseDynamicConfig,
 } from '../../volume/dynamic-config/format.ts';
 import { epochOf } from '../../zookeeper/data/zxid.ts';
 import type { MemberList } from '../../zookeeper/member-list.ts';
+import type { ServerLine } from '../../zookeeper/server-line.ts';
 import { lastTransaction, parseSrvr, type Reply } from '../../zookeeper/status.ts';
 import { type LocalMember, resolveMember } from './local-member.ts';
+
+/** `endpoints` is the member's line in the stored list, if it has one. */
+export interface QueryTarget extends MemberIdAndRole {
+  readonly endpoints?: ServerLine | undefined;
+}
 
 export interface ServingState {
   readonly mode: string;
@@ -29,7 +34,7 @@ export async function queryLocalServing(local: LocalMember): Promise<ServingStat
 /** Returns undefined if the member is not serving, or its address is unknown. */
 export async function queryServing(
   local: LocalMember,
-  target: MemberIdAndRole,
+  target: QueryTarget,
 ): Promise<ServingState | undefined> {
   const reply = await queryMember(local, target, 'srvr');
   return reply && parseSrvrReply(reply);
@@ -51,7 +56,7 @@ export async function queryLocalConfiguration(local: LocalMember): Promise<Membe
 export async function queryNewestConfiguration(local: LocalMember): Promise<MemberList | undefined> {
   const localConfiguration = await queryLocalConfiguration(local);
   if (localConfiguration === undefined) return undefined;
-  const peers = listMembers(localConfiguration.servers).filter(({ id }) => id !== local.myId);
+  const peers = [...localConfiguration.servers.values()].filter(({ id }) => id !== local.myId);
   let newest = localConfiguration;
   for (const configuration of await Promise.all(peers.map((peer) => queryConfiguration(local, peer)))) {
     const isUpdate = configuration !== undefined && isSameOrEarlierVersionOf(newest, configuration);
@@ -84,10 +89,7 @@ export async function findReadyMembers(
 }
 
 /** Returns a member's active configuration, or undefined if it is not serving. */
-async function queryConfiguration(
-  local: LocalMember,
-  target: MemberIdAndRole,
-): Promise<MemberList | undefined> {
+async function queryConfiguration(local: LocalMember, target: QueryTarget): Promise<MemberList | undefined> {
   const reply = await queryMember(local, target, 'conf');
   return reply && parseConfReply(reply);
 }
@@ -96,17 +98,24 @@ function queryLocal({ host, port, sendCommand }: LocalMember, word: string): Pro
   return sendCommand({ host, port, word, timeoutMs: queryTimeoutMs });
 }
 
-/** Returns undefined if the settings have no address for the member. */
+/**
+ * Queries the configured address, and then the stored address if the member has moved. Returns undefined if the member has
+ * neither.
+ */
 export async function queryMember(
   local: LocalMember,
-  target: MemberIdAndRole,
+  target: QueryTarget,
   word: string,
 ): Promise<Reply | undefined> {
   if (target.id === local.myId) return queryLocal(local, word);
   const member = resolveMember(local, target);
-  if (member === undefined) return undefined;
-  const { host, clientPort: port = local.port } = member;
-  return local.sendCommand({ host, port, word, timeoutMs: queryTimeoutMs });
+  const { endpoints } = target;
+  const port = member?.clientPort ?? local.port;
+  const send = (host: string, clientPort: number) =>
+    local.sendCommand({ host, port: clientPort, word, timeoutMs: queryTimeoutMs });
+  const reply = member && (await send(member.host, port));
+  const hasMoved = endpoints !== undefined && endpoints.host !== member?.host;
+  return hasMoved && reply?.kind !== 'answer' ? send(endpoints.host, endpoints.client?.port ?? port) : reply;
 }
 
 function parseConfReply(reply: Reply): MemberList | undefined {

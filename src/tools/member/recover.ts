@@ -103,6 +103,11 @@ function explainRejection({ id, cause }: Rejection, otherMembers: readonly Membe
   switch (cause) {
     case 'ensemble-still-running':
       return needsNoRecovery(peer);
+    case 'unidentified':
+      return {
+        reason: `cannot be recovered while ${peer} is running and cannot be queried, because it may be serving`,
+        fix: `check that ${peer} is below ZK_MAX_CLIENT_CNXNS and accepts this server's certificate, or restart it; then repeat this command`,
+      };
     case 'running-quorum':
       return {
         reason: `cannot be recovered while ${peer} is running with enough other members to elect a leader`,
@@ -179,10 +184,7 @@ function parseLostIds(text: string | undefined, { queriedIds }: LocalState): rea
   const ids = parseServerIds(text);
   if (ids?.every((id) => queriedIds.includes(id))) return ids;
   const expected = 'server IDs of other members, separated by commas';
-  throw new OperationalError(
-    exitCodes.usage,
-    invalidValue('--lost', expected, text, `--lost=${queriedIds[0] ?? 2}`),
-  );
+  throw new OperationalError(exitCodes.usage, invalidValue('--lost', expected, text, '--lost=ID,ID'));
 }
 
 function formatLastWrites({ self, peers, otherMembers }: Survey): string {
@@ -206,7 +208,7 @@ function describePeer(state: PeerState): readonly [lastWrite: string, state: str
     case 'standalone':
       return ['-', 'serving'];
     case 'running-without-quorum':
-      return ['unknown', 'running without a quorum'];
+      return ['unknown', state.queryFailure ? `running; ${state.queryFailure}` : 'running without a quorum'];
     case 'absent':
       return ['unknown', state.reason];
     case 'waiting':

@@ -25,7 +25,6 @@ export const settle = defineSubcommand({
       parser: matching('ids separated by commas', /^\d{1,3}(?:,\d{1,3})*$/, ([ids]) =>
         ids.split(',').map(Number),
       ),
-      example: '--remove=4,5',
     },
     timeout: timeoutOption(60),
   },

@@ -5,7 +5,7 @@ import { hasEnsemble, resolveServer } from '../../../src/server/server.ts';
 import { findVolumeErrors } from '../../../src/server/validate.ts';
 import type { PeerState, PeerStates } from '../../../src/startup/decision/peer-state.ts';
 import { isIntactMember, type LocalState } from '../../../src/startup/decision/state.ts';
-import { buildHello, toWaitingPeer } from '../../../src/startup/peers/hello.ts';
+import { buildHello, decodeHello, encodeHello, toWaitingPeer } from '../../../src/startup/peers/hello.ts';
 import { buildSurveyInput } from '../../../src/startup/survey-input.ts';
 import type { MemberIdAndRole } from '../../../src/volume/dynamic-config/format.ts';
 import { parseMemberList } from '../../../src/zookeeper/member-list.ts';
@@ -20,6 +20,7 @@ import {
   type Server,
   type State,
 } from '../model/state.ts';
+import { runningAtConnectionLimit, stoppedBehindProxy } from './closed-ports.ts';
 import { buildInputs, formatServerLines, hostName } from './volume.ts';
 
 export interface SurveyResult {
@@ -59,7 +60,9 @@ const resolveSurvey = memoize(
       ...resolved.self,
       lastWrite: isReadable ? { zxid: BigInt(lastZxid(disk)), time: null } : undefined,
     };
-    return { self, others: resolved.otherMembers, hello: toWaitingPeer(buildHello(resolved, self)) };
+    const received = decodeHello(encodeHello(buildHello(resolved, self)));
+    if (!received) throw new Error(`the hello of server ${id} cannot be decoded`);
+    return { self, others: resolved.otherMembers, hello: toWaitingPeer(received) };
   },
 );
 
@@ -87,15 +90,17 @@ function queryPeers(state: State, { id, pod, disk, mode }: Server, replicas: Rep
   };
 }
 
-const down: PeerState = { kind: 'absent', reason: 'connection refused', cause: 'down' };
+const refused: PeerState = { kind: 'absent', reason: 'connection refused', cause: 'down' };
 const held: PeerState = { kind: 'absent', reason: 'its volume is refused', cause: 'on-hold' };
 
-function query({ servers, originals, replicas }: State, id: number, host: string): PeerState {
+function query({ servers, originals, replicas, deployment }: State, id: number, host: string): PeerState {
+  const down = deployment.hasProxies && id <= replicas ? stoppedBehindProxy : refused;
   const server = [servers[id - 1], originals[id - 1]].find(
     (candidate) => candidate?.pod && hostName(id, candidate.pod.domain) === host,
   );
   if (!server?.pod) return down;
   const { pod, disk, mode, jvm, leader, error } = server;
+  if (jvm?.isAtConnectionLimit) return runningAtConnectionLimit;
   if (jvm) {
     const role = leader === id ? 'leader' : 'follower';
     return buildReply(jvm, leader === undefined ? undefined : role, lastZxid(disk));

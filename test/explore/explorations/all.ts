@@ -1,13 +1,19 @@
 // Lists every exploration that can be searched exhaustively, by name.
 import type { Exploration } from '../search.ts';
 import { commonExplorations } from './both-modes.ts';
+import { addedServersAtConnectionLimit, closedPortExplorations } from './closed-ports.ts';
 import { dynamicExplorations, modeExplorations } from './dynamic.ts';
 import { listChangeExplorations } from './list-changes.ts';
 import { staticExplorations } from './static.ts';
 
 const groups = {
-  static: { ...commonExplorations('static'), ...staticExplorations },
-  dynamic: { ...commonExplorations('dynamic'), ...dynamicExplorations },
+  static: { ...commonExplorations('static'), ...closedPortExplorations('static'), ...staticExplorations },
+  dynamic: {
+    ...commonExplorations('dynamic'),
+    ...closedPortExplorations('dynamic'),
+    ...dynamicExplorations,
+    'added servers at their connection limit': addedServersAtConnectionLimit,
+  },
   modes: modeExplorations,
   lists: listChangeExplorations,
 };

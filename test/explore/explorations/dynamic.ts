@@ -6,6 +6,7 @@ import {
   confirmRename,
   dropIdentity,
   forget,
+  hide,
   lose,
   recover,
   rename,
@@ -66,6 +67,13 @@ export const dynamicExplorations: Readonly<Record<string, Exploration>> = {
     setup: [configure({ hasApiServer: false }), ...grownFromOne],
     budgets: [[2, anyOf(crash, lose())]],
     exceptions: ['unmounted data'],
+  },
+  'grown from one without an API server, ZK_RESTORE_FROM on a partitioned server': {
+    setup: [
+      ...[configure({ hasApiServer: false }), ...grownFromOne, backUp, configure({ restoresBackup: true })],
+      together(lose(1), start(1)),
+    ],
+    budgets: [[1, hide([2, 3], { from: 1 })]],
   },
   'grown to five, recover on a lagging server': {
     setup: [...serving('dynamic', 3), ...scaled(5), stop(1), lose(2, 3, 4)],

@@ -159,6 +159,11 @@ function isWaiting({ pod, jvm }: Server): boolean {
 
 export const slowDownJvms = action('slow down the JVMs', (state) => ({ ...state, hasSlowJvms: true }));
 
+export const reachConnectionLimit = onServers(
+  'reach the connection limit on',
+  (state, { id, jvm }) => jvm && update(state, id, { jvm: { ...jvm, isAtConnectionLimit: true } }),
+);
+
 export const stopClients = action('stop the clients', (state) => ({ ...state, hasClients: false }));
 
 export const takeSnapshot = onServers(

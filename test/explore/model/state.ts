@@ -15,6 +15,8 @@ export interface Deployment {
   readonly domain: string;
   /** Without an API server, as in Compose, the desired members are unknown at startup. */
   readonly hasApiServer: boolean;
+  /** True if a proxy accepts and closes the connections to a server that is not listening, as in a service mesh. */
+  readonly hasProxies?: boolean;
   /** True if ZK_RESTORE_FROM names the state's backup, and ZK_ENSEMBLE_STATE is `existing`. */
   readonly restoresBackup?: boolean;
 }
@@ -74,6 +76,8 @@ export interface Jvm {
   readonly forcesSnapshots: boolean;
   /** True until the JVM has opened its ports. */
   readonly isSilent: boolean;
+  /** True if the server closes every query without a reply, but keeps its election port open. */
+  readonly isAtConnectionLimit?: boolean;
 }
 
 export interface Server {

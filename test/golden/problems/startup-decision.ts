@@ -2,6 +2,7 @@
 
 import { OperationalError, type Problem } from '../../../src/base/problem.ts';
 import type { ProblemId } from '../../../src/base/problem-ids.ts';
+import { hasEnsemble } from '../../../src/server/server.ts';
 import { decideWithConfiguredList as decide } from '../../../src/startup/decision/configured-list.ts';
 import type { PeerState } from '../../../src/startup/decision/peer-state.ts';
 import type { WaitingPeer } from '../../../src/startup/decision/state.ts';
@@ -14,11 +15,13 @@ import {
   waitingForPeers,
 } from '../../../src/startup/peers/problems.ts';
 import { queryPeer } from '../../../src/startup/peers/query.ts';
+import { buildSurveyInput } from '../../../src/startup/survey-input.ts';
 import type { Member } from '../../../src/zookeeper/member.ts';
 import { parseMemberList } from '../../../src/zookeeper/member-list.ts';
 import { toQuorumConfig } from '../../../src/zookeeper/quorum.ts';
 import type { Reply } from '../../../src/zookeeper/status.ts';
 import { dataVolume, originalIdentity, recoveredIdentity } from '../../support/process/peer-states.ts';
+import { buildHost, buildServer } from '../../support/process/settings.ts';
 import type { ProblemCase } from './case.ts';
 
 const peerMembers: readonly Member[] = [2, 3].map((id) => ({
@@ -30,6 +33,8 @@ const peerMembers: readonly Member[] = [2, 3].map((id) => ({
 }));
 const members = [1, 2, 3].map((id) => `server.${id}=zk-${id - 1}.zk-headless:2888:3888`);
 const resolved: Lookup = { kind: 'found', addresses: [] };
+const closed: Reply = { kind: 'closed' };
+const staysOpen: Reply = { kind: 'timeout', isConnected: true, text: '' };
 
 function buildHello(id: number, list = members, overrides: object = {}): Reply {
   const text = JSON.stringify({ id, volume: 'empty', stage: 'waiting', members: list, ...overrides });
@@ -56,7 +61,11 @@ async function decideWith(
     sendCommand: async () => remaining.shift() ?? { kind: 'closed' as const },
   };
   const hello = { id: 1, volume: content, stage: 'waiting', members } as const;
-  const third = await queryPeer({ id: 3, host: 'zk-2.zk-headless', port: 2181 }, hello, network);
+  const third = await queryPeer(
+    { id: 3, host: 'zk-2.zk-headless', port: 2181, electionPort: 3888 },
+    hello,
+    network,
+  );
   const configuredList = toQuorumConfig(parseMemberList(members), 1);
   const lastMembers = volumeContent === 'standalone' ? [] : members;
   const self: WaitingPeer = {
@@ -91,6 +100,17 @@ async function listenOnForeignAddress(): Promise<readonly Problem[]> {
   return [];
 }
 
+function withheldRestoreNotes(): readonly Problem[] {
+  const environment = {
+    ZK_REPLICAS: '1',
+    ZK_MEMBERSHIP: 'dynamic',
+    ZK_ENSEMBLE_STATE: 'existing',
+    ZK_RESTORE_FROM: '/backup.tar',
+  };
+  const server = buildServer(environment, buildHost('zk-0.zk'));
+  return hasEnsemble(server) ? buildSurveyInput(server, { kind: 'none' }).notes : [];
+}
+
 function waitingCase(lookup: Lookup, ...replies: readonly Reply[]): ProblemCase {
   return decisionCase('waiting-for-peers', 'empty', lookup, ...replies);
 }
@@ -113,7 +133,12 @@ export const startupDecisionProblems: readonly ProblemCase[] = [
   waitingCase({ kind: 'failed', code: 'ENOTFOUND' }),
   waitingCase({ kind: 'failed', code: 'EAI_AGAIN' }),
   waitingCase({ kind: 'timeout' }),
-  waitingCase(resolved, ...fourLetterReplies('This ZooKeeper instance is not currently serving requests\n')),
+  waitingCase(
+    resolved,
+    ...fourLetterReplies('This ZooKeeper instance is not currently serving requests\n', 'Environment:\n'),
+  ),
+  waitingCase(resolved),
+  waitingCase(resolved, closed, closed, staysOpen, closed, closed, staysOpen),
   waitingCase(resolved, ...fourLetterReplies('Mode: leader\n', '', 'membership:\n', 'zk_quorum_size\t5\n')),
   waitingCase(resolved, ...fourLetterReplies('Mode: standalone\n')),
   decisionCase('waiting-for-peers', 'lost', resolved, { kind: 'refused' }),
@@ -129,6 +154,7 @@ export const startupDecisionProblems: readonly ProblemCase[] = [
     resolved,
     buildHello(3, members, { volume: 'data', last: members.slice(1) }),
   ),
+  { id: 'restore-from-withheld', problems: withheldRestoreNotes },
   { id: 'unknown-peer', problems: () => [unknownPeer(7)] },
   decisionCase('peer-ran-alone', 'standalone', resolved, ...fourLetterReplies('Mode: standalone\n')),
   decisionCase(

@@ -14,7 +14,7 @@ import { parseServerIds } from '../../../zookeeper/member.ts';
 import { invalidFlag, restoreSpec, zxidPattern } from '../options.ts';
 import { rejection } from '../problems.ts';
 import { type ExistingData, readExistingData } from './existing-data.ts';
-import { peerEnsembleIds, servingEnsembleIds, withCurrentEnsemble } from './peers.ts';
+import { checkUnidentifiedPeers, peerEnsembleIds, servingEnsembleIds, withCurrentEnsemble } from './peers.ts';
 import { ensembleMismatch, peersHaveData, restorePending, volumeHasData } from './problems.ts';
 
 /** The result of the checks that allow a restore to proceed. */
@@ -41,6 +41,7 @@ export async function approveRestore(
   }
   if (isRestorePending(dirs)) throw rejection(restorePending(dirs.dataDir, isPartlyApplied(dirs)));
   const peers = await surveyPeers();
+  logProblems(restoreSpec.name, checkUnidentifiedPeers(peers));
   const request = confirmRestore(options, existing && withCurrentEnsemble(existing, peers), peers);
   // Without --replace-ensemble the peers keep their data, so warn about each ensemble that they belong to.
   if (!request?.replaces) logProblems(restoreSpec.name, peerEnsembleIds(peers).map(peersHaveData));

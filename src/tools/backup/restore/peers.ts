@@ -1,9 +1,11 @@
 // Extracts what a restore needs to know from the other members' replies: their ensemble IDs, their epochs, and whether they
 // can take part in the restore.
 
+import type { Problem } from '../../../base/problem.ts';
 import {
   identityOf,
   idsWhere,
+  isUnidentified,
   type PeerState,
   type PeerStates,
 } from '../../../startup/decision/peer-state.ts';
@@ -11,9 +13,9 @@ import { epochOf } from '../../../zookeeper/data/zxid.ts';
 import { noIdentity } from '../../../zookeeper/ensemble-id.ts';
 import type { ExistingData } from './existing-data.ts';
 
-/** Returns the IDs of the ensembles whose data the reachable peers may have. */
+/** Returns the IDs of the ensembles whose data the reachable peers may have. An unidentified peer reports none. */
 export function peerEnsembleIds(peers: PeerStates): readonly string[] {
-  return listEnsembleIds([...peers.values()].filter(mayHaveData));
+  return listEnsembleIds([...peers.values()].filter((state) => mayHaveData(state) && !isUnidentified(state)));
 }
 
 /** Returns the IDs of the ensembles in which a peer is serving clients. */
@@ -44,6 +46,16 @@ export function peerEpochs(peers: PeerStates): readonly number[] {
 function currentEpoch(state: PeerState): number {
   if (state.kind === 'serving') return epochOf(state.zxid ?? 0n);
   return state.kind === 'waiting' ? (state.peer.epoch ?? 0) : 0;
+}
+
+export function checkUnidentifiedPeers(peers: PeerStates): readonly Problem[] {
+  return idsWhere(peers, isUnidentified).map((id) => ({
+    id: 'restore-peers-have-data',
+    severity: 'warning',
+    subject: `server ${id}`,
+    message: `server ${id} is running but cannot be queried, and may have data; this server will not serve the backup while it runs`,
+    fix: `check that server ${id} is below ZK_MAX_CLIENT_CNXNS and accepts this server's certificate, or restart it`,
+  }));
 }
 
 /** Returns the server IDs of the peers whose startup has paused at a volume error (ZK_HOLD_ON_VOLUME_ERROR). */

@@ -92,10 +92,11 @@ function reportMembers(
     members.map(async ({ id, role }) => ({
       id,
       role,
+      endpoints: current.get(id)?.endpoints,
       line: current.get(id)?.text,
       isMember: current.has(id),
       isDesired: desired.some((member) => member.id === id),
-      serving: await queryServing(local, { id, role }),
+      serving: await queryServing(local, { id, role, endpoints: current.get(id)?.endpoints }),
     })),
   );
 }

@@ -2,7 +2,6 @@
 // waiting for the next startup, and earlier data that was set aside.
 
 import { existsSync, readdirSync } from 'node:fs';
-import type { MemberIdAndRole } from '../../../volume/dynamic-config/format.ts';
 import { readVolume } from '../../../volume/read.ts';
 import { readResyncRequest } from '../../../volume/resync-request.ts';
 import { resolveVolumeState } from '../../../volume/state.ts';
@@ -10,9 +9,9 @@ import type { DataDirs, Volume } from '../../../volume/volume.ts';
 import { currentIdentities, type DataProvenance, distinctIds } from '../../../zookeeper/ensemble-id.ts';
 import { parsePublishedState } from '../../../zookeeper/startup-state.ts';
 import type { LocalMember } from '../local-member.ts';
-import { queryMember, type ServingState } from '../query.ts';
+import { type QueryTarget, queryMember, type ServingState } from '../query.ts';
 
-export interface QueriedMember extends MemberIdAndRole {
+export interface QueriedMember extends QueryTarget {
   /** Undefined if the member is not serving. */
   readonly serving: ServingState | undefined;
 }

@@ -6,6 +6,7 @@ import { describe, expect, it } from 'vitest';
 import type { AbsenceCause } from '../../../../src/startup/decision/peer-state.ts';
 import type { Lookup } from '../../../../src/startup/peers/dns.ts';
 import { helloPrefix } from '../../../../src/startup/peers/listener.ts';
+import { probeBytes } from '../../../../src/startup/peers/probe.ts';
 import { queryPeer, systemNetwork } from '../../../../src/startup/peers/query.ts';
 import { loopback } from '../../../../src/tools/local/servers/ports.ts';
 import type { Reply } from '../../../../src/zookeeper/status.ts';
@@ -14,18 +15,23 @@ import { answering, closedPort, fakeServer } from '../../../support/process/fake
 const hello = { id: 1, volume: 'empty', stage: 'waiting', members: ['server.1=a'] } as const;
 
 const notServing = 'This ZooKeeper instance is not currently serving requests\n';
+const notAllowed = 'the command is not executed because it is not in the whitelist.\n';
 
 describe('queryPeer', () => {
   /** Queries a fake peer that looks up its reply by the first four bytes of each request. */
   async function queryFakePeer(answers: Readonly<Record<string, string>>) {
     await using peer = await fakeServer((socket) =>
       socket.once('data', (bytes) => {
-        const text = answers[bytes.toString('latin1', 0, 4)];
-        if (text === undefined) socket.destroy();
-        else socket.end(text);
+        const word = bytes.toString('latin1', 0, 4);
+        const text = answers[word];
+        if (text === undefined && word === helloPrefix) socket.destroy();
+        else socket.end(text ?? notAllowed);
       }),
     );
-    return await queryPeer({ id: 2, host: loopback, port: peer.port }, hello);
+    return await queryPeer(
+      { id: 2, host: loopback, port: peer.port, electionPort: await closedPort() },
+      hello,
+    );
   }
 
   const srvr = (mode: string) => `Zookeeper version: 3.8.0\nMode: ${mode}\nNode count: 5\n`;
@@ -45,7 +51,7 @@ describe('queryPeer', () => {
       { kind: 'serving', mode: 'follower', reportedVoters: { voters: [1, 2] } },
     ],
     [
-      'reports a serving peer that answers only srvr',
+      'reports a serving peer that allows only srvr',
       { srvr: srvr('follower') },
       { kind: 'serving', mode: 'follower', reportedVoters: undefined },
     ],
@@ -84,11 +90,6 @@ describe('queryPeer', () => {
       { kind: 'running-without-quorum', reportedVoters: { voters: [1, 2, 3] }, startedAs: 'changed' },
     ],
     [
-      'reports a server that closes every connection as running',
-      {},
-      { kind: 'running-without-quorum', reportedVoters: undefined },
-    ],
-    [
       'reports a peer that replies with a hello as waiting',
       { [helloPrefix]: JSON.stringify({ ...hello, id: 2 }) },
       {
@@ -117,7 +118,9 @@ describe('queryPeer', () => {
     ],
   ])('treats a peer as absent if it %s', async (_title, behave, reason) => {
     await using peer = await fakeServer(behave);
-    expect(await queryPeer({ id: 2, host: loopback, port: peer.port }, hello)).toEqual({
+    expect(
+      await queryPeer({ id: 2, host: loopback, port: peer.port, electionPort: await closedPort() }, hello),
+    ).toEqual({
       kind: 'absent',
       reason: expect.stringContaining(reason),
       cause: 'unexpected-process',
@@ -125,7 +128,9 @@ describe('queryPeer', () => {
   });
 
   it('treats a peer as absent if it refuses the connection', async () => {
-    expect(await queryPeer({ id: 2, host: loopback, port: await closedPort() }, hello)).toEqual({
+    expect(
+      await queryPeer({ id: 2, host: loopback, port: await closedPort(), electionPort: 3888 }, hello),
+    ).toEqual({
       kind: 'absent',
       reason: 'connection refused',
       cause: 'down',
@@ -143,7 +148,9 @@ describe('queryPeer', () => {
     [{ kind: 'failed', code: 'EAI_FAIL' }, 'dns-failure', 'name lookup failed (EAI_FAIL)'],
   ])('reports the lookup result %j as a DNS problem', async (lookup, cause, reason) => {
     const network = { lookup: async () => lookup, sendCommand: () => Promise.reject(new Error('asked')) };
-    expect(await queryPeer({ id: 2, host: 'zk-1.zk', port: 2181 }, hello, network)).toEqual({
+    expect(
+      await queryPeer({ id: 2, host: 'zk-1.zk', port: 2181, electionPort: 3888 }, hello, network),
+    ).toEqual({
       kind: 'absent',
       reason,
       cause,
@@ -157,13 +164,17 @@ describe('queryPeer', () => {
       { address: loopback, family: 4 },
     ];
     const network = { ...systemNetwork, lookup: async () => ({ kind: 'found' as const, addresses }) };
-    const state = await queryPeer({ id: 2, host: 'zk-1.invalid', port: peer.port }, hello, network);
+    const state = await queryPeer(
+      { id: 2, host: 'zk-1.invalid', port: peer.port, electionPort: await closedPort() },
+      hello,
+      network,
+    );
     expect(state).toMatchObject({ kind: 'waiting' });
   });
 
   it('sends the hello in the format of earlier releases', async () => {
     await using peer = await fakeServer(answering(''));
-    await queryPeer({ id: 2, host: loopback, port: peer.port }, hello);
+    await queryPeer({ id: 2, host: loopback, port: peer.port, electionPort: await closedPort() }, hello);
     expect(peer.received()).toContain(
       'zkbf{"id":1,"volume":"empty","stage":"waiting","members":["server.1=a"]}\n',
     );
@@ -172,13 +183,16 @@ describe('queryPeer', () => {
 
 describe('queryPeer for a peer whose client port is not listed', () => {
   type FakePort = (word: string) => Reply;
-  /** Returns an open port that answers these commands. An empty command only tests the connection, which stays open. */
+  /** Returns an open port that answers these commands. A probe's connection stays open. */
   const replying =
     (texts: Readonly<Record<string, string>>): FakePort =>
     (word) => {
       const text = texts[word.slice(0, 4)];
-      if (word === '') return { kind: 'timeout', isConnected: true, text: '' };
-      return text === undefined ? { kind: 'closed' } : { kind: 'answer', text };
+      if (word === probeBytes) return { kind: 'timeout', isConnected: true, text: '' };
+      if (text !== undefined) return { kind: 'answer', text };
+      return texts.srvr && !word.startsWith(helloPrefix)
+        ? { kind: 'answer', text: notAllowed }
+        : { kind: 'closed' };
     };
   const waiting = (id: number) => replying({ [helloPrefix]: JSON.stringify({ ...hello, id }) });
   const thirdServer = (ports: string) =>
@@ -226,20 +240,24 @@ describe('queryPeer for a peer whose client port is not listed', () => {
       kind: 'absent',
     },
   ])('reports $kind for a peer that $peer', async ({ ports, sharesHost = false, kind }) => {
-    const fallback = { serverPort: 2888, electionPort: 3888, sharesHost };
-    const state = await queryPeer({ id: 2, host: loopback, port: 2181, fallback }, hello, {
-      ...systemNetwork,
-      sendCommand: async ({ port, word }) => ports[port]?.(word) ?? { kind: 'refused' },
-    });
+    const fallback = { serverPort: 2888, sharesHost };
+    const state = await queryPeer(
+      { id: 2, host: loopback, port: 2181, electionPort: 3888, fallback },
+      hello,
+      {
+        ...systemNetwork,
+        sendCommand: async ({ port, word }) => ports[port]?.(word) ?? { kind: 'refused' },
+      },
+    );
     expect(state.kind).toBe(kind);
   });
 });
 
 it('reads the identity of a peer that opens its ports between the queries to its client and quorum ports', async () => {
-  const fallback = { serverPort: 2888, electionPort: 3888, sharesHost: false };
+  const fallback = { serverPort: 2888, sharesHost: false };
   const published = 'java.class.path=/zk-bootstrap/voters/1,2,3/same/static/abc,created=1,epoch=0';
   let isOpen = false;
-  const state = await queryPeer({ id: 2, host: loopback, port: 2181, fallback }, hello, {
+  const state = await queryPeer({ id: 2, host: loopback, port: 2181, electionPort: 3888, fallback }, hello, {
     ...systemNetwork,
     async sendCommand({ port, word }) {
       isOpen ||= port === 3888;

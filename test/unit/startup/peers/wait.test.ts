@@ -66,7 +66,7 @@ type Overrides = Partial<
     Pick<
       LocalState,
       'content' | 'isRecoverySource' | 'preparedVoters' | 'proposedIdentity' | 'authorizedVoters'
-    >
+    > & { readonly surveyedMembers: readonly Member[] }
 >;
 
 /** Runs the survey and the wait as the startup pipeline does, and returns the kind of the outcome. */
@@ -77,6 +77,7 @@ async function startUp(
     preparedVoters,
     proposedIdentity,
     authorizedVoters,
+    surveyedMembers,
     ...overrides
   }: Overrides,
   io: PeerIo,
@@ -113,7 +114,10 @@ async function startUp(
     prerequisite: 'consult-peers',
     self: server.self,
   } as const;
-  const peers = chooseNextStep(progress).kind === 'query-peers' ? await surveyOnce(server, io) : undefined;
+  const peers =
+    chooseNextStep(progress).kind === 'query-peers'
+      ? await surveyOnce({ ...server, otherMembers: surveyedMembers ?? server.otherMembers }, io)
+      : undefined;
   const step = chooseNextStep({ ...progress, peers });
   return (step.kind === 'start' ? step.outcome : await waitToStart(server, io, peers)).kind;
 }
@@ -358,6 +362,31 @@ describe('the startup of a volume with data', () => {
     expect(JSON.parse(run.send(member(3)) ?? '')).toMatchObject({ isStarting: true });
     await flushPromises();
     expect([run.result, run.isListening]).toEqual(['joined', false]);
+  });
+
+  it('starts without a reply from a pod whose name it only guessed', async () => {
+    const guessed = otherMembers.slice(0, 1).map((second) => ({ ...second, id: 4, host: 'zk-3' }));
+    const self = localState({ ...intactMember, identity: undefined, queriedIds: [2, 3, 4] });
+    const input = { self, otherMembers: [...otherMembers, ...guessed] };
+    const run = await startWait({ ...data, surveyedMembers: otherMembers, ...input });
+    for (const id of [2, 3]) await run.requestTo(id).answer(refused);
+    await run.requestTo(2).answer(member(2, { isStarting: true }));
+    await run.endPauses();
+    expect([run.requestTo(4).host, run.result]).toEqual(['zk-3', 'joined']);
+  });
+
+  it('offers the ways to end the wait for a quorum, the safest first', async () => {
+    const lookup = async () => ({ kind: 'timeout' as const });
+    const run = await startWait(data, {
+      network: { lookup, sendCommand: () => Promise.reject(new Error('asked')) },
+    });
+    run.nowMs = 2_000;
+    await run.endPauses();
+    expect(run.printed).toEqual([
+      expect.stringMatching(
+        /fix: start these .*correct their addresses .*ZK_WAIT_FOR_QUORUM=false, which .*zk-member recover/,
+      ),
+    ]);
   });
 
   it('withdraws its start if the source of a restore appears during the announcement', async () => {

@@ -4,11 +4,12 @@ import { afterAll, describe, expect, it } from 'vitest';
 import { writePassword } from '../../../../src/server/runtime-files.ts';
 import { isGone } from '../../../../src/tools/member/desired.ts';
 import type { LocalMember } from '../../../../src/tools/member/local-member.ts';
-import { findReadyMembers } from '../../../../src/tools/member/query.ts';
+import { findReadyMembers, queryMember } from '../../../../src/tools/member/query.ts';
 import { type ReconcileOptions, reconcile } from '../../../../src/tools/member/reconcile.ts';
 import { sendCommand } from '../../../../src/zookeeper/four-letter.ts';
 import { buildMemberList, parseListedServer } from '../../../../src/zookeeper/member-list.ts';
 import { parseServerLine } from '../../../../src/zookeeper/server-line.ts';
+import type { Reply } from '../../../../src/zookeeper/status.ts';
 import { type FakeMember, fakeMember } from '../../../support/process/fake-member.ts';
 import { closedPort } from '../../../support/process/fake-server.ts';
 import { temporaryDirectory } from '../../../support/process/run.ts';
@@ -198,4 +199,37 @@ it.each([
 ])('decides whether %s proves that a member is gone', async (code, expected) => {
   const local: LocalMember = { ...localMember(1), sendCommand: async () => ({ kind: 'unreachable', code }) };
   expect(await isGone(local, parseServerLine(line(3)))).toBe(expected);
+});
+
+it.each<[string, Reply, Reply, boolean]>([
+  ['removes a stopped member behind a proxy', { kind: 'closed' }, { kind: 'closed' }, true],
+  [
+    'keeps a member at its connection limit',
+    { kind: 'closed' },
+    { kind: 'timeout', isConnected: true, text: '' },
+    false,
+  ],
+  [
+    'keeps a member that answers while its election port is closed',
+    { kind: 'answer', text: 'Mode: leader' },
+    { kind: 'closed' },
+    false,
+  ],
+])('%s', async (_title, clientPort, electionPort, expected) => {
+  const local: LocalMember = {
+    ...localMember(1),
+    sendCommand: async ({ port }) => (port === 3888 ? electionPort : clientPort),
+  };
+  for (const text of [line(3), 'zk-3.zk:2888:3888'])
+    expect(await isGone(local, parseServerLine(text))).toBe(expected);
+});
+
+it.each(['zk-2.zk', 'moved'])('finds a member whose stored address is "moved" at %s', async (liveHost) => {
+  const answer: Reply = { kind: 'answer', text: 'imok' };
+  const local: LocalMember = {
+    ...localMember(1),
+    sendCommand: async ({ host }) => (host === liveHost ? answer : { kind: 'refused' }),
+  };
+  const target = { id: 3, role: 'participant', endpoints: parseServerLine('moved:2888:3888') } as const;
+  expect(await queryMember(local, target, 'ruok')).toEqual(answer);
 });
