@@ -134,7 +134,7 @@ function findTimeReason(validity: Validity, time: string): string | undefined {
 }
 
 function isBeforeStaging({ stagedAt }: Validity, time: string): boolean {
-  return stagedAt !== undefined && Date.parse(time) < Date.parse(stagedAt) - clockToleranceMs;
+  return Date.parse(time) < Date.parse(stagedAt ?? time) - clockToleranceMs;
 }
 
 /** A standalone server has no epoch, which is treated as 0. */

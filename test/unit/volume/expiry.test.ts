@@ -8,7 +8,9 @@ import {
   isRestoreOverdue,
   lifetimeOption,
   parseExpiry,
+  recoveryFlagsExpired,
   renderExpiry,
+  requestExpired,
   type VolumeAtTime,
 } from '../../../src/volume/expiry.ts';
 import { buildRestoredHistory, type History } from '../../../src/volume/history.ts';
@@ -39,7 +41,7 @@ it.each([
   expect(findExpiryReason(expiry, current)).toEqual(reason);
 });
 
-it.each([7, -1])('stores an expiry with epoch %i', (epoch) => {
+it.each([7, 65_543, -1])('stores an expiry with epoch %i', (epoch) => {
   expect(parseExpiry(renderExpiry({ ...expiry, epoch }))).toEqual({ ...expiry, epoch });
 });
 
@@ -70,11 +72,13 @@ it.each(['', 'expires=soon,epoch=7', 'expires=2026-03-01T14:30:00Z,epoch=7,stage
 );
 
 it('parses durations, and requires a unit', () => {
-  const parsed = ['90s', '30m', '2h', '30', '0m'].map((text) => lifetimeOption.parser.parse(text));
+  const parsed = ['90s', '30m', '2h', '30', '0m', '-5m', '5min'].map((text) => lifetimeOption.parser.parse(text));
   expect(parsed.map((result) => result.ok && result.value)).toEqual([
     90_000,
     1_800_000,
     7_200_000,
+    false,
+    false,
     false,
     false,
   ]);
@@ -191,4 +195,12 @@ it.each([
 it('removes the flags of a recovery after an election', () => {
   const request = parseRequest(`chosen of 1 2 3\nlost 2 3\n${deadlineLine}`);
   expect(expireRecoveryFlags(request, volumeAt('13:45:00', 8))?.reason).toContain('election');
+});
+
+it.each([
+  ['zk-restore', requestExpired('/data', 'restore', 'it expired')],
+  ['zk-member resync --force', requestExpired('/data', 'forced resync', 'it expired')],
+  ['zk-member recover', recoveryFlagsExpired('/data', 'it expired')],
+])('advises repeating %s if its request has expired', (command, problem) => {
+  expect(problem).toMatchObject({ id: 'request-expired', fix: expect.stringContaining(`run ${command} `) });
 });
