@@ -1,7 +1,4 @@
 // Inspects the volume before startup and chooses the next repair, without changing anything. repair.ts performs the repair.
-//
-// To "set aside" a file is to move it out of ZooKeeper's sight without deleting it. A resync sets all of the data aside,
-// so that the server copies the leader's data.
 
 import { errorCode, type Problem } from '../base/problem.ts';
 import type { ProblemId } from '../base/problem-ids.ts';

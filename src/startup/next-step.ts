@@ -1,8 +1,6 @@
 // Chooses what startup does next, once the volume has passed validation: start ZooKeeper, query the peers, wait for them,
 // or change the volume first. pipeline.ts performs the step. This file must stay free of I/O, because the simulation
 // tests in test/explore run it against simulated peers.
-//
-// A recovery source is a volume from which an operator has requested that a new ensemble continue.
 
 import type { Server } from '../server/server.ts';
 import type { Prerequisite } from '../volume/next-state.ts';
@@ -14,7 +12,6 @@ import { identityOf, type PeerStates } from './decision/peer-state.ts';
 import type { LocalState } from './decision/state.ts';
 
 export type NextStep =
-  /** Start the server. */
   | { readonly kind: 'start'; readonly outcome: StartupOutcome }
   /** Record a new ensemble ID in the recovery request, then run the pipeline again. */
   | { readonly kind: 'accept-recovery' }

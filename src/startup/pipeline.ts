@@ -36,7 +36,6 @@ export interface PreparedServer {
 /** The state that all passes share. */
 interface Pipeline {
   readonly startup: StartupProcess;
-  /** With ZK_HOLD_ON_VOLUME_ERROR, keeps the container running after a volume error, until an operator has fixed it. */
   readonly hold: VolumeErrorHold;
   readonly startedAt: string;
 }
@@ -87,16 +86,13 @@ async function runPass(pipeline: Pipeline, unvalidatedServer: Server): Promise<P
   const surveyInput = buildSurveyInput(server);
   const decision = await decideStartup(pipeline, server, plan, surveyInput);
   switch (decision.kind) {
-    // These four outcomes start ZooKeeper. With `voting-for-peer`, an empty server starts to help elect a peer with data.
     case 'bootstrapped':
     case 'joined':
     case 'voting-for-peer':
     case 'recovered':
       return { kind: 'ready', plan: await finishStartup(startup.program, server, plan, decision) };
-    // The peers use another membership mode, such as dynamic instead of static, and this server adopts it.
     case 'switch-mode':
       return { kind: 'start-over', peerMode: decision.mode };
-    // The wait for peers was interrupted, for example because the StatefulSet was scaled.
     case 'input-changed':
       return startOver;
     default:

@@ -1,8 +1,5 @@
 // Records the decisions that startup makes before ZooKeeper may start, such as the agreement to bootstrap. Peers act on
 // these decisions, so they must survive a crash of this server.
-//
-// A recovery request is a file that `zk-member recover` or zk-restore leaves on the volume. It asks that a new ensemble
-// continue from this volume's data. Startup adds its decisions to that file, as progress of the kind `requested`.
 
 import { writeFile } from '../base/files.ts';
 import { logProblems } from '../base/log.ts';
@@ -36,10 +33,7 @@ export function writeProgress(program: string, server: MemberServer, progress: W
   writeFiles(program, renderVolume(verifyVolume(server), progress).volumeFiles);
 }
 
-/**
- * The flags --lost and --discard-newer let a recovery discard other members' writes. They expire, so that a forgotten request
- * cannot do that at an unrelated restart. Returns true if they had expired, and were removed from the request.
- */
+/** Returns true if --lost and --discard-newer had expired, and were removed from the request. */
 export function dropExpiredRecoveryFlags(program: string, server: MemberServer, startedAt: string): boolean {
   const expired = expireRecoveryFlags(server.volumeState.request, server, startedAt);
   if (!expired) return false;

@@ -1,7 +1,5 @@
 // Performs the repair that choose-repair.ts has chosen, as the first stage of startup. Each call performs one repair, after
 // which the pipeline reads the volume again.
-//
-// A resync sets the volume's data aside (moves it, without deleting it), so that the server copies the leader's data.
 
 import { removeFile } from '../base/files.ts';
 import { logInfo, logProblems } from '../base/log.ts';

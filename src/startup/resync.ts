@@ -1,4 +1,4 @@
-// Checks whether a resync is safe. A resync sets this volume's data aside, so that the server copies the leader's data.
+// Checks whether a resync is safe.
 //
 // Each check returns the reason against the resync, or undefined if there is none. It first inspects this server, and then
 // queries the peers; decision/resync.ts evaluates their replies. `zk-member resync --force` skips these checks.

@@ -1,8 +1,6 @@
 // Selects the peers that a starting server queries, and the members that must reply before a new ensemble starts.
 //
-// A server learns of members from three sources. The configured members are in its settings, the stored members are in the
-// list that ZooKeeper maintains on its volume, and the desired members are the StatefulSet's replicas. The three differ
-// after an ensemble with dynamic membership has been scaled.
+// The configured, stored and desired members differ after an ensemble with dynamic membership has been scaled.
 
 import type { DesiredMembers } from '../server/desired-members.ts';
 import type { MemberServer, Server } from '../server/server.ts';
@@ -18,11 +16,8 @@ export interface MemberSources {
   readonly stored: readonly Member[] | undefined;
   /** Undefined until the server has to wait for its peers. Most restarts need no wait, and never look these members up. */
   readonly desired: DesiredMembers | undefined;
-  /** True if the volume's data is a restored backup that has not been served yet. */
   readonly holdsRestoredBackup: boolean;
-  /** True if the member list that the server last served with has only one voter. */
   readonly wasSoleVoter: boolean;
-  /** True if none of the addresses that the server last served with is still configured. */
   readonly hasNewAddresses: boolean;
 }
 

@@ -1,15 +1,5 @@
-// Builds the input for a survey, which is one round of queries to the peers of a starting server. The input has the peers'
-// addresses and `LocalState`, the description of this server that the peers receive and the decision rules evaluate.
-//
-// `LocalState` (decision/state.ts) documents the fields. They draw on these member lists:
-// - configured: the list in the settings.
-// - last served: the list that this server last served with, according to its volume.
-// - stored: the list that ZooKeeper maintains on the volume, if the membership is or was dynamic. It has a committed version
-//   and, after an interrupted reconfiguration, a pending version.
-// - desired: the members that a dynamic ensemble should have, normally the StatefulSet's replicas.
-//
-// A recovery continues the ensemble from a surviving volume, and a restore continues it from a backup. In both cases, an
-// operator leaves a request on one volume, the recovery source.
+// Builds the input for a survey: the peers' addresses, and the `LocalState` that the peers receive and the decision rules
+// evaluate. decision/state.ts documents its fields.
 
 import type { Problem } from '../base/problem.ts';
 import { findProperty } from '../config/jvm/flags.ts';
@@ -55,7 +45,6 @@ export function buildSurveyInput(server: MemberServer, desired?: DesiredMembers)
     hasNewAddresses: server.volumeState.content === 'data' && sources.hasNewAddresses,
     startsWithoutQuorum: !server.settings.values.waitForQuorum || hasReadOnlyMode(server),
     queriedIds: toIds(peers),
-    // The servers that must reply before a new ensemble starts.
     requiredIds: findRequiredIds(server, sources),
     // `none` means that there is no replica count to query, as outside Kubernetes, so no answer is outstanding.
     knowsDesiredMembers: server.mode !== 'dynamic' || desired?.kind === 'members' || desired?.kind === 'none',
@@ -117,7 +106,6 @@ function describeVolume(server: MemberServer) {
     id: server.ensemble.myId,
     isPrepared: hasAgreedToBootstrap,
     preparedVoters: preparedVoters ?? [],
-    // The current mode, and the modes that the server may switch to after it has seen its peers.
     membershipMode: server.mode,
     modes: server.modes,
     hasStoredList: state.hasStoredList,
@@ -126,7 +114,6 @@ function describeVolume(server: MemberServer) {
     // still logged no write, this startup is treated as a continuation of that vote.
     isVotingForPeer: state.hasOnlyInitialSnapshot && history?.origin === 'joined',
     identity: state.identity,
-    // The identity of the ensemble that this server is about to create, by a bootstrap or a recovery.
     proposedIdentity: state.proposedIdentity,
     epoch: server.volume.fingerprint.epoch?.value || 0,
     startedMs: history && Date.parse(history.started.time),
@@ -134,7 +121,6 @@ function describeVolume(server: MemberServer) {
     holdsRestoredBackup: holdsRestoredBackup(server),
     isRestoreFromSet: server.settings.values.restoreFrom !== undefined,
     isRestoreOverdue: isRestoreOverdue(server),
-    // The remaining fields come from the operator's request to recover or restore from this volume, if there is one.
     discardsNewer: request?.discardsNewer,
     declaredLostIds: request?.lost,
     // The empty servers that may vote in the recovery's election: [] if none is chosen yet, undefined without a request.
@@ -150,10 +136,7 @@ function holdsRestoredBackup({ volumeState: { isRecoverySource, history } }: Ser
   return isRecoverySource && history !== undefined && isJustRestored(history);
 }
 
-/**
- * A volume without data is `empty` if it may help to bootstrap a new ensemble, and `lost` if the ensemble is known to exist.
- * The files on the volume decide that, unless ZK_ENSEMBLE_STATE overrides them.
- */
+/** The files on the volume decide between `empty` and `lost`, unless ZK_ENSEMBLE_STATE overrides them. */
 function classifyContent(server: MemberServer, desired: DesiredMembers | undefined): LocalState['content'] {
   const {
     volumeState: { content },
@@ -198,10 +181,9 @@ function findMemberStatus(
     return needsListFromPeer ? 'needs-list-from-peer' : 'in-configured-list';
   }
   if (committed.voters.includes(myId) || pending?.voters.includes(myId)) return 'in-stored-list';
-  // A future voter first joins as an observer, and is not a member until it has been promoted. Despite its name,
-  // 'removed-from-stored-list' also covers that server, and a server that the list has never included.
+  // A future voter first joins as an observer, and is not a member until it has been promoted.
   const staysObserver = !isJoining && members.some(({ id, role }) => id === myId && role === 'observer');
-  return staysObserver && committed.observers.includes(myId) ? 'in-stored-list' : 'removed-from-stored-list';
+  return staysObserver && committed.observers.includes(myId) ? 'in-stored-list' : 'outside-stored-list';
 }
 
 /** In read-only mode, ZooKeeper serves reads without a quorum. */

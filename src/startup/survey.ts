@@ -54,7 +54,6 @@ export function listenAddress({ settings: { values } }: Server): string | undefi
   return isPlaintextLoopbackOnly(values) ? undefined : values.clientPortAddress;
 }
 
-/** Returns the members that a dynamic ensemble should have: on Kubernetes, the replicas of the StatefulSet. */
 export async function fetchDesiredMembers({ mode, host, settings }: Server): Promise<DesiredMembers> {
   if (mode !== 'dynamic') return { kind: 'none' };
   const { queryDesiredMembers } = await import('../server/desired-members.ts');

@@ -26,10 +26,6 @@ const watchIntervalMs = 2_000;
 
 interface WaitOptions {
   readonly self: LocalState;
-  /**
-   * True if the volume has a recovery request, a file that asks for a new ensemble to continue from this data. A request that
-   * was created by hand names no voters. Startup adds them, so that the request cannot apply to a later member list.
-   */
   readonly addsVotersToRequest: boolean;
   /** The replies to the single round of queries before the wait, if there was one. */
   readonly peers: PeerStates | undefined;
@@ -51,8 +47,7 @@ export async function waitForPeers(
 ): Promise<WaitResult | InputChanged> {
   const { waitToStart } = await import('./peers/wait.ts');
   const io = await createPeerIo(server);
-  // An intact member has its data and is just restarting. It must not depend on the API server, which may be down too
-  // after a power failure.
+  // An intact member must not depend on the API server, which may be down too after a power failure.
   const watch = isIntactMember(self) ? noWatch : await watchDesiredMembers(server);
   try {
     // This rewrites the recovery request. No fields are passed, because every rewrite fills in the configured voters.
@@ -67,7 +62,6 @@ export async function waitForPeers(
   }
 }
 
-/** Watches the members that the ensemble should have: on Kubernetes, the StatefulSet's replicas. */
 interface DesiredMembersWatch {
   readonly initial: DesiredMembers;
   hasChanged(): boolean;

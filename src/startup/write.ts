@@ -1,5 +1,4 @@
-// Performs the last stage of startup. It writes the files that depend on the outcome, which is how the server enters its
-// ensemble: for example, by bootstrapping a new ensemble or by joining an existing one.
+// Performs the last stage of startup. It writes the files that depend on the outcome.
 
 import { readlinkSync, renameSync, rmSync, symlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';

@@ -85,7 +85,6 @@ function describeWaitingPeer(self: WaitingPeer, id: number, peer: WaitingPeer): 
     const cause = self.content === 'data' ? 'also-waiting' : 'no-data';
     return { id, reason: `${volume} and waits for other servers`, cause };
   }
-  // A recovery source is a server from whose data the operator has asked to rebuild the ensemble.
   if (self.isRecoverySource && isNewer(peer.lastWrite, self.lastWrite))
     return { id, reason: 'is waiting with newer data', cause: 'has-newer-data' };
   // The usual advice is to run `zk-member recover`, but a second recovery could undo the peer's.

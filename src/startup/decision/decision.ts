@@ -1,7 +1,4 @@
 // Defines the possible results of the startup decision (decide.ts), and builds the decisions to wait.
-//
-// An ensemble's identity is the random ID that tells it from other ensembles. A recovery request is an operator's instruction,
-// stored on a volume, to create a new ensemble from that volume's data, which is either surviving data or a restored backup.
 
 import type { EnsembleIdentity } from '../../zookeeper/ensemble-id.ts';
 import type { MembershipMode, ReportedConfiguration } from '../../zookeeper/startup-state.ts';

@@ -1,5 +1,4 @@
-// Keeps the data of different ensembles apart. Each bootstrap, restore or recovery creates an ensemble with a new random
-// identity, which its members record on their volumes.
+// Keeps the data of different ensembles apart.
 //
 // Invariant: a volume with writes starts alongside another ensemble only if that ensemble already has all of those writes.
 // ZooKeeper compares replicas only by epoch and zxid, so a volume retained from before a reinstall, restore or recovery
@@ -28,7 +27,7 @@ import { hasWrites, type LocalState } from './state.ts';
  * With its old identity, a later restore or recovery would not recognize it as a member.
  */
 export function adoptJoinedEnsemble(self: LocalState, peers: PeerStates): Decision | undefined {
-  // The identity is recorded in the volume history, the toolkit's file of earlier startups. `startedMs` comes from that file.
+  // The identity is recorded in the volume history, which `startedMs` comes from.
   const hasHistory = self.startedMs !== undefined;
   if (!hasWrites(self) || !hasHistory || self.holdsRestoredBackup || self.proposedIdentity) return undefined;
   const identity = findJoinedSuccessor(self, listKnownIdentities(self, peers));

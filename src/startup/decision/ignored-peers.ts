@@ -2,7 +2,7 @@
 // counts it toward a quorum, or fails because of it.
 //
 // For example, server 3 of three comes back with a volume from an earlier installation. Servers 1 and 2 must neither count
-// it as a member, nor stay down because its data conflicts with theirs. An identity is what tells such ensembles apart.
+// it as a member, nor stay down because its data conflicts with theirs.
 
 import { descendsFrom, idOf, isLater } from '../../zookeeper/ensemble-id.ts';
 import { listHosts } from '../../zookeeper/member-list.ts';

@@ -42,7 +42,6 @@ function rejectOncePeersAreSuperseded(self: WaitingPeer, peers: PeerStates): Dec
   return hasQuorum(self.configuredList, unawareIds) ? undefined : { kind: 'reject-standalone', id };
 }
 
-/** The decision `superseded` marks this server's volume as obsolete, in favor of peer `id`. */
 function rejectStandaloneMix(self: WaitingPeer, id: number, state: PeerState): Decision | undefined {
   const peerWasStandalone =
     state.kind === 'standalone' || (state.kind === 'waiting' && wasStandalone(state.peer));

@@ -1,9 +1,4 @@
-// Decides whether two servers have data of the same ensemble, or whether one ensemble has replaced the other.
-//
-// - An identity names an ensemble. It has a random ID, a starting epoch, and the IDs of the ensembles that it replaced.
-// - A successor is an ensemble that replaced another, by a recovery (from a surviving volume) or a restore (from a backup).
-//   It has a new identity, whose starting epoch is above all earlier epochs.
-// - `DataProvenance` says where a server's data comes from: the identity that it recorded, and the epoch that it reached.
+// Decides whether two servers have data of the same ensemble, or whether one ensemble (the successor) has replaced the other.
 //
 // Comparing IDs is not enough, because a server records its identity only at startup. Suppose that server 3 keeps running
 // while ensemble A is recovered as ensemble B. It syncs with B's leader, but still reports A. So `belongsTo(server, B)` is

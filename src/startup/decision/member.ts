@@ -1,9 +1,4 @@
 // Decides when a server starts in the ordinary case: it has no recovery request, and no peer has conflicting data.
-//
-// The membership mode determines the member list that the server uses:
-// - `static`: the configured list, which is in the settings.
-// - `dynamic`: the stored list, which ZooKeeper versions and keeps on the volume. Until there is one, the configured list.
-// - `kept`: the stored list of an ensemble that was switched from dynamic to static. Nothing reconfigures it any more.
 
 import { distance, without } from '../../zookeeper/quorum.ts';
 import { isBootstrapStep } from './bootstrap.ts';
@@ -61,7 +56,7 @@ function decideByMemberStatus(self: LocalState, peers: PeerStates): Decision {
       return { kind: 'start' };
     // A removed server starts as an observer, so it cannot complete a quorum. It starts as soon as any peer is running,
     // even without a quorum: that peer may have missed the removal, and need the newer member list from this server.
-    case 'removed-from-stored-list':
+    case 'outside-stored-list':
       return [...peers.values()].some(runsZooKeeper) ? { kind: 'start' } : waitForAllPeers();
     // This server was added after the bootstrap, or has lost its stored list. It must not fall back to the configured list,
     // which may be outdated and could form a second quorum.

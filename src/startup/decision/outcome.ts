@@ -1,6 +1,5 @@
-// Chooses the ensemble identity with which a server starts. An identity is the random ID, starting epoch and ancestry that
-// tell ensembles apart. A bootstrap, restore or recovery proposes a new identity, and every other server inherits one from
-// its peers. The volume records it as part of the startup outcome.
+// Chooses the ensemble identity with which a server starts. A bootstrap, restore or recovery proposes a new identity, and
+// every other server inherits one from its peers.
 
 import { epochOf } from '../../zookeeper/data/zxid.ts';
 import {

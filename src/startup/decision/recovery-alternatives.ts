@@ -1,8 +1,5 @@
 // Decides whether a server with a recovery request (recovery.ts) can do without the recovery. A needless recovery could
 // discard writes, so the server joins its ensemble or starts normally if it can.
-//
-// A server's member list comes from one of two places. The configured list is in the settings. A stored list is a file that
-// ZooKeeper maintains on the volume. Dynamic membership creates that file, and it remains after a switch to another mode.
 
 import { hasQuorum, isSameQuorum } from '../../zookeeper/quorum.ts';
 import { type Decision, waitFor } from './decision.ts';

@@ -1,5 +1,4 @@
-// Finds the peers that a recovery or restore must wait for. Both continue the ensemble from the volume of one server, the
-// recovery source, which here is this server.
+// Finds the peers that a recovery or restore from this server's volume must wait for.
 //
 // Invariant: a recovery discards only writes that the operator has given up, and never creates a second ensemble. It
 // therefore waits for every peer that is:
@@ -21,8 +20,7 @@ import { expectedPeerIds, idsWhere, isUnidentified, type PeerState, type PeerSta
 import { isCoveredByAcceptance, isReplacedBy } from './restore.ts';
 import { type LocalState, lastServedOrConfiguredList, type WaitingPeer, wasStandalone } from './state.ts';
 
-/** Why this server must wait for a peer, or undefined if it need not. */
-type Why = Omit<Blocker, 'id'> | undefined;
+type ReasonToWait = Omit<Blocker, 'id'> | undefined;
 
 export function findRecoveryBlockers(self: LocalState, peers: PeerStates): readonly Blocker[] {
   return expectedPeerIds(self, peers).flatMap((id) => {
@@ -31,7 +29,7 @@ export function findRecoveryBlockers(self: LocalState, peers: PeerStates): reado
   });
 }
 
-function whyWaitForPeer(self: LocalState, id: number, peers: PeerStates): Why {
+function whyWaitForPeer(self: LocalState, id: number, peers: PeerStates): ReasonToWait {
   const state = peers.get(id);
   if (isUnidentified(state)) return describeBlocker(self, id, state);
   switch (state?.kind) {
@@ -56,7 +54,7 @@ function isRunningInOldEnsemble({ proposedIdentity }: LocalState, state: PeerSta
   return proposedIdentity === undefined || state.identity?.id !== proposedIdentity.id;
 }
 
-function whyWaitForRunningPeer(self: LocalState, id: number, peers: PeerStates): Why {
+function whyWaitForRunningPeer(self: LocalState, id: number, peers: PeerStates): ReasonToWait {
   // A restore that replaces an ensemble needs every member to restart and wait (restore.ts).
   if (self.replacedEnsembleId)
     return { reason: 'has not been restarted yet', cause: 'ensemble-still-running' };
@@ -67,7 +65,7 @@ function whyWaitForRunningPeer(self: LocalState, id: number, peers: PeerStates):
   return self.discardsNewer ? undefined : whyNewerDataCouldBeLost(self, id);
 }
 
-function whyNewerDataCouldBeLost(self: LocalState, runningId: number): Why {
+function whyNewerDataCouldBeLost(self: LocalState, runningId: number): ReasonToWait {
   // With a stored member list, the source starts as the only member, and overwrites any newer data.
   if (self.membershipMode !== 'static' || self.hasStoredList)
     return { reason: 'is running and may have newer data', cause: 'may-have-newer-data' };
@@ -76,7 +74,7 @@ function whyNewerDataCouldBeLost(self: LocalState, runningId: number): Why {
   return { reason: 'is running as an observer and may have newer data', cause: 'running-observer' };
 }
 
-function whyWaitForWaitingPeer(self: LocalState, peer: WaitingPeer): Why {
+function whyWaitForWaitingPeer(self: LocalState, peer: WaitingPeer): ReasonToWait {
   if (peer.content !== 'data' || awaitsRestoreAcceptance(peer, self)) return undefined;
   if (wasStandalone(self)) return { reason: 'is waiting with different data', cause: 'conflicting-data' };
   if (!self.discardsNewer && hasNewerData(peer, self))
@@ -113,7 +111,7 @@ function takesPrecedence(a: WaitingPeer, b: WaitingPeer): boolean {
   return !isNewer(b.lastWrite, a.lastWrite) && a.id < b.id;
 }
 
-function whyWaitForAbsentPeer(self: LocalState, id: number, state: PeerState | undefined): Why {
+function whyWaitForAbsentPeer(self: LocalState, id: number, state: PeerState | undefined): ReasonToWait {
   if (!self.requiredIds.includes(id) || self.declaredLostIds?.includes(id)) return undefined;
   const { reason, cause } = describeBlocker(self, id, state);
   // A peer that is on hold after a volume error tells the operator to copy the leader's data. During a restore there is no

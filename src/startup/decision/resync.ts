@@ -1,4 +1,4 @@
-// Decides whether a server may resync: set its data aside and copy the data from the leader.
+// Decides whether a server may resync.
 //
 // Invariant: a quorum of the same ensemble is serving without this server, and its leader is not behind this volume.
 // Otherwise, the volume might hold the last copy of an acknowledged write. Only the operator can waive these checks.
@@ -32,7 +32,7 @@ export type ResyncDecision =
 
 interface ServingQuorum {
   readonly ensemble: ServingEnsemble;
-  /** Undefined if the leader does not allow `conf`, the four-letter command that reports the list. */
+  /** Undefined if the leader does not allow `conf`. */
   readonly memberList: MemberList | undefined;
   readonly leaderZxid: bigint;
 }

@@ -66,10 +66,10 @@ export interface LocalState extends WaitingPeer, KnownPeers {
   readonly membershipMode: MembershipMode;
   /** The modes that the server may switch to, depending on its peers. */
   readonly modes: ModeChoices;
-  /** The first two values apply if the volume has a member list that ZooKeeper stored, and the last two if it has none. */
+  /** The first two values apply if the volume has a stored list, and the last two if it has none. */
   readonly memberStatus:
     | 'in-stored-list'
-    | 'removed-from-stored-list'
+    | 'outside-stored-list'
     | 'in-configured-list'
     | 'needs-list-from-peer';
   /** The member list of an interrupted reconfiguration, which the ensemble may or may not have committed. */

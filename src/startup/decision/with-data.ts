@@ -13,7 +13,6 @@ import { type Decision, waitFor } from './decision.ts';
 import { hasNoData, type PeerState, type PeerStates, reportedVoterIds, runsZooKeeper } from './peer-state.ts';
 import { configuredPeerIds, hasListChanged, lastServedOrConfiguredList, type WaitingPeer } from './state.ts';
 
-/** `self` is this server. The rule needs only the facts that it reports to its peers, hence the type. */
 export function decideWithData(self: WaitingPeer, peers: PeerStates): Decision {
   if (!hasListChanged(self)) return { kind: 'start' };
   const oldList = lastServedOrConfiguredList(self);

@@ -33,10 +33,10 @@ function findPeersThatNeedVotes(self: WaitingPeer, peers: PeerStates): readonly 
     .filter((peer) => awaitsStaticElection(peer) && isSameList(peer.configuredList, self.configuredList));
 }
 
-/** Dynamic membership, in which ZooKeeper stores the list, needs no empty voters: it adds members after they have synced. */
+/** Dynamic membership needs no empty voters: it adds members after they have synced. */
 function awaitsStaticElection(peer: WaitingPeer): boolean {
   if (!peer.isRecoverySource) return !peer.hasStoredList;
-  // The earliest toolkit releases report no mode, and have no step in which they accept (commit to) a recovery.
+  // The earliest toolkit releases report no mode, and have no step in which they accept a recovery.
   if (peer.membershipMode === undefined) return true;
   return peer.membershipMode === 'static' && hasAcceptedRecovery(peer);
 }

@@ -1,6 +1,5 @@
 // Keeps this server and its peers informed of each other's state, while the server waits until it is safe to start ZooKeeper
-// (wait.ts). A server describes its state in a hello, which is one line of JSON. The exchange has two directions: a `Poller`
-// queries the peers, and a `Responder` answers their queries.
+// (wait.ts). A `Poller` queries the peers, and a `Responder` answers their queries.
 
 import { problemEntry } from '../../base/log.ts';
 import type { Member } from '../../zookeeper/member.ts';

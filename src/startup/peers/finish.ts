@@ -1,6 +1,5 @@
-// Ends the wait for peers, in which a server exchanges states with them until it can decide whether to start ZooKeeper.
-// Before this server closes its port, it passes on what the peers need for their own decisions: that it is starting, or
-// that their data conflicts. It waits only briefly for them to fetch that state.
+// Ends the wait for peers. Before this server closes its port, it passes on what the peers need for their own decisions:
+// that it is starting, or that their data conflicts. It waits only briefly for them to fetch that state.
 
 import { infoEntry } from '../../base/log.ts';
 import { exitCodes, OperationalError } from '../../base/problem.ts';

@@ -1,5 +1,5 @@
 // Listens on the client port while this server waits to start ZooKeeper. It answers health probes as ZooKeeper does when it
-// has no quorum, and replies to hellos: the lines of JSON with which peers query this server's state.
+// has no quorum, and replies to hellos.
 
 import { createServer, type Server, type Socket } from 'node:net';
 import type { TLSSocket, TlsOptions } from 'node:tls';

@@ -92,7 +92,6 @@ function restoreFix(ensembleId: string): string {
   return `to complete the restore, which discards every write that is not in the backup, restart all other members; to keep their data, wait until the restore expires, or run here: zk-member resync --ensemble=${ensembleId}`;
 }
 
-/** Returns the note about a hello from a server that is not in this server's member list. */
 export function unknownPeer(id: number): Problem {
   const subject = `server ${id}`;
   return {

@@ -42,7 +42,6 @@ interface Fallback {
   readonly sharesHost: boolean;
 }
 
-/** The network operations that a query needs. */
 export interface Network {
   readonly lookup: (host: string) => Promise<Lookup>;
   readonly sendCommand: typeof sendCommand;

@@ -1,5 +1,4 @@
-// Answers the hellos that other servers send while this server waits to start ZooKeeper. A hello is a line of JSON that
-// describes the sender's state, and the reply is this server's own hello.
+// Answers the hellos that other servers send while this server waits to start ZooKeeper.
 //
 // Any process can send a hello, so its content never affects the startup decision. A hello with new content only prompts
 // this server to query the sender at its configured address.

@@ -18,7 +18,6 @@ import { waitingForPeers } from './problems.ts';
 const firstNoteAfterMs = 2_000;
 const noteIntervalMs = 10_000;
 
-/** The waiting server, with the operations on its volume. */
 export interface StartingServer extends FinishingServer {
   /** Reads the last transaction from the newest log. Returns undefined if the volume has no data. */
   readLastWrite(): LastWrite | undefined;

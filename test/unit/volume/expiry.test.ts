@@ -72,7 +72,9 @@ it.each(['', 'expires=soon,epoch=7', 'expires=2026-03-01T14:30:00Z,epoch=7,stage
 );
 
 it('parses durations, and requires a unit', () => {
-  const parsed = ['90s', '30m', '2h', '30', '0m', '-5m', '5min'].map((text) => lifetimeOption.parser.parse(text));
+  const parsed = ['90s', '30m', '2h', '30', '0m', '-5m', '5min'].map((text) =>
+    lifetimeOption.parser.parse(text),
+  );
   expect(parsed.map((result) => result.ok && result.value)).toEqual([
     90_000,
     1_800_000,

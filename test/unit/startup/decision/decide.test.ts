@@ -486,13 +486,13 @@ describe('a dynamic server with data', () => {
   itDecides({ ...intactMember, ...storedList }, [
     [
       'waits after its removal while the members are down',
-      { memberStatus: 'removed-from-stored-list' },
+      { memberStatus: 'outside-stored-list' },
       [absent, absent],
       wait,
     ],
     [
       'starts after its removal if a member is running',
-      { memberStatus: 'removed-from-stored-list' },
+      { memberStatus: 'outside-stored-list' },
       [runningMember(originalIdentity), absent],
       start,
     ],
@@ -593,7 +593,7 @@ describe('the cause that a waiting dynamic server reports', () => {
   itDecides({ ...dynamic, queriedIds: [2], requiredIds: [2] }, [
     [
       'is different-last-config for a removed member, so that the fix does not suggest setting data aside',
-      { ...intactMember, ...storedList, memberStatus: 'removed-from-stored-list', lastServedList: list(3) },
+      { ...intactMember, ...storedList, memberStatus: 'outside-stored-list', lastServedList: list(3) },
       [waitingWithData({ ...intactMember, ...storedList })],
       waitsFor('different-last-config', 2),
     ],
@@ -623,7 +623,7 @@ describe('the cause that a waiting server reports', () => {
     ],
     [
       'is down for both a serving peer and a pending peer, until the first query to each has finished',
-      { ...intactMember, ...storedList, id: 4, memberStatus: 'removed-from-stored-list', queriedIds: [2, 3] },
+      { ...intactMember, ...storedList, id: 4, memberStatus: 'outside-stored-list', queriedIds: [2, 3] },
       // Server 2 has replied, and the first query to server 3 has not finished.
       [leader(originalIdentity)],
       waitsFor('down', 2, 3),

@@ -96,7 +96,7 @@ describe('isIntactMember', () => {
   testRule(isIntactMember, intactMember, [
     ['accepts a listed member with data', {}, [], true],
     ['rejects a volume without data', { content: 'lost' }, [], false],
-    ['rejects a removed member', { memberStatus: 'removed-from-stored-list' }, [], false],
+    ['rejects a removed member', { memberStatus: 'outside-stored-list' }, [], false],
     ['rejects a recovery source', { isRecoverySource: true }, [], false],
   ]);
 });

@@ -73,7 +73,7 @@ describe('decideWithoutRecovery', () => {
     ],
     [
       'does not start normally as a removed member',
-      { memberStatus: 'removed-from-stored-list' },
+      { memberStatus: 'outside-stored-list' },
       [member(), absent],
       undefined,
     ],
