@@ -10,7 +10,7 @@ import { create, Writer } from '../support/client/clients.ts';
 import { until } from '../support/process/poll.ts';
 import { launcherPath } from '../support/process/run.ts';
 import { type Pod, Pods } from '../support/server/pods.ts';
-import { current, releaseMatrix } from '../support/server/zookeeper-jars.ts';
+import { current, releaseMatrix, zookeeperJars } from '../support/server/zookeeper-jars.ts';
 
 const active = 'The server guard is active';
 const defaultMetrics = 'metricsProvider.className=org.apache.zookeeper.metrics.impl.DefaultMetricsProvider';
@@ -134,6 +134,26 @@ describe('the guard', () => {
     await server.stop();
     expect(server.output).not.toContain(active);
     expect(readFileSync(record, 'utf8')).not.toBe(`${logs().at(-1)}\n`);
+  });
+
+  it('stays off, and says so, if ZooKeeper lacks a method that it overrides', async () => {
+    await using pods = await Pods.create(1, singleVoter, current);
+    const server = pods.pod(1);
+    const jars = await zookeeperJars(current);
+    const classFile = 'org/apache/zookeeper/server/ZKDatabase.class';
+    await execa('jar', ['xf', join(jars, `zookeeper-${current}.jar`), classFile], { cwd: server.directory });
+    // A name of the same length keeps the class file valid. A single voter never calls this method.
+    const path = join(server.directory, classFile);
+    writeFileSync(path, readFileSync(path, 'latin1').replace('truncateLog', 'truncateLoX'), 'latin1');
+    const home = server.environment().ZK_HOME;
+    server.start({ JVMFLAGS: `-cp ${server.directory}:${server.directory}/conf:${home}/lib/*` });
+    await server.untilServing();
+    await create(server.address, '/unguarded');
+    expect(server.output).toMatch(
+      /Starting without the server guard.*ZKDatabase has no matching method truncateLog/,
+    );
+    expect(server.output).not.toContain(active);
+    expect(readdirSync(server.dataLogDir)).not.toContain('zk-bootstrap.guard');
   });
 
   it('runs with JMX, and leaves the JMX flags in effect', async () => {

@@ -179,7 +179,7 @@ final class GuardedDatabase extends ZKDatabase {
   }
 
   /** Ends before the first transaction that is not known to follow the previous record directly. */
-  private final class GaplessProposals extends TxnLogProposalIterator {
+  final class GaplessProposals extends TxnLogProposalIterator {
     private final TxnIterator log;
     private boolean atGap;
 

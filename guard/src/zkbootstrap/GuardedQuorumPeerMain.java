@@ -2,6 +2,7 @@ package zkbootstrap;
 
 import java.io.File;
 import java.io.IOException;
+import java.util.Optional;
 import javax.security.sasl.SaslException;
 import org.apache.zookeeper.audit.ZKAuditProvider;
 import org.apache.zookeeper.server.ExitCode;
@@ -22,8 +23,16 @@ public final class GuardedQuorumPeerMain extends QuorumPeerMain {
 
   /** The arguments are the name of ZooKeeper's main class, which tools look for in the process list, and zoo.cfg. */
   public static void main(String[] arguments) {
+    String[] zooCfg = {arguments[arguments.length - 1]};
+    Optional<String> incompatibility = findIncompatibility();
+    if (incompatibility.isPresent()) {
+      LoggerFactory.getLogger(GuardedQuorumPeerMain.class)
+          .warn("Starting without the server guard, which does not fit this ZooKeeper build: {}", incompatibility.get());
+      QuorumPeerMain.main(zooCfg);
+      return;
+    }
     try {
-      new GuardedQuorumPeerMain().initializeAndRun(new String[] {arguments[arguments.length - 1]});
+      new GuardedQuorumPeerMain().initializeAndRun(zooCfg);
     } catch (Exception error) {
       String message = reasonFor(error) + ", exiting abnormally";
       LoggerFactory.getLogger(QuorumPeerMain.class).error(message, error);
@@ -32,6 +41,17 @@ public final class GuardedQuorumPeerMain extends QuorumPeerMain {
       System.exit(exitCodeFor(error).getValue());
     }
     System.exit(ExitCode.EXECUTION_FINISHED.getValue());
+  }
+
+  /** A partial guard is worse than none: it would enable log sync, and let the next startup skip the scan of the logs. */
+  private static Optional<String> findIncompatibility() {
+    try {
+      return Overrides.findMissing(
+          GuardedQuorumPeerMain.class, GuardedPeer.class, GuardedDatabase.class, GuardedDatabase.GaplessProposals.class);
+    } catch (LinkageError error) {
+      // A superclass is missing, or an overridden method is final.
+      return Optional.of(error.toString());
+    }
   }
 
   /** QuorumPeerMain.main cannot run a subclass, so its exit codes are repeated here. */
@@ -70,11 +90,15 @@ public final class GuardedQuorumPeerMain extends QuorumPeerMain {
 
   @Override
   protected QuorumPeer getQuorumPeer() throws SaslException {
-    return new QuorumPeer() {
-      @Override
-      public void setZKDatabase(ZKDatabase replaced) {
-        super.setZKDatabase(new GuardedDatabase(getTxnFactory(), dataLogDir));
-      }
-    };
+    return new GuardedPeer();
+  }
+
+  private final class GuardedPeer extends QuorumPeer {
+    GuardedPeer() throws SaslException {}
+
+    @Override
+    public void setZKDatabase(ZKDatabase replaced) {
+      super.setZKDatabase(new GuardedDatabase(getTxnFactory(), dataLogDir));
+    }
   }
 }
