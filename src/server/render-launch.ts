@@ -21,7 +21,7 @@ import {
   renderJavaEnv,
   renderRedirect,
 } from '../config/java-env.ts';
-import { syncFlags } from '../config/jvm/default-flags.ts';
+import { outOfMemoryFlags, syncFlags } from '../config/jvm/default-flags.ts';
 import { heapFlags, type ServerHeap } from '../config/jvm/heap.ts';
 import { identityAfter, type PlannedFile } from '../volume/next-state.ts';
 import { startedAs } from '../volume/state.ts';
@@ -101,10 +101,11 @@ function withCustomZooCfg(launch: JvmLaunch, server: MemberServer): LaunchPlan {
 }
 
 function listJvmFlags(server: MemberServer, configuration: ValidConfiguration): readonly string[] {
-  const { settings, confFiles, userScripts, isStandalone, version } = server;
+  const { settings, installation, confFiles, userScripts, certainJvmFlags, isStandalone, version } = server;
   const { heap, logging, guard, dnsCache, archive, runtimeFlags, extra } = configuration;
   return [
     ...heapFlags(heap, userScripts),
+    ...outOfMemoryFlags(installation.java, certainJvmFlags),
     ...logging.flags,
     ...(isStandalone ? [] : syncFlags(version)),
     ...guard.flags,

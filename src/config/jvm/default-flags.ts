@@ -1,4 +1,4 @@
-// Chooses the JVM flags that the toolkit adds by default: for shutdown, JVM error output, DNS caching and follower sync.
+// Chooses the JVM flags that the toolkit adds by default: for shutdown, a full heap, JVM error output, DNS caching and sync.
 
 import type { Problem } from '../../base/problem.ts';
 import type { Settings } from '../../settings/resolve.ts';
@@ -25,6 +25,17 @@ export function runtimeFlags(
     ...(logFormat === 'json' ? ['-XX:+DisplayVMOutputToStderr'] : []),
     ...(java.release >= fastExit.sinceRelease ? [fastExit.flag] : []),
   ];
+}
+
+/**
+ * Makes the JVM exit with code 3 when its heap is full. zkServer.sh sends it SIGKILL instead, which the kernel does not deliver
+ * to PID 1 from inside the container. OpenJ9, and HotSpot since 8u92, accept the flag, so an unknown runtime gets it too.
+ * @param jvmFlags the operator's JVM flags; the command line would override those in JAVA_TOOL_OPTIONS
+ */
+export function outOfMemoryFlags(java: Java | undefined, jvmFlags: readonly JvmFlag[]): readonly string[] {
+  const isSetByUser = jvmFlags.some(({ flag }) => /^-XX:[+-]ExitOnOutOfMemoryError$/.test(flag));
+  const isUnsupported = java?.release !== undefined && java.release < 8;
+  return isSetByUser || isUnsupported ? [] : ['-XX:+ExitOnOutOfMemoryError'];
 }
 
 export interface DnsCacheChoice {

@@ -98,7 +98,7 @@ describe('buildPlan with a class archive', () => {
     });
     const lines = files.get('/opt/zookeeper/conf/java.env');
     expect(lines).toContain('SERVER_JVMFLAGS=');
-    expect(lines).not.toContain('-XX:');
+    expect(lines).not.toMatch(/-XX:(?!\+ExitOnOutOfMemoryError)/);
   });
 
   it('omits the flag if a user-supplied flag excludes it', () => {
