@@ -25,7 +25,7 @@ const yesOrNo = {
 
 const settingVariables: VariableTable = {
   ZOO_SERVER_ID: setting('myId'),
-  ZOO_HEAP_SIZE: setting('heapSize', { convert: parseMebibytes, example: '1024' }),
+  ZOO_HEAP_SIZE: setting('heapSize', { convert: parseMebibytes }),
   ZOO_LOG_LEVEL: setting('logLevel'),
 };
 

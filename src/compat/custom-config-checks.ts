@@ -119,7 +119,7 @@ function checkExtraLine(
     case 'jvm':
       return noEffect(
         'has no effect: the server reads it only from a JVM flag',
-        `remove the line and set ${settingsTable.jvmFlags.env}=-D${lookup.property}=${value}`,
+        `remove the line and add -D${lookup.property}=${value} to ${settingsTable.jvmFlags.env}`,
       );
     case 'newer':
       return noEffect(`needs ZooKeeper ${lookup.since} or newer; this is ${version}`, 'remove the line');

@@ -2,9 +2,10 @@
 // and that each key with a zk-bootstrap setting has a valid value. custom-config-checks.ts checks the other keys later,
 // once the ZooKeeper version is known.
 
+import { findIntendedValue } from '../base/intended-value.ts';
 import { invalidValue, type Parser } from '../base/parsers.ts';
 import type { Problem } from '../base/problem.ts';
-import { exampleValue, type SettingDefinition } from '../settings/definition.ts';
+import type { SettingDefinition } from '../settings/definition.ts';
 import { type SettingName, settingsTable } from '../settings/table.ts';
 import { checkValue } from '../zookeeper/key-values.ts';
 import { memberList } from '../zookeeper/member.ts';
@@ -142,12 +143,8 @@ function invalidLine(
   name: SettingName,
   path: string,
 ): Problem {
-  // Properties files have no trailing comments, so a comment becomes part of the value.
-  const [value = '', comment] = text.split(/\s+(?=[#!;])/);
-  const hasTrailingComment = comment !== undefined && parser.parse(value).ok;
-  const example = name === 'members' ? 'zk1:2888:3888' : exampleValue(settingsTable[name]);
-  const fix = hasTrailingComment
-    ? `write ${key}=${value} in ${path}, and the comment on another line`
-    : `write ${key}=${example} in ${path}, for example`;
+  const { unit }: SettingDefinition = settingsTable[name];
+  const intended = findIntendedValue(text, parser, unit);
+  const fix = intended === undefined ? `correct ${key} in ${path}` : `write ${key}=${intended} in ${path}`;
   return invalidValue(`${key} in ${path}`, parser.expected, text, fix);
 }

@@ -26,7 +26,7 @@ const settingVariables: VariableTable = {
   ZOO_LOG_DIR: setting('logDir', dockerfileDefault('/logs')),
   ZOO_USER: setting('user', { dockerfileValue: 'zookeeper' }),
   ZOO_MY_ID: setting('myId'),
-  ZK_SERVER_HEAP: setting('heapSize', { convert: parseMebibytes, example: '1000' }),
+  ZK_SERVER_HEAP: setting('heapSize', { convert: parseMebibytes }),
   ZOO_LOG4J_PROP: setting('logLevel', { convert: parseLogLevel, example: 'INFO,CONSOLE' }),
 };
 
@@ -52,7 +52,7 @@ const zooCfgVariables: VariableTable = {
   ZOO_4LW_COMMANDS_WHITELIST: zooCfgValue('4lw.commands.whitelist'),
   ZOO_CFG_EXTRA: zooCfgLines(
     (text) => parseEntries(text, 'key=value pairs separated by spaces'),
-    'snapCount=50000 globalOutstandingLimit=2000',
+    'KEY=VALUE KEY=VALUE',
   ),
 };
 

@@ -2,13 +2,15 @@
 // values that are invalid or cannot be honored, variables without effect, and defaults that differ from the image's.
 // A profile describes the variables of one image, and at most one profile is active.
 
+import { findIntendedValue } from '../base/intended-value.ts';
 import { invalidValue } from '../base/parsers.ts';
 import { type Problem, quote, redact } from '../base/problem.ts';
-import { exampleValue, formatAssignment } from '../settings/definition.ts';
+import { formatAssignment } from '../settings/definition.ts';
 import type { SettingSources } from '../settings/sources.ts';
 import { settingsTable } from '../settings/table.ts';
 import type { ImageProfile } from './image-profile.ts';
 import { findImageVariables, findInAllProfiles } from './images.ts';
+import { parseMebibytes } from './treatments.ts';
 import { type ConfiguredVariable, stripFileSuffix } from './variables.ts';
 
 /**
@@ -77,9 +79,11 @@ export function invalidVariable(
   { name, displayName, text, definition }: ConfiguredVariable,
   { expected, part: invalidPart }: { readonly expected: string; readonly part?: string },
 ): Problem {
-  const fallback = definition.treatedAs === 'setting' ? exampleValue(settingsTable[definition.setting]) : '';
-  const example = ('example' in definition && definition.example) || fallback;
-  const fix = `${formatAssignment(name, example)}, for example`;
+  const convert = 'convert' in definition ? definition.convert : undefined;
+  const intended =
+    convert && findIntendedValue(text, { parse: convert }, convert === parseMebibytes ? 'MiB' : '');
+  const form = 'example' in definition && definition.example ? `, in the form ${definition.example}` : '';
+  const fix = intended ? formatAssignment(name, intended) : `correct ${displayName}${form}`;
   return invalidValue(displayName, expected, invalidPart ?? text, fix);
 }
 

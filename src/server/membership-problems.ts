@@ -80,7 +80,7 @@ export function bootstrapSizeTooLarge(subject: string, size: number, replicas: n
     severity: 'note',
     subject,
     message: `${subject} is ${size}, but the StatefulSet has ${replicas} replicas; a bootstrap waits for all ${size} servers, because unmounted PVCs may have data`,
-    fix: `scale to ${size}; or, to start a new, empty ensemble, set ${subject}=${replicas} (bootstrapServers in the chart)`,
+    fix: `scale to ${size}; or, to start a new, empty ensemble, set ${subject}=${replicas} (bootstrapServers in the chart) and delete the pods`,
   };
 }
 

@@ -4,7 +4,7 @@
 import { logProblems } from '../base/log.ts';
 import { exitCodes, OperationalError, type Problem, type Severity } from '../base/problem.ts';
 import type { ProblemId } from '../base/problem-ids.ts';
-import { displayName, type Settings } from '../settings/resolve.ts';
+import { displayName, type Settings, suggestSetting } from '../settings/resolve.ts';
 import type { Plan } from './render.ts';
 import type { PlanResult } from './validate.ts';
 
@@ -39,7 +39,7 @@ export function strictModeError(settings: Settings, warnings: readonly Problem[]
     severity: 'error',
     subject,
     message: `${subject} treats these warnings as errors: ${ids}`,
-    fix: `fix each warning, or set ${subject}=false to start anyway`,
+    fix: `fix each warning, or set ${suggestSetting(settings, 'strict', 'false')} to start anyway`,
   };
 }
 

@@ -1,10 +1,11 @@
 // Turns the flags and variables into typed settings: it parses the text of each setting, and applies the defaults. An
 // `Origin` is that text and its source, which messages quote. Rules that involve several settings are in config/rules.
 
+import { findIntendedValue } from '../base/intended-value.ts';
 import { invalidValue } from '../base/parsers.ts';
 import { isProblem, type Problem } from '../base/problem.ts';
 import { findDependentDefault } from './defaults.ts';
-import { exampleValue, formatAssignment, type SettingDefinition } from './definition.ts';
+import { formatAssignment, type SettingDefinition } from './definition.ts';
 import { parseExtraConfig } from './extra-config.ts';
 import { findOrigins, type Origin, type SettingSources, type TranslatedSettings } from './sources.ts';
 import { type SettingName, type SettingValues, settingEntries, settingsTable } from './table.ts';
@@ -106,14 +107,18 @@ function resolveLiteralDefault({ env, default: text, parser }: SettingDefinition
   return result.ok ? { origin: { source: 'default', displayName: env, text }, value: result.value } : {};
 }
 
-/** Suggests a valid value, in the form in which the operator specified the setting. */
-function suggestFix(definition: SettingDefinition, { source, displayName }: Origin): string {
-  const example = exampleValue(definition);
-  const assignment =
-    source === 'file' ? `write ${example} to the file` : formatAssignment(displayName, example);
-  if (definition.default === undefined) return `${assignment}, for example`;
-  if (source === 'flag') return `${assignment}, or omit it for the default`;
-  return `${assignment}, or unset ${source === 'file' ? displayName : 'it'} for the default`;
+/** Suggests the intended value, in the form in which the operator specified the setting. */
+function suggestFix(definition: SettingDefinition, { source, displayName, text }: Origin): string {
+  const intended = definition.isSecret
+    ? undefined
+    : findIntendedValue(text, definition.parser, definition.unit);
+  if (intended !== undefined)
+    return source === 'file' ? `write ${intended} to the file` : formatAssignment(displayName, intended);
+  const correct = `correct ${source === 'file' ? 'the file' : displayName}`;
+  if (definition === settingsTable.members) return `${correct}, in the form ${definition.example}`;
+  if (definition.default === undefined) return correct;
+  const removal = source === 'flag' ? 'omit it' : `unset ${source === 'file' ? displayName : 'it'}`;
+  return `${correct}, or ${removal} for the default`;
 }
 
 /** Returns the name to use in messages: the flag or variable that the operator set, otherwise the variable to set. */
@@ -122,8 +127,19 @@ export function displayName(settings: Settings, name: SettingName): string {
 }
 
 /**
- * Returns the variable that configures a setting. If another ZooKeeper image's variables are in use, prefers that name.
+ * Returns the flag, variable or zoo.cfg key in which a new value takes effect. If another ZooKeeper image's variables are in
+ * use, prefers that image's name, unless the current value comes from elsewhere and would override it.
  */
-export function variableFor({ translatedNames }: Settings, name: SettingName): string {
-  return translatedNames[name] ?? settingsTable[name].env;
+export function variableFor({ origins, translatedNames }: Settings, name: SettingName): string {
+  const { env } = settingsTable[name];
+  const { source, displayName: currentName } = origins[name] ?? {};
+  if (source === 'flag' && currentName !== undefined) return currentName;
+  const isOverridden =
+    (source === 'variable' && currentName !== translatedNames[name]) || currentName === `${env}_FILE`;
+  return isOverridden ? env : (translatedNames[name] ?? env);
+}
+
+/** Formats a new value for a fix, such as `ZOO_DATA_DIR=/srv` or `dataDir=/srv in /conf/zoo.cfg`. */
+export function suggestSetting(settings: Settings, name: SettingName, text: string): string {
+  return formatAssignment(variableFor(settings, name), text);
 }

@@ -44,7 +44,13 @@ export const settingEntries = Object.entries(settingsTable) as unknown as readon
 
 export const groups = [...new Set(settingEntries.map(([, { group }]) => group))];
 
+/**
+ * Fixes ask a single server to set these too. If they suggested peers, following such a fix would change the server's
+ * directories, or make ZK_REPLICAS mandatory.
+ */
+const repairSettings: readonly SettingName[] = ['ensembleState', 'holdOnVolumeError', 'snapshotTrustEmpty'];
+
 /** The settings that suggest, if any is set, that this server may have peers. */
 export const ensembleAndIdentitySettings: readonly SettingName[] = settingEntries
-  .filter(([name]) => name in ensembleSettings || name in identitySettings)
-  .map(([name]) => name);
+  .map(([name]) => name)
+  .filter((name) => (name in ensembleSettings || name in identitySettings) && !repairSettings.includes(name));

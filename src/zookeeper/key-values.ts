@@ -2,15 +2,16 @@
 // property, is silently ignored. scripts/known-keys.ts checks the value kinds against the class files of every release.
 // The values that this file rejects were tested against ZooKeeper's parser.
 
-import { invalidValue } from '../base/parsers.ts';
+import { findIntendedValue } from '../base/intended-value.ts';
+import { invalidValue, matching } from '../base/parsers.ts';
 import { type Problem, quote, redact } from '../base/problem.ts';
 import { isAtLeast } from './version.ts';
 
 export interface InvalidValue {
   /** Completes "expected …". */
   readonly expected: string;
-  /** The value that was probably intended, or else an example. */
-  readonly suggestion: string;
+  /** The value that was probably intended; undefined if there is no evidence. */
+  readonly suggestion: string | undefined;
   /** True if the server ignores the value instead of exiting. */
   readonly isIgnored: boolean;
 }
@@ -25,7 +26,6 @@ interface ValueRow {
   readonly isIgnored?: true;
   readonly pattern: RegExp;
   readonly expected: string;
-  readonly example: string;
   /** The first release that the rule applies to. Undefined for all releases. */
   readonly since?: string;
 }
@@ -34,7 +34,6 @@ const boolean = {
   kind: 'boolean',
   pattern: /^(?:true|false)$/i,
   expected: 'true or false',
-  example: 'true',
 } as const;
 
 /**
@@ -79,7 +78,6 @@ export const keyValues: readonly ValueRow[] = [
     isIgnored: true,
     pattern: /^(?:yes|no)$/,
     expected: 'yes or no',
-    example: 'yes',
   },
   {
     kind: 'number',
@@ -90,7 +88,6 @@ export const keyValues: readonly ValueRow[] = [
   `,
     pattern: /^[+-]?\d{1,9}$/,
     expected: 'a whole number of up to nine digits',
-    example: '10',
   },
   {
     kind: 'number',
@@ -119,7 +116,6 @@ export const keyValues: readonly ValueRow[] = [
     isIgnored: true,
     pattern: /^[+-]?(?:\d{1,18}|0x[0-9a-f]{1,15})$/i,
     expected: 'a whole number',
-    example: '10',
   },
   {
     kind: 'number',
@@ -130,7 +126,6 @@ export const keyValues: readonly ValueRow[] = [
     isIgnored: true,
     pattern: /^[+-]?(?:\d+\.?\d*|\.\d+)(?:e[+-]?\d+)?$/i,
     expected: 'a number',
-    example: '0.5',
   },
   {
     kind: 'number',
@@ -138,21 +133,18 @@ export const keyValues: readonly ValueRow[] = [
     since: '3.6.0',
     pattern: /^\+?0*3$/,
     expected: '3',
-    example: '3',
   },
   {
     kind: 'number',
     keys: 'electionAlg',
     pattern: /^\+?0*[0-3]$/,
     expected: 'a whole number from 0 to 3',
-    example: '3',
   },
   {
     kind: 'other',
     keys: 'peerType',
     pattern: /^(?:participant|observer)$/i,
     expected: 'participant or observer',
-    example: 'participant',
   },
 ];
 
@@ -183,8 +175,8 @@ export function findInvalidValue(
     .get(key)
     ?.find(({ since }) => since === undefined || version === undefined || isAtLeast(version, since));
   if (row === undefined || row.pattern.test(value)) return undefined;
-  const { expected, isIgnored = false } = row;
-  return { expected, isIgnored, suggestion: guessIntended(value, row) };
+  const { expected, pattern, isIgnored = false } = row;
+  return { expected, isIgnored, suggestion: findIntendedValue(value, matching(expected, pattern, String)) };
 }
 
 /** @param origin names the entry and its source in the message */
@@ -196,7 +188,7 @@ export function checkValue(
   const invalid = findInvalidValue(key, value, version);
   if (invalid === undefined) return undefined;
   const { expected, suggestion, isIgnored } = invalid;
-  const fix = `write ${key}=${suggestion}, or remove the line`;
+  const fix = `${suggestion === undefined ? 'correct the value' : `write ${key}=${suggestion}`}, or remove the line`;
   if (!isIgnored) return invalidValue(origin, expected, value, fix);
   return {
     id: 'value-ignored',
@@ -205,15 +197,4 @@ export function checkValue(
     message: `${origin} is ${quote(redact(value))}, which ZooKeeper ignores: it reads ${expected}`,
     fix,
   };
-}
-
-/** Guesses the intended value by translating a synonym for yes or no, or by dropping a trailing comment. */
-function guessIntended(value: string, { kind, pattern, example }: ValueRow): string {
-  if (kind === 'boolean' || kind === 'yes or no') {
-    const [yes, no] = kind === 'boolean' ? (['true', 'false'] as const) : (['yes', 'no'] as const);
-    if (/^(?:true|yes|on|1|enabled?)\b/i.test(value)) return yes;
-    return /^(?:false|no|off|0|disabled?)\b/i.test(value) ? no : example;
-  }
-  const firstWord = value.split(/[\s#;]/)[0] ?? '';
-  return pattern.test(firstWord) ? firstWord : example;
 }

@@ -137,6 +137,6 @@ function percentageWithoutLimitProblem(settings: Settings): Problem {
     severity: 'error',
     subject,
     message: `${subject}=${percentageText} is a percentage of the container's memory limit, but there is no limit`,
-    fix: `set a container memory limit, or add a fixed size to use without one: "${percentageText} or 2G"`,
+    fix: `set a container memory limit, or add a fixed size to use without one, in the form "${percentageText} or SIZE"`,
   };
 }

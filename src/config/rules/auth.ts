@@ -103,17 +103,20 @@ export const authRules = {
     severity: 'warning',
     reads: ['saslUsers'],
     withCustomConfig: 'unchanged',
-    find({ settings, saslUsersInAcls, allJvmFlags }) {
+    find({ settings, saslUsersInAcls, allJvmFlags, customConfig }) {
       // The users in a custom JAAS file are unknown.
       if (findProperty(allJvmFlags, jaasProperty) !== undefined) return undefined;
       const { dataDir, saslUsers = [] } = settings.values;
       const missing = saslUsersInAcls.filter((user) => !saslUsers.some(({ name }) => name === user));
       if (missing.length === 0) return undefined;
       const names = missing.slice(0, 3).map(quote).join(', ');
+      const passJaasFile = `pass a JAAS file as -D${jaasProperty}=FILE in ${settingsTable.jvmFlags.env}`;
       return {
         subject: dataDir,
         message: `${dataDir} has znodes restricted to the SASL user ${names}${missing.length > 3 ? ' and others' : ''}, for which no credentials are configured; clients would get NoAuth`,
-        fix: `add the credentials to ${settingsTable.saslUsers.env}_FILE, or pass a JAAS file as -D${jaasProperty}=FILE in ${settingsTable.jvmFlags.env}`,
+        fix: customConfig
+          ? passJaasFile
+          : `add the credentials to ${settingsTable.saslUsers.env}_FILE, or ${passJaasFile}`,
       };
     },
   },

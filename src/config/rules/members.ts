@@ -114,7 +114,7 @@ export const memberSettingRules = {
       return {
         subject,
         message: `reconfigEnabled=true in ${subject} allows membership changes that the next restart reverts`,
-        fix: `remove it and set ${settingsTable.membership.env}=dynamic, or change ${settingsTable.replicas.env} or ${settingsTable.members.env} with a rolling restart`,
+        fix: `remove it and set ${settingsTable.membership.env}=dynamic, or change the member list with a rolling restart`,
       };
     },
   },

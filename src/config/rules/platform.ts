@@ -3,6 +3,7 @@
 // that the rule also applies if the user supplies zoo.cfg.
 
 import { quote } from '../../base/problem.ts';
+import { formatRemoval } from '../../settings/definition.ts';
 import { displayName, type Settings } from '../../settings/resolve.ts';
 import { settingEntries, settingsTable } from '../../settings/table.ts';
 import { enforcesSchemes, isAtLeast, isKnownIn } from '../../zookeeper/version.ts';
@@ -38,14 +39,15 @@ export const machineRules = {
     severity: 'error',
     reads: ['extraConfig'],
     withCustomConfig: 'unchanged',
-    find({ settings, hasMetricsProvider }) {
+    find({ settings, hasMetricsProvider, customConfig }) {
       const provider = findMetricsProvider(settings);
       const subject = displayName(settings, 'extraConfig');
       if (provider === undefined || hasMetricsProvider !== false) return undefined;
+      const prometheus = customConfig ? '' : `; for Prometheus, set ${settingsTable.metricsPort.env} instead`;
       return {
         subject,
         message: `${providerKey} in ${subject} specifies the class ${quote(provider)}, which is not in any installed JAR; the server would not start`,
-        fix: `add its JAR to ZooKeeper's lib directory, or remove the line; for Prometheus, set ${settingsTable.metricsPort.env} instead`,
+        fix: `add its JAR to ZooKeeper's lib directory, or remove the line${prometheus}`,
       };
     },
   },
@@ -90,7 +92,7 @@ function checkSettingVersions(settings: Settings, version: string): readonly Fin
     return {
       subject: origin.displayName,
       message: `${origin.displayName} needs ${needed}; this is ${version}`,
-      fix: `unset ${origin.displayName}, or use ${needed}`,
+      fix: `${formatRemoval(origin.displayName)}, or use ${needed}`,
     };
   });
 }

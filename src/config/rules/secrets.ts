@@ -24,7 +24,7 @@ export const secretRules = {
     severity: 'warning',
     reads: [],
     withCustomConfig: 'unchanged',
-    find: ({ jvmFlags }) =>
+    find: ({ jvmFlags, customConfig }) =>
       jvmFlags
         .filter(({ flag }) => secretFlag.test(flag))
         .map(({ flag, from }) => {
@@ -32,7 +32,7 @@ export const secretRules = {
           return {
             subject: from,
             message: `${from} contains the secret ${property}, which is visible to every user in the process list`,
-            fix: suggestSaferLocation(property),
+            fix: suggestSaferLocation(property, customConfig?.path),
           };
         }),
   },
@@ -74,12 +74,15 @@ function checkPadding(password: string, description: string, subject: string): r
   return [{ subject, message, fix }];
 }
 
-function suggestSaferLocation(property: string): string {
+/** @param customZooCfg the path of a user-supplied zoo.cfg, with which the ZK_ settings for its keys do not work */
+function suggestSaferLocation(property: string, customZooCfg: string | undefined): string {
   const { tlsDir, extraConfig } = settingsTable;
   const zooCfgKey = /^zookeeper\.(.*)/.exec(property)?.[1] ?? '';
   if (storePasswordKey.test(zooCfgKey))
-    return `use ${tlsDir.env}, or ${zooCfgKey}Path=FILE in ${extraConfig.env}`;
-  if (/superdigest$/i.test(property))
+    return customZooCfg
+      ? `use ${zooCfgKey}Path=FILE in ${customZooCfg}`
+      : `use ${tlsDir.env}, or ${zooCfgKey}Path=FILE in ${extraConfig.env}`;
+  if (/superdigest$/i.test(property) && !customZooCfg)
     return `move it to ${extraConfig.env}; zoo.cfg is then readable only by the server user`;
   return 'write the flag to a file that only the server user can read, and set JDK_JAVA_OPTIONS=@FILE (Java 9 or newer)';
 }

@@ -14,7 +14,7 @@ export interface CommandOption {
    * option.
    */
   readonly default?: string;
-  /** A valid use of the option, such as `--keep=7`. It is suggested if the parser rejects the value. */
+  /** Shows the format of an invalid value, such as `--path=/app`. Omit it for a number, which an operator might paste. */
   readonly example?: string;
   /** The heading in `--help`. Defaults to `Options`. */
   readonly group?: string;

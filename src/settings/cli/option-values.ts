@@ -1,4 +1,5 @@
 // Converts the options on a command line to typed values, using each option's parser and default.
+import { findIntendedValue } from '../../base/intended-value.ts';
 import { invalidValue, type Parser } from '../../base/parsers.ts';
 import { exitCodes, OperationalError, type Problem } from '../../base/problem.ts';
 import type { CommandOption, CommandOptions } from './command.ts';
@@ -50,7 +51,8 @@ export function validateOption<Option extends CommandOption>(
   if (text === undefined || option.parser === undefined) return accept(text);
   const result = option.parser.parse(text);
   if (result.ok) return accept(result.value);
-  const example = option.example ?? `--${name} ${option.default ?? option.value}`;
-  const fix = result.suggestion === undefined ? example : `--${name}=${result.suggestion}`;
+  const intended = result.suggestion ?? findIntendedValue(text, option.parser);
+  const form = option.example ?? `--${name}=${option.value}`;
+  const fix = intended === undefined ? `correct the value, in the form ${form}` : `--${name}=${intended}`;
   return { problem: invalidValue(`--${name}`, result.expected, text, fix) };
 }

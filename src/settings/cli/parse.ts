@@ -4,7 +4,7 @@
 
 import { boolean, invalidValue } from '../../base/parsers.ts';
 import { exitCodes, OperationalError, type Problem } from '../../base/problem.ts';
-import { exampleValue, flagNames, type SettingDefinition } from '../definition.ts';
+import { flagNames, type SettingDefinition } from '../definition.ts';
 import { type CommandSpec, completionFlag } from './command.ts';
 import type { RawOptions } from './option-values.ts';
 import type { flagProblems as FlagProblems } from './problems.ts';
@@ -168,7 +168,10 @@ function collectValues({ occurrencesByFlag, errors }: ScannedArguments): Omit<Pa
     else if (!flag.isSwitch) options.set(name, value);
     else {
       const enabled = boolean.parse(value);
-      if (!enabled.ok) errors.push(() => invalidValue(`--${name}`, enabled.expected, value, `--${name}`));
+      if (!enabled.ok)
+        errors.push(() =>
+          invalidValue(`--${name}`, enabled.expected, value, `use --${name} without a value, or omit it`),
+        );
       else if (enabled.value) options.set(name, 'true');
     }
   }
@@ -188,7 +191,7 @@ function indexFlags(command: CommandSpec, settings: readonly SettingDefinition[]
       isSetting: true,
       isSwitch: setting.parser.isSwitch ?? false,
       isRepeatable: false,
-      example: exampleValue(setting),
+      example: 'VALUE',
     };
     for (const name of flagNames(setting)) flags.set(name, flag);
     if (setting.lineFlag) flags.set(setting.lineFlag, { ...flag, isRepeatable: true });

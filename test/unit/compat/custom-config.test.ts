@@ -90,12 +90,12 @@ describe('settings from a user-supplied zoo.cfg', () => {
     ['dataDir', threeMembers.replace('/data', '')],
     ['initLimit', threeMembers.replace('=5', '=')],
     ['server.3', threeMembers.replace(/=zoo3.*/, '=')],
-  ])('reports one error for an empty %s, with a corrected line as the fix', (key, text) => {
+  ])('reports one error for an empty %s, whose fix names the line', (key, text) => {
     const errors = planWithZooCfg(text, {}, { volume: volumeOfServer2 }).problems.filter(
       ({ severity }) => severity === 'error',
     );
     expect(errors).toMatchObject([
-      { subject: `${key} in /conf/zoo.cfg`, fix: expect.stringContaining(`${key}=`) },
+      { subject: `${key} in /conf/zoo.cfg`, fix: `correct ${key} in /conf/zoo.cfg` },
     ]);
   });
 
@@ -234,7 +234,7 @@ describe('startup plan with a user-supplied zoo.cfg', () => {
     expect(plan?.files.map(({ path }) => path)).toEqual(['/data/zk-logback.xml', '/data/myid']);
     expect(plan?.directories).toEqual(['/data', '/var/log/zookeeper']);
     expect(plan?.environment.SERVER_JVMFLAGS).toBe(
-      '-Xmx512m -Xms512m -Dzookeeper.console.threshold=TRACE -Dlogback.configurationFile=file:/data/zk-logback.xml -Dsun.net.inetaddr.ttl=5 -Dzookeeper.db.autocreate=false -Dzookeeper.4lw.commands.whitelist=ruok,srvr,mntr,conf,envi,stat,isro',
+      '-Xmx512m -Xms512m -XX:+ExitOnOutOfMemoryError -Dzookeeper.console.threshold=TRACE -Dlogback.configurationFile=file:/data/zk-logback.xml -Dsun.net.inetaddr.ttl=5 -Dzookeeper.db.autocreate=false -Dzookeeper.4lw.commands.whitelist=ruok,srvr,mntr,conf,envi,stat,isro',
     );
   });
 
@@ -283,13 +283,13 @@ describe('invalid lines', () => {
   it.each([
     ['maxClientCnxns=60 # each address', 'maxClientCnxns=60 '],
     ['server.1=zoo1:2888:3888 # see /etc/hosts', 'server.1=zoo1:2888:3888 '],
-    ['server.2=zoo2', 'server.2=zk1:2888:3888 '],
+    ['server.2=zoo2', 'correct server.2 '],
     ['quorumListenOnAllIPs=yes', 'quorumListenOnAllIPs=true'],
     ['tickTime=2s', 'tickTime=2000 '],
     ['syncEnabled=no', 'syncEnabled=false'],
     ['skipACL=true', 'skipACL=yes'],
     ['snapCont=9', 'snapCount=9 '],
-    ['jute.maxbuffer=9', 'ZK_JVM_FLAGS=-Djute.maxbuffer=9'],
+    ['jute.maxbuffer=9', '-Djute.maxbuffer=9 to ZK_JVM_FLAGS'],
   ])('reports %s once and suggests %s', (line, fix) => {
     const { problems } = planWithZooCfg(`${ensemble}${line}\n`, {}, { volume: volumeOfServer2 });
     const result = problems.filter(({ severity, id }) => severity !== 'note' && id !== 'purging-disabled');
@@ -403,7 +403,9 @@ it('accepts a TLS port on a server.N line if the ZooKeeper version is unknown', 
 });
 
 it('does not suggest an invalid value that precedes a trailing comment', () => {
-  expect(planWithZooCfg(`${standalone}tickTime=x # ms`).problems[0]?.fix).toContain('tickTime=2000');
+  expect(planWithZooCfg(`${standalone}tickTime=x # ms`).problems[0]?.fix).toBe(
+    'correct tickTime in /conf/zoo.cfg',
+  );
 });
 
 it('names ZK_DIALECT in the conflict if it selected the image', () => {

@@ -389,7 +389,7 @@ describe('JVM variables', () => {
       {
         id: 'invalid-value',
         subject: '-Dzookeeper.admin.serverPort in KAFKA_OPTS',
-        fix: '-Dzookeeper.admin.serverPort=8080 in KAFKA_OPTS, for example',
+        fix: 'correct -Dzookeeper.admin.serverPort in KAFKA_OPTS',
       },
     ]);
   });

@@ -32,7 +32,7 @@ it.each([
   ['audit.enable', 'yes', 'true'],
   ['leaderServes', '0', 'no'],
   ['snapCount', '50000 # each log', '50000'],
-  ['snapshotSizeFactor', 'half', '0.5'],
+  ['snapshotSizeFactor', 'half', undefined],
   ['quorumListenOnAllIPs', 'yes', 'true'],
 ])('corrects %s=%s to %s', (key, value, suggestion) => {
   expect(findInvalidValue(key, value, '3.9.4')?.suggestion).toBe(suggestion);
@@ -64,7 +64,7 @@ it.each([
 it.each([
   ['off', 'false'],
   ['off # not on', 'false'],
-  ['not off', 'true'],
+  ['not off', undefined],
 ])('corrects the boolean %j to %s', (value, suggestion) => {
   expect(findInvalidValue('syncEnabled', value, undefined)?.suggestion).toBe(suggestion);
 });

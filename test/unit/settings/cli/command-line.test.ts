@@ -127,7 +127,7 @@ describe('readCommandLine with an invalid command line', () => {
       ['--tick-time'],
       'flag-needs-value',
       '--tick-time',
-      /^--tick-time=2000$/,
+      /^--tick-time=VALUE$/,
     ],
     ['an option without a value', ['--dir'], 'flag-needs-value', '--dir', /^--dir=DIR$/],
     ['an option with an empty value', ['--dir='], 'flag-needs-value', '--dir', /^--dir=DIR$/],
@@ -158,7 +158,13 @@ describe('readCommandLine with an invalid command line', () => {
       '--print',
       /one/,
     ],
-    ['an invalid switch value', ['--print=maybe'], 'invalid-value', '--print', /^--print$/],
+    [
+      'an invalid switch value',
+      ['--print=maybe'],
+      'invalid-value',
+      '--print',
+      /^use --print without a value/,
+    ],
     ['mutually exclusive options', ['--print', '--check'], 'conflicting-flags', '--check', /--print/],
     ['an option without the option that it needs', ['--json'], 'flag-needs-flag', '--json', /--print/],
     [

@@ -1,0 +1,52 @@
+// Finds the value that an operator meant by invalid input, such as 1000000 for Helm's 1e+06. A fix proposes only such a value.
+// It never proposes a sample value, because operators paste fixes, and a sample can harm the server or select other data.
+
+import type { Parser } from './parsers.ts';
+import { closestMatch } from './suggest.ts';
+
+/** The factors that convert other units to the unit of a setting. */
+const conversions: Readonly<Record<string, Readonly<Record<string, number>>>> = {
+  ms: { ms: 1, s: 1000, m: 60_000, min: 60_000, h: 3_600_000 },
+  seconds: { s: 1, m: 60, min: 60, h: 3600 },
+  hours: { h: 1, d: 24 },
+  MiB: { m: 1, mb: 1, mi: 1, mib: 1, g: 1024, gb: 1024, gi: 1024, gib: 1024 },
+};
+
+/**
+ * Returns another spelling of the input that the parser accepts, or undefined if there is none.
+ * @param unit the unit of a number, such as `ms`
+ */
+export function findIntendedValue(
+  input: string,
+  parser: Pick<Parser<unknown>, 'parse' | 'choices'>,
+  unit = '',
+): string | undefined {
+  // Neither zoo.cfg nor an env file has trailing comments or quotes, so both become part of the value.
+  const text = input.replace(/\s+[#!;].*$/, '').replace(/^(["'])(.*)\1$/, '$2');
+  const spellings = [
+    text,
+    ...spellNumber(text, unit),
+    ...spellSwitch(text),
+    closestMatch(text, parser.choices ?? []),
+  ];
+  return spellings.find((spelling) => spelling && parser.parse(spelling).ok);
+}
+
+function spellNumber(text: string, unit: string): readonly string[] {
+  const ungrouped = /^\d{1,3}(?:[,_ ]\d{3})+$/.test(text) ? text.replace(/\D/g, '') : text;
+  const [, digits, suffix = ''] =
+    /^(\d+(?:\.\d+)?(?:e[+-]?\d+)?) ?([a-z]*)$/.exec(ungrouped.toLowerCase()) ?? [];
+  // In 10.000, the dot may group thousands.
+  if (digits === undefined || /^\d{1,3}\.\d{3}$/.test(digits)) return [];
+  const scale = (factor = Number.NaN) => String(Number(digits) * factor);
+  if (suffix === '') return [scale(1)];
+  const jvmSize = /^[kmgt]i?b?$/.test(suffix)
+    ? [`${digits}${suffix[0]}`, `${scale(conversions.MiB?.[suffix])}m`]
+    : [];
+  return [scale(conversions[unit]?.[suffix]), ...jvmSize].filter((spelling) => /^\d/.test(spelling));
+}
+
+function spellSwitch(text: string): readonly string[] {
+  if (/^(?:true|y|yes|on|1|enabled?)$/i.test(text)) return ['true', 'yes'];
+  return /^(?:false|n|no|off|0|disabled?)$/i.test(text) ? ['false', 'no', 'off'] : [];
+}
