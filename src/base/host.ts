@@ -1,7 +1,8 @@
 // Reads information about the host from the operating system: its names, memory limit and mounts, and random IDs.
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { ignoreErrors } from './files.ts';
+import { hasContainerRoot, type Mount, parseMounts } from './mounts.ts';
 
 export interface Host {
   /** The output of `hostname`. */
@@ -44,47 +45,21 @@ function readSystemFile(path: string): string {
   return ignoreErrors(() => readFileSync(path, 'utf8')) ?? '';
 }
 
-/**
- * - `explicit`: the operator mounted the volume.
- * - `anonymous`: the container runtime created it for a VOLUME instruction. It is usually lost with the container.
- * - `none`: there is no writable volume.
- */
-export type VolumeKind = 'explicit' | 'anonymous' | 'none';
-
-export interface Mount {
-  readonly path: string;
-  readonly kind: VolumeKind;
-}
-
-/** Docker, Podman and containerd name an anonymous volume with 64 random hexadecimal digits. */
-const anonymousVolumePath = /\/[0-9a-f]{64}(?:\/_data)?$/;
-/** These mounts belong to the system's own layout, so they do not count as data volumes. */
-const systemPartitions = ['/', '/var', '/var/lib', '/tmp'];
-
 export function readMounts(): readonly Mount[] {
-  return parseMounts(readSystemFile('/proc/self/mountinfo'));
+  return parseMounts(readMountInfo());
 }
 
-/** Parses the format of proc_pid_mountinfo(5). A read-only mount cannot store data and has the kind `none`. */
-export function parseMounts(mountinfo: string): readonly Mount[] {
-  return mountinfo.split('\n').flatMap((line): readonly Mount[] => {
-    // The fourth field is the mounted directory's path within its own file system, and the fifth is the mount point.
-    const [, , , sourcePath = '', escapedPath, options = ''] = line.split(' ');
-    if (escapedPath === undefined || systemPartitions.includes(escapedPath)) return [];
-    // The kernel writes whitespace and backslashes as octal escapes, such as \040.
-    const path = escapedPath.replace(/\\([0-7]{3})/g, (_, octal) =>
-      String.fromCharCode(Number.parseInt(octal, 8)),
-    );
-    if (options.split(',').includes('ro')) return [{ path, kind: 'none' }];
-    return [{ path, kind: anonymousVolumePath.test(sourcePath) ? 'anonymous' : 'explicit' }];
-  });
+/** Returns no mounts outside a container, where a mount can belong to any program on the machine. */
+export function readContainerMounts({ isPod }: Host): readonly Mount[] {
+  const mountinfo = readMountInfo();
+  const isContainer = isPod || hasContainerRoot(mountinfo) || runtimeMarkers.some((path) => existsSync(path));
+  return isContainer ? parseMounts(mountinfo) : [];
 }
 
-/** Returns the innermost mount that contains the directory. */
-export function findMount(directory: string, mounts: readonly Mount[]): Mount {
-  const containing = mounts.filter(({ path }) => `${directory}/`.startsWith(`${path}/`));
-  return containing.sort((a, b) => a.path.length - b.path.length).at(-1) ?? { path: '/', kind: 'none' };
-}
+/** Docker and Podman create these files, whatever their storage driver. */
+const runtimeMarkers = ['/.dockerenv', '/run/.containerenv'];
+
+const readMountInfo = () => readSystemFile('/proc/self/mountinfo');
 
 /** Returns a random UUID. On Linux it comes from the kernel, because loading node:crypto would slow down every startup. */
 export function randomId(): string {

@@ -2,7 +2,7 @@
 // the layouts of the images that zk-bootstrap can replace, and detects from data and volumes which one a container uses.
 // It does no I/O: server/read-storage.ts inspects the directories.
 
-import type { Mount } from '../base/host.ts';
+import type { Mount } from '../base/mounts.ts';
 import type { ProfileName } from './image-profile.ts';
 
 export interface Layout {

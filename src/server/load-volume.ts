@@ -1,7 +1,7 @@
 // Reads the inputs of a `Server` that come from its data directories. An unreadable path does not throw. It is recorded, and
 // validation reports it with all other problems.
 
-import { statSync } from 'node:fs';
+import { existsSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { findInaccessibleAncestor } from '../base/permissions.ts';
 import { errorCode } from '../base/problem.ts';
@@ -60,22 +60,32 @@ function findRootCauses(unreadable: readonly UnreadablePath[]): readonly Unreada
   return [...new Map(causes.map((cause) => [cause.path, cause])).values()];
 }
 
+/** An unreadable mount is ignored, because a container has many mounts that belong to other users. */
+export function findOtherData(
+  likely: readonly string[],
+  mounted: readonly string[],
+): readonly OtherDirectory[] {
+  const found = findDirectoriesWithData([...new Set([...likely, ...mounted])]);
+  return found.filter(({ path, code }) => code === undefined || likely.includes(path));
+}
+
 /** Returns the directories that contain ZooKeeper data, or that are unreadable and therefore might. */
 export function findDirectoriesWithData(paths: readonly string[]): readonly OtherDirectory[] {
-  return paths.filter(exists).flatMap((path): readonly OtherDirectory[] => {
+  return paths.filter(mayHaveDataFiles).flatMap((path): readonly OtherDirectory[] => {
     const { volume, unreadable } = readVolume(path, path, 'names');
-    if (hasData(volume)) return [{ path }];
+    if (hasData(volume))
+      return [{ path, hasSnapshots: volume.hasValidSnapshot, hasLogs: volume.hasTransactionLogs }];
     const failure = unreadable.find((entry) => entry.path === `${path}/version-2`);
     return failure ? [{ path, code: failure.code }] : [];
   });
 }
 
-/** Returns false if it cannot be determined whether the path exists. */
-function exists(path: string): boolean {
+/** Returns false if it cannot be determined whether the directory itself exists. */
+function mayHaveDataFiles(directory: string): boolean {
   try {
-    return statSync(path, { throwIfNoEntry: false }) !== undefined;
+    return statSync(`${directory}/version-2`, { throwIfNoEntry: false }) !== undefined;
   } catch {
-    return false;
+    return existsSync(directory);
   }
 }
 

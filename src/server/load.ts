@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { actAs, findAccount, type ServerAccount } from '../base/accounts.ts';
 import { isExecutable } from '../base/exec.ts';
 import { ignoreErrors, readText } from '../base/files.ts';
-import { randomId, readHost, readMemoryLimit } from '../base/host.ts';
+import { randomId, readContainerMounts, readHost, readMemoryLimit } from '../base/host.ts';
 import { unknownVariables } from '../compat/images.ts';
 import { findLoginModules, isKafkaModule } from '../config/jaas.ts';
 import { findScript } from '../config/jvm/scripts.ts';
@@ -15,13 +15,13 @@ import type { Settings } from '../settings/resolve.ts';
 import type { Certificates, Purpose } from '../tls/certificate.ts';
 import { readCertificateBundle } from '../tls/read.ts';
 import { type Inspection, readSaslUsers } from '../volume/read.ts';
-import { listOtherDirectories } from '../volume/rules/other-directories.ts';
+import { listMountedDirectories, listOtherDirectories } from '../volume/rules/other-directories.ts';
 import { resolveVolumeState } from '../volume/state.ts';
 import { findInstallation, hasClass } from '../zookeeper/installation.ts';
 import { readClassArchive } from '../zookeeper/read-class-archive.ts';
 import type { MembershipMode } from '../zookeeper/startup-state.ts';
 import { readSettings } from './load-settings.ts';
-import { findDirectoriesWithData, readVolumeInputs, sharesDevice } from './load-volume.ts';
+import { findDirectoriesWithData, findOtherData, readVolumeInputs, sharesDevice } from './load-volume.ts';
 import { readConfFiles } from './read-conf-files.ts';
 import { generateSuperUser, noSuperUser } from './runtime-files.ts';
 import { resolveServer, type Server, type ServerInputs } from './server.ts';
@@ -87,6 +87,8 @@ function readInputs(
   const uid = process.getuid?.();
   // Only root can switch to the server's account.
   const account = uid === 0 ? findAccount(values.user) : undefined;
+  const volumeInputs = readVolumeInputs(settings, inspection);
+  const containerMounts = readContainerMounts(host);
   return {
     settings,
     customConfig,
@@ -102,9 +104,13 @@ function readInputs(
     memoryLimitBytes: readMemoryLimit(),
     ...inspectInstallation(settings, environment),
 
-    ...readVolumeInputs(settings, inspection),
+    ...volumeInputs,
+    containerMounts,
     sharesDevice: sharesDevice(values.dataDir, values.dataLogDir),
-    otherDirectoriesWithData: findDirectoriesWithData(listOtherDirectories(settings, untranslatedSettings)),
+    otherDirectoriesWithData: findOtherData(
+      listOtherDirectories(settings, untranslatedSettings),
+      listMountedDirectories(volumeInputs.volume, containerMounts, settings),
+    ),
     saslUsersInAcls: inspection === 'contents' ? readSaslUsers(values.dataDir) : [],
     certificates: readCertificates(settings, account),
     confFiles: readConfFiles(values.confDir, environment, startsServer ? account : undefined),

@@ -5,7 +5,8 @@
 // startups. The volume ID file, in a separate log directory, ties that directory to its data directory.
 
 import { existsSync } from 'node:fs';
-import { findMount, type Mount, readMounts } from '../base/host.ts';
+import { readMounts } from '../base/host.ts';
+import { findMount, type Mount } from '../base/mounts.ts';
 import type { Directory, Layout, Storage } from '../compat/layout.ts';
 import type { DataDirectory } from '../compat/machine.ts';
 import { parseHistory } from '../volume/history-json.ts';

@@ -4,6 +4,7 @@
 // Nothing here does I/O, so any machine can resolve any member, and tests need no files.
 
 import type { Host } from '../base/host.ts';
+import type { Mount } from '../base/mounts.ts';
 import type { Problem } from '../base/problem.ts';
 import { type ConfigContext, collectJvmFlags, type MachineInputs } from '../config/context.ts';
 import { findDynamicConflicts } from '../config/rules/index.ts';
@@ -34,6 +35,8 @@ export interface ServerInputs extends MachineInputs {
   readonly dynamicConfig: DynamicConfigState;
   /** The paths on the volume that exist but cannot be read. */
   readonly unreadable: readonly UnreadablePath[];
+  /** Empty outside a container. */
+  readonly containerMounts: readonly Mount[];
   /** Directories other than the configured ones, such as another image's defaults, that may contain data. */
   readonly otherDirectoriesWithData: readonly OtherDirectory[];
   /** The credentials with which zk-member changes the members until the next restart. */

@@ -3,7 +3,7 @@
 import { existsSync, lstatSync, readdirSync, statfsSync, statSync } from 'node:fs';
 import { formatSize } from '../../base/format.ts';
 import type { Problem } from '../../base/problem.ts';
-import { displayName, type Settings } from '../../settings/resolve.ts';
+import { displayName, type Settings, suggestSetting } from '../../settings/resolve.ts';
 import {
   type DataFile,
   type DataSet,
@@ -90,7 +90,7 @@ export function volumeFull(space: Space, settings: Settings): Problem {
 
 function suggestPurging(settings: Settings): string {
   const { purgeInterval, snapRetainCount } = settings.values;
-  if (purgeInterval === 0) return `enable purging with ${displayName(settings, 'purgeInterval')}=1, `;
+  if (purgeInterval === 0) return `enable purging with ${suggestSetting(settings, 'purgeInterval', '1')}, `;
   return snapRetainCount > minRetainCount ? `lower ${displayName(settings, 'snapRetainCount')}, ` : '';
 }
 

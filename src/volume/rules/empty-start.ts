@@ -1,8 +1,7 @@
 // Validates the conditions under which a server may start without data. The operator controls them with ZK_ENSEMBLE_STATE:
 // `new` accepts an empty start, `existing` promises that data exists, and `auto` leaves the decision to startup.
 import type { Problem } from '../../base/problem.ts';
-import { displayName } from '../../settings/resolve.ts';
-import { settingsTable } from '../../settings/table.ts';
+import { displayName, suggestSetting } from '../../settings/resolve.ts';
 import { isAtLeast } from '../../zookeeper/version.ts';
 import { hasData } from '../volume.ts';
 import { isSoleMember, type VolumeRuleInput } from './rule.ts';
@@ -20,7 +19,7 @@ export function checkDataLoss(input: VolumeRuleInput): Problem | undefined {
     severity: 'error',
     subject: dataDir,
     message: `${dataDir} has no data, but its history or epoch file shows that it was in use; the server would start with an empty tree`,
-    fix: `attach or restore the volume with the data; to accept the data loss and start empty, set ${settingsTable.ensembleState.env}=new`,
+    fix: `attach or restore the volume with the data; to accept the data loss and start empty, set ${suggestSetting(settings, 'ensembleState', 'new')} for one startup`,
   };
 }
 
@@ -39,7 +38,7 @@ export function checkExistingStandalone(input: VolumeRuleInput): Problem | undef
     severity: 'error',
     subject,
     message: `${subject} is existing, but ${dataDir}/version-2 has no data, and a standalone server has no leader to copy it from`,
-    fix: `attach or restore the volume; for a new server that never had data, set ${settingsTable.ensembleState.env}=new`,
+    fix: `attach or restore the volume; for a new server that never had data, set ${suggestSetting(settings, 'ensembleState', 'new')} for one startup`,
   };
 }
 
@@ -47,8 +46,11 @@ export function checkExistingStandalone(input: VolumeRuleInput): Problem | undef
  * ZK_ENSEMBLE_STATE=new does not let an ensemble member vote with an empty volume. All members share the setting and keep
  * it, so a member that later lost its volume would vote too, which can discard committed writes.
  */
-export function checkEnsembleState({ ensemble, settings }: VolumeRuleInput): Problem | undefined {
+export function checkEnsembleState(input: VolumeRuleInput): Problem | undefined {
+  const { ensemble, settings, volume, otherDirectoriesWithData = [] } = input;
   if (ensemble.members.length < 2 || settings.values.ensembleState !== 'new') return undefined;
+  // The fix for `data-in-other-folder` asks for this value, and must also work with ZK_STRICT.
+  if (!hasData(volume) && otherDirectoriesWithData.length > 0) return undefined;
   const subject = displayName(settings, 'ensembleState');
   return {
     id: 'new-counts-as-auto',

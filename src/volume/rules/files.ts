@@ -2,7 +2,7 @@
 // Missing or misplaced files either stop ZooKeeper or make it silently lose acknowledged writes.
 import type { Problem } from '../../base/problem.ts';
 import { formatRemoval } from '../../settings/definition.ts';
-import { displayName } from '../../settings/resolve.ts';
+import { displayName, suggestSetting } from '../../settings/resolve.ts';
 import { settingsTable } from '../../settings/table.ts';
 import { isAtLeast } from '../../zookeeper/version.ts';
 import { corruptionFix } from '../repair/problems.ts';
@@ -62,25 +62,7 @@ export function checkMisplaced({ volume, settings }: VolumeRuleInput): Problem |
     severity: 'error',
     subject,
     message: `${subject} has ${volume.misplaced}, but ZooKeeper looks for them in ${expectedDir}/version-2: it would not start, or start without them`,
-    fix: `set ${settingsTable.dataLogDir.env}=${dataDir} if this volume keeps both in one directory; otherwise move ${areLogs ? 'log.*' : 'snapshot.*'} to ${expectedDir}/version-2`,
-  };
-}
-
-/**
- * A volume with snapshots must have its log directory. Otherwise the server would start from its last snapshot and
- * silently lose the writes that it has acknowledged since.
- */
-export function checkLogDirectory(input: VolumeRuleInput): Problem | undefined {
-  const { volume, settings } = input;
-  if (!volume.lacksLogDirectory || volume.misplaced) return undefined;
-  const { dataDir, dataLogDir } = settings.values;
-  const subject = `${dataLogDir}/version-2`;
-  return {
-    id: 'transaction-logs-missing',
-    severity: 'error',
-    subject,
-    message: `${subject} does not exist, but ${dataDir}/version-2 has snapshots; the server would silently lose the writes that it has acknowledged since its last snapshot`,
-    fix: `attach the volume that has the transaction logs, or set ${settingsTable.dataLogDir.env} to their directory; if they are lost, ${corruptionFix(isSoleMember(input))}; creating ${subject} accepts the loss of every write since the last snapshot`,
+    fix: `set ${suggestSetting(settings, 'dataLogDir', dataDir)} if this volume keeps both in one directory; otherwise move ${areLogs ? 'log.*' : 'snapshot.*'} to ${expectedDir}/version-2`,
   };
 }
 

@@ -4,8 +4,9 @@
 import { type Problem, quote } from '../../base/problem.ts';
 import { compareZxids, epochOf, zxidToHex } from '../../zookeeper/data/zxid.ts';
 import { isAtLeast } from '../../zookeeper/version.ts';
+import { corruptionFix } from '../repair/problems.ts';
 import { historyPath, logVolumeIdPath, type VolumeFingerprint } from '../volume.ts';
-import type { VolumeRuleInput } from './rule.ts';
+import { isSoleMember, type VolumeRuleInput } from './rule.ts';
 
 /** An existing history must be valid. Ignoring it would disable the member list checks, which prevent a split brain. */
 export function checkHistory({ volume, state, settings }: VolumeRuleInput): Problem | undefined {
@@ -24,7 +25,8 @@ export function checkHistory({ volume, state, settings }: VolumeRuleInput): Prob
  * The data and log directories must belong to the same volume. Otherwise ZooKeeper would replay another server's logs
  * over these snapshots, and miss this server's own logs.
  */
-export function checkVolumeId({ volume, state, settings }: VolumeRuleInput): Problem | undefined {
+export function checkVolumeId(input: VolumeRuleInput): Problem | undefined {
+  const { volume, state, settings } = input;
   const { dataDir, dataLogDir } = settings.values;
   const volumeId = state.history?.volumeId ?? undefined;
   if (volumeId === undefined || volume.logVolumeId === undefined || volume.logVolumeId === volumeId)
@@ -35,7 +37,7 @@ export function checkVolumeId({ volume, state, settings }: VolumeRuleInput): Pro
     severity: 'error',
     subject,
     message: `${subject} and ${dataDir} belong to different volumes: ${logVolumeIdPath(dataLogDir)} has the volume ID ${quote(volume.logVolumeId)}, but the volume history has ${quote(volumeId)}`,
-    fix: 'mount the data and log volumes of the same server; if its transaction logs are lost, copy the data from the other members: zk-member resync',
+    fix: `mount the data and log volumes of the same server; if its transaction logs are lost, ${corruptionFix(isSoleMember(input))}`,
   };
 }
 
@@ -43,7 +45,8 @@ export function checkVolumeId({ volume, state, settings }: VolumeRuleInput): Pro
  * The newest log from the last startup must still exist, unless a snapshot covers it. Otherwise the log volume was
  * rolled back or emptied, and the server would silently lose acknowledged writes.
  */
-export function checkOlderLogs({ volume, state, settings }: VolumeRuleInput): Problem | undefined {
+export function checkOlderLogs(input: VolumeRuleInput): Problem | undefined {
+  const { volume, state, settings } = input;
   const before = state.history?.started.before;
   const { fingerprint } = volume;
   // Other rules report misplaced files, a missing log directory and missing snapshots.
@@ -58,7 +61,7 @@ export function checkOlderLogs({ volume, state, settings }: VolumeRuleInput): Pr
     severity: 'error',
     subject,
     message: `${subject} is missing transaction logs: the newest is ${newest}${recorded}; starting would cause silent data loss`,
-    fix: 'restore the logs; if they are lost, copy the data from the other members: zk-member resync',
+    fix: `restore the logs; if they are lost, ${corruptionFix(isSoleMember(input))}`,
   };
 }
 

@@ -8,7 +8,6 @@ import {
   checkVolumeLossProtection,
 } from './empty-start.ts';
 import {
-  checkLogDirectory,
   checkLogsWithoutSnapshot,
   checkMisplaced,
   checkPendingRestore,
@@ -17,6 +16,7 @@ import {
 } from './files.ts';
 import { checkDowngrade, checkHistory, checkOlderLogs, checkVolumeId } from './history.ts';
 import { checkChangedHosts, checkIncompleteBootstrap, checkMembershipChange } from './members.ts';
+import { checkLogDirectory } from './missing-logs.ts';
 import { checkMyId } from './my-id.ts';
 import { checkOtherEnsemble, checkSuperseded } from './other-ensemble.ts';
 import type { VolumeRule, VolumeRuleInput } from './rule.ts';

@@ -64,7 +64,7 @@ export function checkMembershipChange(input: VolumeRuleInput): Problem | undefin
     severity: 'error',
     subject,
     message: `${subject} lists the voters ${current.voters.join(' ')}, but this volume last served with the voters ${before.voters.join(' ')}; two disjoint majorities could serve (split brain)`,
-    fix: `${suggestSteps(before, current)}${suggestDynamicMembership(before, current, version)}`,
+    fix: `${suggestSteps(before, current)}${input.customConfig ? '' : suggestDynamicMembership(before, current, version)}`,
   };
 }
 

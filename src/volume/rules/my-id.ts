@@ -1,5 +1,6 @@
 // Validates and renders myid, the file from which ZooKeeper reads its server ID.
 import { type Problem, quote } from '../../base/problem.ts';
+import { type Settings, variableFor } from '../../settings/resolve.ts';
 import { settingsTable } from '../../settings/table.ts';
 import { displayMyId, hasData, type Volume } from '../volume.ts';
 import type { VolumeRuleInput } from './rule.ts';
@@ -43,9 +44,18 @@ export function checkMyId({ volume, ensemble, settings }: VolumeRuleInput): Prob
     id: 'myid-differs',
     severity: 'error',
     subject: path,
-    message: `${path} is ${displayed} but this server is ${expected}: the volume belongs to another pod, or ${settingsTable.idOffset.env} differs`,
-    fix: `attach the volume of server ${expected}; if every pod reports this, set ${settingsTable.idOffset.env} to match the volumes (0 if their IDs start at 0), or list the members with their existing IDs in ${settingsTable.members.env}`,
+    message: `${path} is ${displayed} but this server is ${expected}: the volume belongs to another pod, or the IDs have changed`,
+    fix: `attach the volume of server ${expected}; if every pod reports this, ${suggestKeepingIds(settings)}`,
   };
+}
+
+/** ZK_ID_OFFSET applies only to the IDs that ZK_REPLICAS derives from pod ordinals. */
+function suggestKeepingIds(settings: Settings): string {
+  const listMembers = `list the members with their existing IDs in ${variableFor(settings, 'members')}`;
+  const hasIdsFromOrdinals = settings.values.members === undefined && settings.values.myId === undefined;
+  if (!hasIdsFromOrdinals)
+    return `set ${variableFor(settings, 'myId')} to the ID on each volume, and ${listMembers}`;
+  return `set ${settingsTable.idOffset.env} to match the volumes (0 if their IDs start at 0), or ${listMembers}`;
 }
 
 function firstLine(text: string | undefined): string | undefined {

@@ -1,12 +1,15 @@
 // Defines the input and the shape of a volume rule.
 
+import type { Mount } from '../../base/mounts.ts';
 import type { Problem } from '../../base/problem.ts';
+import type { CustomConfig } from '../../compat/custom-config-checks.ts';
 import type { Ensemble } from '../../settings/members.ts';
 import { displayName, type Settings } from '../../settings/resolve.ts';
 import type { Servers } from '../../zookeeper/member-list.ts';
 import type { MembershipMode } from '../../zookeeper/startup-state.ts';
 import type { VolumeState } from '../state.ts';
 import type { Volume } from '../volume.ts';
+import type { OtherDirectory } from './other-directories.ts';
 
 export interface VolumeRuleInput {
   readonly volume: Volume;
@@ -16,6 +19,10 @@ export interface VolumeRuleInput {
   readonly mode: MembershipMode;
   /** The committed member list, if ZooKeeper stores it on the volume. */
   readonly stored?: Servers | undefined;
+  /** Set if the user supplied zoo.cfg. */
+  readonly customConfig?: CustomConfig | undefined;
+  readonly containerMounts?: readonly Mount[];
+  readonly otherDirectoriesWithData?: readonly OtherDirectory[];
   /** The ZooKeeper version; undefined if it could not be determined. */
   readonly version: string | undefined;
 }
@@ -29,7 +36,7 @@ export type VolumeRule = (input: VolumeRuleInput) => Problem | undefined;
  * either.
  */
 export function isSoleMember({ ensemble, mode }: VolumeRuleInput): boolean {
-  return ensemble.members.length < 2 && mode !== 'dynamic';
+  return ensemble.members.length === 1 && mode !== 'dynamic';
 }
 
 /**

@@ -2,10 +2,12 @@
 
 import type { Problem } from '../../../src/base/problem.ts';
 import type { ProblemId } from '../../../src/base/problem-ids.ts';
+import { buildPlan } from '../../../src/server/validate.ts';
 import { renderHistory } from '../../../src/volume/history-json.ts';
 import { checkReadable } from '../../../src/volume/rules/files.ts';
-import { emptyFingerprint, type Volume } from '../../../src/volume/volume.ts';
+import { emptyFingerprint, emptyVolume, type Volume } from '../../../src/volume/volume.ts';
 import { parseMemberList } from '../../../src/zookeeper/member-list.ts';
+import { buildHost, buildServer } from '../../support/process/settings.ts';
 import { validateVolume as checkVolume } from '../../support/process/volume.ts';
 import type { ProblemCase } from './case.ts';
 
@@ -55,6 +57,14 @@ function volumeCase(
   return { id, problems: () => check(environment, volume, version) };
 }
 
+function logsWithoutVolumeCase(replicas: string): ProblemCase {
+  const server = buildServer({ ZK_REPLICAS: replicas }, buildHost('zk-0.zk'), {
+    volume: { ...emptyVolume, ...data, lacksLogDirectory: true },
+    containerMounts: [{ path: '/var/lib/zookeeper/data', kind: 'explicit' }],
+  });
+  return { id: 'transaction-logs-missing', problems: () => buildPlan(server).problems };
+}
+
 function unreadableCase(code: string): ProblemCase {
   const path = '/var/lib/zookeeper/data/version-2';
   return { id: 'volume-unreadable', problems: () => checkReadable([{ path, code }], 1000) };
@@ -70,6 +80,7 @@ export const volumeProblems: readonly ProblemCase[] = [
   volumeCase('files-in-wrong-folder', {}, { ...data, misplaced: 'transaction logs' }),
   volumeCase('files-in-wrong-folder', {}, { ...data, misplaced: 'snapshots' }),
   volumeCase('transaction-logs-missing', {}, { ...data, lacksLogDirectory: true }),
+  ...['1', '3'].map(logsWithoutVolumeCase),
   volumeCase('snapshot-trust-not-needed', { ZK_SNAPSHOT_TRUST_EMPTY: 'true' }, data),
   volumeCase('snapshots-missing', {}, { ...data, hasValidSnapshot: false, isReplayComplete: false }),
   volumeCase('snapshots-missing', {}, { ...orphaned, isReplayComplete: false }),

@@ -1,6 +1,7 @@
 // Builds settings and servers from another image's variables, as server/load-settings.ts does, but without any I/O.
 
-import { findMount, type Host } from '../../../src/base/host.ts';
+import type { Host } from '../../../src/base/host.ts';
+import { findMount } from '../../../src/base/mounts.ts';
 import type { Problem } from '../../../src/base/problem.ts';
 import type { CustomZooCfg } from '../../../src/compat/custom-config.ts';
 import { unknownVariables } from '../../../src/compat/images.ts';

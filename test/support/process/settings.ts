@@ -55,6 +55,7 @@ export function buildServer(
     superUser: { password: 'secret', digest: 'digest' },
     unreadable: [],
     newVolumeId: '00000000-0000-4000-8000-000000000000',
+    containerMounts: [],
     otherDirectoriesWithData: [],
     saslUsersInAcls: [],
     certificates: { client: undefined, quorum: undefined },

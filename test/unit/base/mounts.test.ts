@@ -1,7 +1,7 @@
 // Tests how a path is classified by its mount: a volume that the container runtime created and named with 64 hex digits
 // (anonymous), a writable volume that the operator mounted (explicit), or neither (none).
 import { describe, expect, it } from 'vitest';
-import { findMount, parseMounts } from '../../../src/base/host.ts';
+import { findMount, hasContainerRoot, isPersistent, parseMounts } from '../../../src/base/mounts.ts';
 
 describe('findMount', () => {
   const id = 'a1'.repeat(32);
@@ -26,4 +26,22 @@ describe('findMount', () => {
   ])('reports the volume kind of %s as %s', (path, kind) => {
     expect(findMount(path, mounts).kind).toBe(kind);
   });
+});
+
+it.each([
+  ['a PVC', '/ /data rw - ext4', true],
+  ["a directory of the host's tmpfs", '/zk /data rw - tmpfs', true],
+  ['a tmpfs', '/ /data rw - tmpfs', false],
+  ['an emptyDir', '/var/lib/kubelet/pods/1/volumes/kubernetes.io~empty-dir/data /data rw - ext4', false],
+  ['a read-only volume', '/ /data ro - ext4', false],
+])('isPersistent classifies %s', (_name, fields, expected) => {
+  expect(parseMounts(`2 1 8:1 ${fields} source rw`).map(isPersistent)).toEqual([expected]);
+});
+
+it.each([
+  ['/ / rw shared:1 - overlay', true],
+  ['/ / rw - ext4', false],
+  ['/ /var/lib/docker/overlay2/1/merged rw - overlay', false],
+])('hasContainerRoot classifies %s', (fields, expected) => {
+  expect(hasContainerRoot(`1 0 0:1 / /proc rw - proc proc rw\n2 1 0:2 ${fields} source rw\n`)).toBe(expected);
 });

@@ -1,13 +1,18 @@
 // Tests the rule that stops a server from starting empty while ZooKeeper data exists in another well-known directory.
+import { symlinkSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import type { Mount } from '../../../../src/base/mounts.ts';
+import { findOtherData } from '../../../../src/server/load-volume.ts';
 import type { Server } from '../../../../src/server/server.ts';
 import { buildPlan } from '../../../../src/server/validate.ts';
 import {
   checkOtherDirectories,
+  listMountedDirectories,
   listOtherDirectories,
 } from '../../../../src/volume/rules/other-directories.ts';
 import { emptyVolume } from '../../../../src/volume/volume.ts';
 import { buildCustomConfigServer, buildImageServer } from '../../../support/process/dialects.ts';
+import { temporaryDirectory } from '../../../support/process/run.ts';
 import { buildHost, buildServer, buildSettings } from '../../../support/process/settings.ts';
 
 describe('listOtherDirectories', () => {
@@ -33,6 +38,41 @@ describe('listOtherDirectories', () => {
       expect(listOtherDirectories(buildSettings(environment), buildSettings({}))).toEqual(directories);
     },
   );
+});
+
+describe('listMountedDirectories', () => {
+  const mounts: readonly Mount[] = [
+    { path: '/srv', kind: 'explicit' },
+    { path: '/old', kind: 'anonymous' },
+    { path: '/read-only', kind: 'none' },
+    { path: '/dev/shm', kind: 'explicit', scratch: 'tmpfs' },
+  ];
+  it.each([
+    ['lists the writable volumes', {}, {}, ['/srv', '/srv/data', '/old', '/old/data']],
+    ['omits the restore source', {}, { ZK_RESTORE_FROM: '/old/backups/zk.tar' }, ['/srv', '/srv/data']],
+    ['lists nothing for a volume with data', { hasTransactionLogs: true }, {}, []],
+    ['lists nothing for a volume with a history', { history: '{}' }, {}, []],
+  ])('%s', (_name, volume, environment, directories) => {
+    expect(listMountedDirectories({ ...emptyVolume, ...volume }, mounts, buildSettings(environment))).toEqual(
+      directories,
+    );
+  });
+});
+
+it('reports an unreadable directory at a known path, but ignores it at any other mount', () => {
+  using directory = temporaryDirectory();
+  // Even root cannot read a link to itself.
+  symlinkSync('version-2', `${directory.path}/version-2`);
+  expect(findOtherData([directory.path], [])).toEqual([{ path: directory.path, code: 'ELOOP' }]);
+  expect(findOtherData([], [directory.path])).toEqual([]);
+});
+
+it('lets a member ignore other data without a warning, which ZK_STRICT would make fatal', () => {
+  const environment = { ZK_REPLICAS: '3', ZK_ENSEMBLE_STATE: 'new' };
+  const server = buildServer(environment, buildHost('zk-0.zk'), {
+    otherDirectoriesWithData: [{ path: '/data' }],
+  });
+  expect(buildPlan(server).problems.filter(({ severity }) => severity !== 'note')).toEqual([]);
 });
 
 describe('startup with data in the directory of another image', () => {

@@ -1,0 +1,58 @@
+// Refuses snapshots whose transaction log directory is missing. The server would start from its last snapshot, and silently
+// lose the writes that it has acknowledged since.
+import { findMount, isPersistent } from '../../base/mounts.ts';
+import type { Problem } from '../../base/problem.ts';
+import { suggestSetting, variableFor } from '../../settings/resolve.ts';
+import { corruptionFix } from '../repair/problems.ts';
+import { isSoleMember, type VolumeRuleInput } from './rule.ts';
+
+export function checkLogDirectory(input: VolumeRuleInput): Problem | undefined {
+  const { volume, settings } = input;
+  if (!volume.lacksLogDirectory || volume.misplaced) return undefined;
+  const { dataDir, dataLogDir } = settings.values;
+  const subject = `${dataLogDir}/version-2`;
+  const ifLost = areLogsLostWithContainer(input)
+    ? suggestKeepingLogsOnVolume(input)
+    : suggestReplacingLogs(input);
+  return {
+    id: 'transaction-logs-missing',
+    severity: 'error',
+    subject,
+    message: `${subject} does not exist, but ${dataDir}/version-2 has snapshots; the server would silently lose the writes that it has acknowledged since its last snapshot`,
+    fix: `attach the volume that has the transaction logs, or set ${variableFor(settings, 'dataLogDir')} to their directory; ${ifLost}`,
+  };
+}
+
+/** True if only the snapshots are on a volume. Any repair that leaves the log directory in place then lasts for one container. */
+function areLogsLostWithContainer({ containerMounts = [], settings: { values } }: VolumeRuleInput): boolean {
+  const isOnVolume = (directory: string) => isPersistent(findMount(directory, containerMounts));
+  return isOnVolume(values.dataDir) && !isOnVolume(values.dataLogDir);
+}
+
+/**
+ * With the logs next to the snapshots, a volume without a history starts from its last snapshot. A volume with a history
+ * shows which logs it has lost (`checkOlderLogs`), and so also needs its data replaced.
+ */
+function suggestKeepingLogsOnVolume(input: VolumeRuleInput): string {
+  const { settings, volume } = input;
+  const condition = 'if they were lost with the previous container';
+  const moveLogs = `set ${suggestSetting(settings, 'dataLogDir', settings.values.dataDir)}`;
+  const hasHistory = volume.history !== undefined;
+  if (isSoleMember(input)) {
+    const loss = hasHistory
+      ? `and ${corruptionFix(true)}`
+      : 'which gives up every write since the last snapshot';
+    return `${condition}, ${moveLogs}, ${loss}`;
+  }
+  const resync = hasHistory ? ` and ${suggestSetting(settings, 'autoResync', 'true')}` : '';
+  return `${condition}, ${moveLogs}${resync}, on one member at a time and only while the others serve as a majority, and wait until that member serves; two such members could form a quorum with stale data`;
+}
+
+function suggestReplacingLogs(input: VolumeRuleInput): string {
+  const { settings, volume } = input;
+  const replace = `if they are lost, ${corruptionFix(isSoleMember(input))}`;
+  // With a history, `checkOlderLogs` would refuse the empty directory.
+  if (volume.history !== undefined) return replace;
+  const lastResort = isSoleMember(input) ? 'without a backup' : 'only if no member has its logs';
+  return `${replace}; ${lastResort}, give up every write since the last snapshot: mkdir -p ${settings.values.dataLogDir}/version-2`;
+}
