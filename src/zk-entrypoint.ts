@@ -5,15 +5,18 @@ import { spawnSync } from 'node:child_process';
 import { basename } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execCommand } from './base/exec.ts';
-import { exitOnSignals, leaveSignalsToKernel, runCommand } from './base/exit.ts';
-import { logInfo, setLogFormat, writeTerminationLog } from './base/log.ts';
+import { exitOnSignals, exitProcess, leaveSignalsToKernel, reportError, runCommand } from './base/exit.ts';
+import { logInfo, logProblems, setLogFormat, writeTerminationLog } from './base/log.ts';
 import { exitCodes, OperationalError, redact } from './base/problem.ts';
 import { writeStdout } from './base/streams.ts';
+import { checkCustomCommand } from './server/custom-command.ts';
 import { loadServer } from './server/load.ts';
-import type { Server } from './server/server.ts';
+import { hasEnsemble, type Server } from './server/server.ts';
 import type { CommandSpec } from './settings/cli/command.ts';
 import { readCommandLine } from './settings/cli/command-line.ts';
+import { suggestSetting } from './settings/resolve.ts';
 import type { SettingValues } from './settings/table.ts';
+import { isFixableVolumeError } from './startup/hold.ts';
 import { type PreparedServer, prepareServer } from './startup/pipeline.ts';
 import { zooCfgPath } from './volume/dynamic-config/directory.ts';
 import { hostInAddress } from './zookeeper/address.ts';
@@ -62,7 +65,9 @@ async function main(argv: readonly string[]): Promise<number> {
     if (status !== exitCodes.done) return status ?? exitCodes.bug;
     server = load();
   }
-  const prepared = await prepareServer(name, server, flags);
+  const prepared = await prepareServer(name, server, flags).catch((error: unknown) =>
+    exitProcess(reportFailure(error, server)),
+  );
   // The exec would discard a SIGTERM that Node has queued. Let Node handle any queued signal, then remove the handlers.
   await leaveSignalsToKernel();
   logStartup(prepared, values);
@@ -75,6 +80,8 @@ function takeFlagsOrExec(argv: readonly string[]): readonly string[] {
   const [command, ...args] = argv;
   if (command === undefined || command.startsWith('-') || command === 'completion') return argv;
   if (basename(command) === 'zkServer.sh' && args[0] === 'start-foreground') return args.slice(1);
+  const warning = checkCustomCommand([command, ...args], process.env);
+  if (warning) logProblems(name, [warning]);
   return execCommand([command, ...args], process.env);
 }
 
@@ -141,9 +148,25 @@ function logStartup({ plan, mode }: PreparedServer, { dataDir, jvmFlags }: Setti
   });
 }
 
-void runCommand(name, (argv) =>
-  main(argv).catch((error: unknown) => {
-    if (error instanceof OperationalError) writeTerminationLog(name, error.problems);
-    throw error;
-  }),
-);
+/** Matches a fix that is a command to run in the server's container. */
+const commandFix = /\bzk-(?:member|restore)\b|: (?:sh|mv|mkdir|touch) /;
+
+/** Reports the error, and how to apply its fix although the container is about to exit. Returns the exit code. */
+function reportFailure(error: unknown, server?: Server): number {
+  const exitCode = reportError(name, error);
+  if (!(error instanceof OperationalError)) return exitCode;
+  writeTerminationLog(name, error.problems);
+  const needsContainer = error.problems.some(({ fix }) => commandFix.test(fix));
+  if (needsContainer && server && hasEnsemble(server) && isFixableVolumeError(error, server)) {
+    const hold = suggestSetting(server.settings, 'holdOnVolumeError', 'true');
+    logInfo(name, `to keep the container running for the commands in a fix, set ${hold}`);
+  }
+  if (exitCode === exitCodes.configuration && process.env.KUBERNETES_SERVICE_HOST)
+    logInfo(
+      name,
+      'after you change the pod template, delete this pod: a rolling update may wait forever for it to be ready',
+    );
+  return exitCode;
+}
+
+void runCommand(name, (argv) => main(argv).catch(reportFailure));

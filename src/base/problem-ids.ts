@@ -80,6 +80,7 @@ export type ProblemId =
   | 'client-auth-scheme-ignored'
   | 'client-port-differs-from-list'
   | 'client-port-unavailable'
+  | 'command-lacks-configuration'
   | 'configuration-ignored'
   | 'conflicting-flags'
   | 'confluent-volumes-not-attached'

@@ -106,7 +106,7 @@ async function pauseUntilRetry({ settings }: Server): Promise<void> {
 }
 
 /** True if the error concerns the volume, and an operator can fix it without replacing the container. */
-function isFixableVolumeError({ problems, cause }: OperationalError, server: MemberServer): boolean {
+export function isFixableVolumeError({ problems, cause }: OperationalError, server: MemberServer): boolean {
   const hasAnyOf = (ids: readonly ProblemId[]) => problems.some(({ id }) => ids.includes(id));
   if (hasAnyOf(errorsNeedingRestart) || hasConfigurationErrors(server)) return false;
   // A write can fail even though the volume showed free space, for example because of a quota.

@@ -159,3 +159,35 @@ describe('command lookup in zk-entrypoint', () => {
     expect({ stdout: result.stdout, status: result.exitCode }).toEqual({ stdout, status });
   });
 });
+
+describe('a custom command that starts ZooKeeper', () => {
+  const start = 'zkServer.sh start-foreground';
+
+  it.each([
+    ['warns about a shell command', ['sh', '-c', `true; exec ${start}`], true],
+    ['warns about zkServer.sh start', ['zkServer.sh', 'start'], true],
+    ['warns about a script', ['custom.sh'], true],
+    ["warns about a shell's script", ['sh', '-c', 'exec custom.sh'], true],
+    [
+      'accepts a command that generates the configuration',
+      ['sh', '-c', `: zk-gen-config && ${start}`],
+      false,
+    ],
+    ['accepts a command that names a configuration', ['sh', '-c', `${start} /etc/other.cfg`], false],
+    ['accepts a command that starts no server', ['zkServer.sh', 'status'], false],
+    ['accepts a configuration that exists', ['sh', '-c', start], false, 'zoo.cfg'],
+  ])('%s, and runs it', async (_label, command, isWarned, file = 'unrelated') => {
+    using directory = temporaryDirectory();
+    const write = (name: string, code: string) =>
+      writeFileSync(join(directory.path, name), `#!/bin/sh\n${code}\n`, { mode: 0o755 });
+    write('zkServer.sh', 'echo ran');
+    write('custom.sh', `# zoo.cfg is generated\nexec ${start}`);
+    write(file, '');
+    const environment = { PATH: `${directory.path}:${process.env.PATH}`, ZK_CONF_DIR: directory.path };
+    const { stdout, stderr } = await run('zk-entrypoint', command, environment);
+    expect({ stdout, ids: printedIds(stderr) }).toEqual({
+      stdout: 'ran',
+      ids: isWarned ? ['command-lacks-configuration'] : [],
+    });
+  });
+});

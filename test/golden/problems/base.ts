@@ -9,6 +9,7 @@ import { writeFile } from '../../../src/base/files.ts';
 import type { Problem } from '../../../src/base/problem.ts';
 import type { ProblemId } from '../../../src/base/problem-ids.ts';
 import { writeStdout } from '../../../src/base/streams.ts';
+import { checkCustomCommand } from '../../../src/server/custom-command.ts';
 import { launcherPath, temporaryDirectory } from '../../support/process/run.ts';
 import { type ProblemCase, problemsThrown } from './case.ts';
 
@@ -46,6 +47,15 @@ export const baseProblems: readonly ProblemCase[] = [
     problems: () => problemsThrown(() => execCommand(['zkserver.sh'], { PATH: '/opt/zookeeper/bin:/bin' })),
   },
   { id: 'program-not-found', problems: () => problemsThrown(() => execCommand(['/opt/run.sh'], {})) },
+  {
+    id: 'command-lacks-configuration',
+    problems: () => {
+      const problem = checkCustomCommand(['sh', '-c', 'zkServer.sh start-foreground'], {
+        ZK_CONF_DIR: '/nowhere',
+      });
+      return problem ? [problem] : [];
+    },
+  },
   { id: 'program-not-executable', problems: () => problemsThrown(() => execCommand(['/etc/passwd'], {})) },
 ];
 
