@@ -7,10 +7,15 @@
 # If npm needs your own settings or certificates, pass them as secrets, which are not stored in the images:
 #   docker build --secret id=npmrc,src=$HOME/.npmrc --secret id=ca-certificates,src=/etc/ssl/certs/ca-certificates.crt .
 
+ARG ZOOKEEPER_VERSION=3.9.7
+# An image with the official image's layout. If set, it replaces both the download and OFFICIAL_IMAGE.
+ARG ZOOKEEPER_IMAGE=
 ARG NODE_IMAGE=node:24
-ARG ZOOKEEPER_IMAGE=zookeeper:3.9
-ARG JRE_IMAGE=eclipse-temurin:25-jre
-ARG JDK_IMAGE=eclipse-temurin:25-jdk
+ARG JRE_IMAGE=eclipse-temurin:25-jre-noble
+ARG JDK_IMAGE=eclipse-temurin:25-jdk-noble
+ARG OFFICIAL_IMAGE=zookeeper:3.9
+# An empty value makes the class archive mandatory. It is optional by default, because Java can fail under emulation.
+ARG CLASS_ARCHIVE_FLAGS=--optional
 
 # The bundles are architecture-independent, so build them natively instead of under emulation.
 FROM --platform=$BUILDPLATFORM ${NODE_IMAGE} AS build
@@ -29,8 +34,22 @@ RUN npm run build \
  && gzip -9n /zk-bootstrap/dist/THIRD-PARTY-NOTICES.txt \
  && chmod -R u=rwX,go=rX /zk-bootstrap
 
+# Unpacks Apache's binary release in the official image's layout.
+FROM --platform=$BUILDPLATFORM ${NODE_IMAGE} AS download
+# The slim Node images lack these tools.
+RUN { command -v curl && command -v gpg; } \
+ || { apt-get update && apt-get install --yes --no-install-recommends ca-certificates curl gpg; }
+ARG ZOOKEEPER_VERSION
+# The first server has only the current releases, and the second is slow.
+ARG ZOOKEEPER_MIRRORS="https://downloads.apache.org/zookeeper https://archive.apache.org/dist/zookeeper"
+ARG ZOOKEEPER_KEYS_URL=https://downloads.apache.org/zookeeper/KEYS
+RUN --mount=type=bind,source=docker/download-zookeeper.sh,target=/download-zookeeper.sh \
+    --mount=type=secret,id=ca-certificates \
+    sh /download-zookeeper.sh / \
+ && mv /apache-zookeeper-*-bin/conf /conf
+
 # Restores the layout of the ZooKeeper release. The official image moves the conf directory to /conf.
-FROM ${ZOOKEEPER_IMAGE} AS release
+FROM ${ZOOKEEPER_IMAGE:-download} AS release
 RUN mkdir /release \
  && cd /apache-zookeeper-*-bin \
  && cp -a bin lib LICENSE.txt NOTICE.txt /release \
@@ -63,7 +82,13 @@ FROM scratch AS toolkit
 COPY --from=node /node /opt/zk-bootstrap/node
 COPY --from=commands /opt/zk-bootstrap /opt/zk-bootstrap
 
-FROM ${ZOOKEEPER_IMAGE} AS official
+FROM ${ZOOKEEPER_IMAGE:-$OFFICIAL_IMAGE} AS official
+# The official image lags behind ZooKeeper's releases. Its directory keeps its name, which PATH and users' scripts contain.
+RUN --mount=from=release,source=/release,target=/release \
+    cd /apache-zookeeper-*-bin \
+ && rm -r bin lib \
+ && cp -a /release/bin /release/lib /release/*.txt . \
+ && chown -R zookeeper:zookeeper .
 COPY --from=node /node /opt/zk-bootstrap/node
 COPY --from=commands /opt/zk-bootstrap /opt/zk-bootstrap
 # Clear the official image's defaults, which would look like user settings. An empty variable is treated as unset.
@@ -82,11 +107,15 @@ ENV PATH=/opt/zk-bootstrap/bin:$PATH \
     ZOO_ADMINSERVER_ENABLED=
 # The class archive covers only the JARs in lib.
 RUN find /opt/zk-bootstrap/dist/guard -name zk-bootstrap-guard.jar -exec ln -s {} /apache-zookeeper-*-bin/lib ';'
+ARG CLASS_ARCHIVE_FLAGS
 # Keep this step after every change to ZooKeeper or the JRE, because a change invalidates the archive.
-RUN zk-class-archive --optional
+RUN zk-class-archive $CLASS_ARCHIVE_FLAGS
 HEALTHCHECK --interval=10s --timeout=5s --start-period=60s CMD ["zk-ok"]
 ENTRYPOINT ["zk-entrypoint"]
 CMD []
+ARG ZOOKEEPER_IMAGE
+ARG ZOOKEEPER_VERSION
+LABEL zk-bootstrap.zookeeper="${ZOOKEEPER_IMAGE:-$ZOOKEEPER_VERSION}"
 
 FROM ${JRE_IMAGE} AS server
 # Ubuntu assigns UID 1000 to the user ubuntu.
@@ -110,15 +139,19 @@ COPY --from=commands /opt/zk-bootstrap /opt/zk-bootstrap
 ENV PATH=/opt/zk-bootstrap/bin:/opt/zookeeper/bin:$PATH
 # The class archive covers only the JARs in lib.
 RUN find /opt/zk-bootstrap/dist/guard -name zk-bootstrap-guard.jar -exec ln -s {} /opt/zookeeper/lib ';'
+ARG CLASS_ARCHIVE_FLAGS
 # Keep this step after every change to ZooKeeper or the JRE, because a change invalidates the archive.
-RUN zk-class-archive --optional
+RUN zk-class-archive $CLASS_ARCHIVE_FLAGS
 WORKDIR /opt/zookeeper
 VOLUME /var/lib/zookeeper
 EXPOSE 2181 2888 3888
 HEALTHCHECK --interval=10s --timeout=5s --start-period=60s CMD ["zk-ok"]
 ENTRYPOINT ["zk-entrypoint"]
 CMD []
-LABEL org.opencontainers.image.title="zk-bootstrap" \
+ARG ZOOKEEPER_IMAGE
+ARG ZOOKEEPER_VERSION
+LABEL zk-bootstrap.zookeeper="${ZOOKEEPER_IMAGE:-$ZOOKEEPER_VERSION}" \
+      org.opencontainers.image.title="zk-bootstrap" \
       org.opencontainers.image.description="Apache ZooKeeper that comes up as a correct ensemble" \
       org.opencontainers.image.licenses="Apache-2.0"
 

@@ -9,7 +9,7 @@
 #   PUBLISH_ADDRESS=0.0.0.0  publishes to other machines, too; Docker's rules bypass most firewalls
 #   MEMORY_LIMIT=2g          limits each server's memory; the heap is 60% of the limit
 #   ZK_MEMBERSHIP=dynamic    lets you add and remove servers without downtime; see docs/scaling.md
-#   NODE_IMAGE, ZOOKEEPER_IMAGE, JRE_IMAGE, JDK_IMAGE  select the base images for the build
+#   ZOOKEEPER_VERSION, ZOOKEEPER_IMAGE, NODE_IMAGE, JRE_IMAGE, JDK_IMAGE  are passed to the build; see docs/images.md
 #
 # For five servers, set ZK_REPLICAS=5 and COMPOSE_PROFILES=five. For metrics, see compose.metrics.yaml.
 name: zookeeper
@@ -50,7 +50,7 @@ services:
     build:
       context: ..
       # Unset arguments use the Dockerfile's defaults.
-      args: [NODE_IMAGE, ZOOKEEPER_IMAGE, JRE_IMAGE, JDK_IMAGE]
+      args: [ZOOKEEPER_VERSION, ZOOKEEPER_IMAGE, NODE_IMAGE, JRE_IMAGE, JDK_IMAGE]
     hostname: zk-0
     ports: ["${PUBLISH_ADDRESS:-127.0.0.1}:${PORT_PREFIX:-218}1:2181"]
     volumes: ["zk-0:/var/lib/zookeeper"]

@@ -210,7 +210,7 @@ describe('a custom image built as described in docs/images.md', () => {
   async function buildCustomImage(): Promise<string> {
     const guide = readFileSync(join(checkout, 'docs/images.md'), 'utf8');
     const recipe = /^```dockerfile\n(FROM your-zookeeper-image\n.*?)^```$/ms.exec(guide)?.[1] ?? '';
-    const official = (await baseImages()).find(({ argument }) => argument === 'ZOOKEEPER_IMAGE');
+    const official = (await baseImages()).find(({ argument }) => argument === 'OFFICIAL_IMAGE');
     const dockerfile = recipe
       .replace('your-zookeeper-image', official?.image ?? '')
       .replace('zk-bootstrap:toolkit', imageName('toolkit'));

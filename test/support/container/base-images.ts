@@ -31,7 +31,7 @@ const standInDirectory = join(checkout, 'test/container/stand-ins');
 /** Maps each build argument to its stage in the stand-in Dockerfile. */
 const stages: Readonly<Record<string, string>> = {
   NODE_IMAGE: 'node',
-  ZOOKEEPER_IMAGE: 'zookeeper',
+  OFFICIAL_IMAGE: 'zookeeper',
   JRE_IMAGE: 'jre',
   JDK_IMAGE: 'jdk',
 };

@@ -47,10 +47,10 @@ export interface BuildInputs {
 export async function prepareBuildInputs(directory: string): Promise<BuildInputs> {
   const bases = await baseImages();
   const standIns = bases.filter(({ isStandIn }) => isStandIn);
-  return {
-    args: Object.fromEntries(standIns.map(({ argument, image }) => [argument, image])),
-    secrets: await writeSecrets(directory),
-  };
+  const args = Object.fromEntries(standIns.map(({ argument, image }) => [argument, image]));
+  // A machine without a registry cannot download ZooKeeper from Apache either.
+  if (args.OFFICIAL_IMAGE) args.ZOOKEEPER_IMAGE = args.OFFICIAL_IMAGE;
+  return { args, secrets: await writeSecrets(directory) };
 }
 
 /** Writes an npmrc file and returns it as a build secret, together with any additional CA certificates. */

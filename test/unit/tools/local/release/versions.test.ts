@@ -35,8 +35,8 @@ it('combines the ZooKeeper jars of an unpinned version with the pinned libraries
   expect(checkPinned(chooseVersion('3.9'))).toEqual([]);
 });
 
-it('uses the same ZooKeeper base tag in the release build and the Dockerfile', () => {
-  const line = /ZOOKEEPER_IMAGE=zookeeper:(3\.\d+)$/m.exec(readFileSync('Dockerfile', 'utf8'))?.[1];
-  const bake = readFileSync('docker/docker-bake.hcl', 'utf8');
-  expect(bake).toContain(`"ZOOKEEPER_VERSION" { default = "${line}" }`);
+it('builds the image with the pinned release of its line', () => {
+  const [, version, line = ''] =
+    /^ARG ZOOKEEPER_VERSION=((3\.\d+)\.\d+)$/m.exec(readFileSync('Dockerfile', 'utf8')) ?? [];
+  expect(version).toBe(chooseVersion(line));
 });
