@@ -1,0 +1,85 @@
+// Renders the commands that install and verify a release, for its notes and its README.
+import { listImages } from './images.ts';
+import { chartOf, helmFlags, type Plan, projectName, tagOf } from './plan.ts';
+
+const codeBlock = (...lines: readonly string[]): string => ['```sh', ...lines, '```'].join('\n');
+
+const assetUrl = (plan: Plan, file: string): string =>
+  `${plan.repositoryUrl}/releases/download/${tagOf(plan)}/${file}`;
+
+export const packageFile = ({ version }: Plan): string => `${projectName}-npm-${version}.tgz`;
+export const chartFile = ({ version }: Plan): string => `${projectName}-${version}.tgz`;
+export const signatureFile = 'SHA256SUMS.sigstore.json';
+
+/** Returns the arguments that select the published chart in a Helm command. */
+export function chartArguments(plan: Plan): string {
+  return [`oci://${chartOf(plan)}`, '--version', plan.version, ...helmFlags(plan)].join(' ');
+}
+
+/** Returns the cosign flags that accept only this release's signer. A local key's signatures are in no transparency log. */
+export function verifyFlags(plan: Plan, publicKey: string): readonly string[] {
+  if (plan.signingKey !== undefined) return ['--key', publicKey, '--insecure-ignore-tlog'];
+  return [
+    ...[
+      '--certificate-identity',
+      `${plan.repositoryUrl}/.github/workflows/release.yml@refs/tags/${tagOf(plan)}`,
+    ],
+    ...['--certificate-oidc-issuer', 'https://token.actions.githubusercontent.com'],
+  ];
+}
+
+export function renderInstallation(plan: Plan): string {
+  const download = (file: string) => `curl -fsSLO ${assetUrl(plan, file)}`;
+  const installPackage = plan.publishesToNpm
+    ? [`npm install --save-dev ${projectName}@${plan.version}`]
+    : [download(packageFile(plan)), `npm install --save-dev ./${packageFile(plan)}`];
+  return [
+    'With Helm:',
+    codeBlock(
+      `helm install zk ${chartArguments(plan)} \\`,
+      '  --namespace zookeeper --create-namespace --set fullnameOverride=zk --set persistence.claimName=data --wait',
+      'helm test zk --namespace zookeeper',
+    ),
+    'With kubectl, in the current namespace:',
+    codeBlock(
+      `kubectl apply -f ${assetUrl(plan, 'zookeeper.yaml')}`,
+      'kubectl rollout status statefulset/zk',
+    ),
+    'With Docker Compose, on 127.0.0.1:2181-2183:',
+    codeBlock(download('compose.yaml'), 'docker compose up --wait'),
+    'For application tests, with Node.js and Java:',
+    codeBlock(...installPackage, 'npx zk-local --exit'),
+  ].join('\n\n');
+}
+
+export function renderNotes(plan: Plan): string {
+  const flags = verifyFlags(plan, 'cosign.pub').join(' ');
+  const files = ['SHA256SUMS', signatureFile, ...(plan.signingKey === undefined ? [] : ['cosign.pub'])];
+  const rows = listImages(plan).map(({ target, zookeeper, tags }) => {
+    const contents = target === 'toolkit' ? 'none' : zookeeper;
+    return `| \`${target}\` | ${contents} | ${tags
+      .toReversed()
+      .map((tag) => `\`${tag}\``)
+      .join(', ')} |`;
+  });
+  const sections = [
+    `[Manual](${plan.siteUrl}) · [Changelog](${plan.repositoryUrl}/blob/${tagOf(plan)}/CHANGELOG.md)`,
+    '## Install',
+    renderInstallation(plan),
+    '## Verify',
+    'These commands need cosign 3. The last command checks the files that you downloaded from this release.',
+    codeBlock(
+      ...files.map((file) => `curl -fsSLO ${assetUrl(plan, file)}`),
+      `cosign verify ${plan.image}:${plan.version} \\\n  ${flags}`,
+      `cosign verify ${chartOf(plan)}:${plan.version} \\\n  ${flags}`,
+      `cosign verify-blob SHA256SUMS --bundle ${signatureFile} \\\n  ${flags}`,
+      'sha256sum --check --ignore-missing SHA256SUMS',
+    ),
+    '## Images',
+    `\`${plan.image}\`, for ${plan.architectures.join(' and ')}. \`sboms.tar.gz\` has a CycloneDX SBOM for each image and architecture.`,
+    [`| [Target](${plan.siteUrl}images.html) | ZooKeeper | Tags |`, '| --- | --- | --- |', ...rows].join(
+      '\n',
+    ),
+  ];
+  return `${sections.join('\n\n')}\n`;
+}
