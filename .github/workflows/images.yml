@@ -1,5 +1,5 @@
-# Scans the images of the latest release, as published and as rebuilt on the current base images. If only the published
-# images fail, a patch release fixes them. Publishes nothing. Uses the registry variables and secrets of release.yml.
+# Scans the images of the latest release. For each fixable vulnerability, the run's summary says whether a patch release
+# fixes it, or what must be updated first. Publishes nothing.
 name: images
 on:
   workflow_dispatch:
@@ -7,50 +7,44 @@ on:
     - cron: "17 5 * * 1"
 permissions:
   contents: read
+  packages: read
 jobs:
-  scan:
-    name: ${{ matrix.source }} ${{ matrix.target }}
-    if: vars.REGISTRY != ''
+  latest:
     runs-on: ubuntu-24.04
-    timeout-minutes: 45
-    strategy:
-      fail-fast: false
-      matrix:
-        source: [published, rebuilt]
-        target: [final, compat, confluent, official, toolkit]
-    defaults:
-      run:
-        shell: bash # with pipefail
-    env:
-      REGISTRY: ${{ vars.REGISTRY }}
-      ACCOUNT: ${{ vars.ACCOUNT }}
-      TARGET: ${{ matrix.target }}
+    timeout-minutes: 5
+    outputs:
+      tag: ${{ steps.find.outputs.tag }}
     steps:
-      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
-        with:
-          fetch-depth: 0 # for the tags
-          persist-credentials: false
-      - name: Check out the latest release
-        run: |
-          tag=$(git tag --list 'v*' --sort=version:refname | sed '/-/d' | tail -n 1)
-          [[ $tag ]] || { echo '::error::There is no release tag, such as v1.2.3.'; exit 1; }
-          git checkout --detach "$tag"
-          export VERSION=${tag#v}
-          image=$(docker buildx bake --file docker/docker-bake.hcl --print "$TARGET" | jq -er '.target[env.TARGET].tags[0]')
-          echo "IMAGE=$image" >>"$GITHUB_ENV"
-
-      - name: Pull the image
-        if: matrix.source == 'published'
+      - id: find
+        run: gh release list --json tagName,isLatest --jq '.[] | select(.isLatest) | "tag=" + .tagName' >>"$GITHUB_OUTPUT"
         env:
-          REGISTRY_USER: ${{ secrets.REGISTRY_USER }}
-          PASSWORD: ${{ secrets.REGISTRY_PASSWORD }}
-        run: |
-          docker login "$REGISTRY" --username "$REGISTRY_USER" --password-stdin <<<"$PASSWORD"
-          docker pull "$IMAGE"
-          docker logout "$REGISTRY"
-      - name: Rebuild the image
-        if: matrix.source == 'rebuilt'
-        run: docker build --pull --tag "$IMAGE" --target "$TARGET" .
+          GH_REPO: ${{ github.repository }}
+          GH_TOKEN: ${{ github.token }}
 
-      - name: Scan for fixable vulnerabilities
-        run: go run github.com/anchore/grype/cmd/grype@v0.122.1 "docker:$IMAGE" --only-fixed --fail-on high
+  scan:
+    needs: latest
+    if: needs.latest.outputs.tag != ''
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+          ref: ${{ needs.latest.outputs.tag }}
+      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
+        with:
+          node-version-file: .node-version
+      - run: npm ci --ignore-scripts
+      - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
+        with:
+          environment-file: scripts/release/environment.yml
+          create-args: grype
+          init-shell: none
+      - run: echo "$MAMBA_ROOT_PREFIX/envs/release/bin" >>"$GITHUB_PATH"
+      - run: npm run release -- scan
+        env:
+          GH_TOKEN: ${{ github.token }}
+          RELEASE_REGISTRY_USER: ${{ secrets.RELEASE_REGISTRY_USER }}
+          RELEASE_REGISTRY_PASSWORD: ${{ secrets.RELEASE_REGISTRY_PASSWORD }}
+          RELEASE_IMAGE: ${{ vars.RELEASE_IMAGE }}
+          RELEASE_CHART_PATH: ${{ vars.RELEASE_CHART_PATH }}

@@ -1,84 +1,204 @@
-# Publishes the images, the chart and the npm package under the version in the tag. Nothing is published until all
-# three are built. Requires the repository variables REGISTRY (host) and ACCOUNT (organization), and the secrets
-# REGISTRY_USER, REGISTRY_PASSWORD and NPM_TOKEN.
+# Releases a tag by running the steps of scripts/release. A manual run is a dry run, which stops before publishing.
+# After a failure, rerun the workflow to complete the release. docs/releasing.md lists the optional settings.
 name: release
 on:
   push:
     tags: ["v*"]
+  workflow_dispatch:
 permissions:
   contents: read
+concurrency:
+  group: release-${{ github.ref }}
 jobs:
-  test:
-    uses: ./.github/workflows/ci.yml
-
-  release:
-    needs: test
+  check:
     runs-on: ubuntu-24.04
-    timeout-minutes: 150
+    timeout-minutes: 15
     permissions:
+      actions: read # the rules of the github-pages environment
       contents: read
-      id-token: write # keyless signatures and npm provenance
-    env:
-      REGISTRY: ${{ vars.REGISTRY }}
-      ACCOUNT: ${{ vars.ACCOUNT }}
+      packages: read
+      pages: read
     steps:
-      - uses: actions/checkout@de0fac2e4500dabe0009e67214ff5f5447ce83dd # v6.0.2
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
-      - uses: actions/setup-node@49933ea5288caeca8642d1e84afbd3f7d6820020 # v4.4.0
+      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
           node-version-file: .node-version
-      - uses: docker/setup-qemu-action@29109295f81e9208d7d86ff1c6c12d2833863392 # v3.6.0
-      - uses: docker/setup-buildx-action@e468171a9de216ec08956ac3ada2f0791b6bd435 # v3.11.1
-      - uses: sigstore/cosign-installer@d58896d6a1865668819e1d91763c7751a165e159 # v3.9.2
-      - name: Set the version and pin the base images
-        run: |
-          version=${GITHUB_REF_NAME#v}
-          npm version "$version" --allow-same-version --no-git-tag-version
-          echo "VERSION=$version" >>"$GITHUB_ENV"
-          docker/base-digests.sh >>"$GITHUB_ENV"
-
-      - name: Build the package
+      - run: npm ci --ignore-scripts
+      - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
+        with:
+          environment-file: scripts/release/environment.yml
+          init-shell: none
+      - run: echo "$MAMBA_ROOT_PREFIX/envs/release/bin" >>"$GITHUB_PATH"
+      - run: npm run release -- check
         env:
-          # Optional: the Maven repository that zk-local uses on machines without Maven.
+          GH_TOKEN: ${{ github.token }}
+          RELEASE_REGISTRY_USER: ${{ secrets.RELEASE_REGISTRY_USER }}
+          RELEASE_REGISTRY_PASSWORD: ${{ secrets.RELEASE_REGISTRY_PASSWORD }}
+          RELEASE_IMAGE: ${{ vars.RELEASE_IMAGE }}
+          RELEASE_CHART_PATH: ${{ vars.RELEASE_CHART_PATH }}
+          RELEASE_NPM: ${{ vars.RELEASE_NPM }}
+      - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+        with:
+          name: build-plan
+          path: release/plan.json
+          overwrite: true
+
+  test:
+    needs: check
+    uses: ./.github/workflows/ci.yml
+
+  files:
+    needs: check
+    runs-on: ubuntu-24.04
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
+        with:
+          node-version-file: .node-version
+      - run: npm ci --ignore-scripts
+      - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
+        with:
+          environment-file: scripts/release/environment.yml
+          init-shell: none
+      - run: echo "$MAMBA_ROOT_PREFIX/envs/release/bin" >>"$GITHUB_PATH"
+      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
+        with:
+          name: build-plan
+          path: release
+      - run: npm run release -- files
+        env:
           ZK_LOCAL_MIRROR: ${{ vars.ZK_LOCAL_MIRROR }}
-        run: |
-          # npm verifies the provenance against the repository that the package names.
-          npm pkg set "repository.url=git+$GITHUB_SERVER_URL/$GITHUB_REPOSITORY.git"
-          npm pack
-          # Without a JDK, the build omits the guard and still succeeds.
-          tar --list --file "zk-bootstrap-$VERSION.tgz" package/dist/guard/zk-bootstrap-guard.jar
-      - name: Build the chart
-        run: |
-          sed -i "s#^  repository: zk-bootstrap#  repository: $REGISTRY/$ACCOUNT/zk-bootstrap#" deploy/helm/zk-bootstrap/{values.yaml,files/defaults.yaml}
-          helm package deploy/helm/zk-bootstrap --version "$VERSION" --app-version "$VERSION" --destination chart
-      - name: Build the images
-        run: docker buildx bake --file docker/docker-bake.hcl --set '*.output=type=cacheonly'
+      - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+        with:
+          name: build-files
+          path: |
+            release/files
+            release/site
+          overwrite: true
 
-      - name: Log in
+  images:
+    needs: check
+    strategy:
+      matrix:
+        runner: [ubuntu-24.04, ubuntu-24.04-arm]
+    runs-on: ${{ matrix.runner }}
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
+        with:
+          node-version-file: .node-version
+      - run: npm ci --ignore-scripts
+      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
+        with:
+          name: build-plan
+          path: release
+      - run: npm run release -- images
+      - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+        with:
+          name: build-images-${{ matrix.runner }}
+          path: release/images-*.tar
+          overwrite: true
+          retention-days: 7
+
+  publish:
+    needs: [test, files, images]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    permissions:
+      contents: write # the GitHub release
+      id-token: write # keyless signatures
+      packages: write
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
+        with:
+          node-version-file: .node-version
+      - run: npm ci --ignore-scripts
+      - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
+        with:
+          environment-file: scripts/release/environment.yml
+          init-shell: none
+      - run: echo "$MAMBA_ROOT_PREFIX/envs/release/bin" >>"$GITHUB_PATH"
+      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
+        with:
+          pattern: build-*
+          merge-multiple: true
+          path: release
+      - run: npm run release -- assemble
         env:
-          REGISTRY_USER: ${{ secrets.REGISTRY_USER }}
-          PASSWORD: ${{ secrets.REGISTRY_PASSWORD }}
-          NPM_TOKEN: ${{ secrets.NPM_TOKEN }}
-        run: |
-          docker login "$REGISTRY" --username "$REGISTRY_USER" --password-stdin <<<"$PASSWORD"
-          helm registry login "$REGISTRY" --username "$REGISTRY_USER" --password-stdin <<<"$PASSWORD"
-          npm_registry=$(npm config get registry)
-          npm config set "${npm_registry#https:}:_authToken" "$NPM_TOKEN"
-          npm whoami
-      - name: Publish the images from the build cache
-        shell: bash # with pipefail
-        run: |
-          docker buildx bake --file docker/docker-bake.hcl --push --metadata-file metadata.json
-          jq -r '.[] | objects | select(."containerimage.digest") | (."image.name" | split(",")[0] | sub(":[^:/]*$"; "")) + "@" + ."containerimage.digest"' metadata.json |
-            while read -r image; do cosign sign --yes "$image"; done
-      - name: Publish the chart
-        shell: bash
-        run: |
-          helm push "chart/zk-bootstrap-$VERSION.tgz" "oci://$REGISTRY/$ACCOUNT/charts" 2>&1 | tee pushed
-          cosign sign --yes "$REGISTRY/$ACCOUNT/charts/zk-bootstrap@$(sed -n 's/^Digest: //p' pushed)"
-      # Last, because npm never accepts a version twice; the steps above can be rerun.
-      - name: Publish the package
-        run: |
-          if [[ $VERSION == *-* ]]; then tag=next; else tag=latest; fi
-          npm publish "./zk-bootstrap-$VERSION.tgz" --provenance --access public --tag "$tag"
+          GH_TOKEN: ${{ github.token }}
+          RELEASE_REGISTRY_USER: ${{ secrets.RELEASE_REGISTRY_USER }}
+          RELEASE_REGISTRY_PASSWORD: ${{ secrets.RELEASE_REGISTRY_PASSWORD }}
+      - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
+        with:
+          name: assets
+          path: |
+            release/assets
+            release/notes.md
+          overwrite: true
+      - if: github.event_name == 'push'
+        run: npm run release -- publish
+        env:
+          GH_TOKEN: ${{ github.token }}
+          RELEASE_REGISTRY_USER: ${{ secrets.RELEASE_REGISTRY_USER }}
+          RELEASE_REGISTRY_PASSWORD: ${{ secrets.RELEASE_REGISTRY_PASSWORD }}
+
+  manual:
+    needs: publish
+    if: github.event_name == 'push'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    permissions:
+      id-token: write
+      pages: write
+    environment:
+      name: github-pages
+      url: ${{ steps.deploy.outputs.page_url }}
+    steps:
+      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
+        with:
+          name: build-files
+          path: release
+      # A deployment fails if an earlier attempt left an artifact of the same name.
+      - uses: actions/upload-pages-artifact@fc324d3547104276b827a68afc52ff2a11cc49c9 # v5.0.0
+        with:
+          name: manual-${{ github.run_attempt }}
+          path: release/site
+      - id: deploy
+        uses: actions/deploy-pages@cd2ce8fcbc39b97be8ca5fce6e763baed58fa128 # v5.0.0
+        with:
+          artifact_name: manual-${{ github.run_attempt }}
+
+  npm:
+    needs: publish
+    if: github.event_name == 'push' && vars.RELEASE_NPM == 'true'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 15
+    permissions:
+      contents: read
+      id-token: write # trusted publishing
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
+        with:
+          node-version-file: .node-version
+      - run: npm ci --ignore-scripts
+      - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
+        with:
+          name: build-plan
+          path: release
+      - run: npm run release -- npm
+        env:
+          GH_TOKEN: ${{ github.token }}

@@ -1,12 +1,12 @@
 // Builds the images for this machine's architecture, starts each one, and saves them for the step that publishes.
-import { mkdirSync, renameSync, rmSync } from 'node:fs';
+import { renameSync, rmSync } from 'node:fs';
 import { type Image, listImages, platformReference } from './images.ts';
 import type { Plan } from './plan.ts';
 import { revisionLabel } from './published.ts';
 import { testImage, testToolkit } from './test-image.ts';
 import { exportSource, log, outputPath, read, run } from './workspace.ts';
 
-export const imagesFile = (architecture: string): string => `images/${architecture}.tar`;
+export const imagesFile = (architecture: string): string => `images-${architecture}.tar`;
 
 export async function buildImages(plan: Plan): Promise<void> {
   const architecture = await read('docker', ['version', '--format', '{{.Server.Arch}}']);
@@ -23,7 +23,6 @@ export async function buildImages(plan: Plan): Promise<void> {
     log(`${reference} serves, with the guard and the class archive`);
     references.push(reference);
   }
-  mkdirSync(outputPath('images'), { recursive: true });
   // One archive stores the shared layers once.
   await run('docker', ['save', '--output', `${file}.new`, ...references]);
   renameSync(`${file}.new`, file);

@@ -57,11 +57,10 @@ export function externalRegistries({ image, chartPath }: Settings): readonly str
   return [...new Set(registries)].filter((registry) => registry !== githubRegistry);
 }
 
-/** Accepts a semantic version without build metadata, because an image tag cannot contain a plus sign. */
+/** An image tag cannot contain build metadata, and other prerelease names could collide with a suffix such as -compat. */
 function checkVersion(version: string): readonly ReleaseProblem[] {
   const number = '(?:0|[1-9]\\d*)';
-  const identifier = `(?:${number}|[a-zA-Z][a-zA-Z0-9]*)`;
-  const pattern = `^${number}\\.${number}\\.${number}(?:-${identifier}(?:\\.${identifier})*)?$`;
+  const pattern = `^${number}\\.${number}\\.${number}(?:-(?:alpha|beta|rc)\\.${number})?$`;
   if (new RegExp(pattern).test(version)) return [];
   return [
     { message: `"${version}" is not a release version`, fix: 'use a tag such as v1.2.3 or v1.2.3-rc.1' },
