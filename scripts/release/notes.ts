@@ -37,7 +37,7 @@ export function renderInstallation(plan: Plan): string {
     'With Helm:',
     codeBlock(
       `helm install zk ${chartArguments(plan)} \\`,
-      '  --namespace zookeeper --create-namespace --set fullnameOverride=zk --set persistence.claimName=data --wait',
+      '  --namespace zookeeper --create-namespace --wait',
       'helm test zk --namespace zookeeper',
     ),
     'With kubectl, in the current namespace:',

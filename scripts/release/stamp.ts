@@ -101,6 +101,10 @@ function stampCommands(text: string, plan: Plan): string {
     .replace(/^ *<!-- unreleased -->\n.*?<!-- \/unreleased -->\n/gms, '')
     .replace('<!-- install -->', renderInstallation(plan))
     .replace(
+      /version: .*(\n +repository: )file:\S+\/deploy\/helm\/zk-bootstrap$/gm,
+      `version: ${plan.version}$1oci://${plan.chartPath}`,
+    )
+    .replace(
       /(\bhelm (?:[^\n`]* )?(?:install|upgrade|template) [^\n`]*)deploy\/helm\/zk-bootstrap(?![\w/])/g,
       `$1${chartArguments(plan)}`,
     )

@@ -6,7 +6,6 @@ version: 0.1.0
 appVersion: 0.1.0 # tag of the image
 kubeVersion: ">=1.27.0-0"
 keywords: [zookeeper]
-# A release adds home, sources, and the annotations that depend on where it is published.
 annotations:
   artifacthub.io/category: database
   artifacthub.io/license: Apache-2.0

@@ -40,9 +40,9 @@ describe('the released files', () => {
     expect(pages.filter((page) => !existsSync(page))).toEqual([]);
   });
 
-  it('leaves no Helm command that needs a clone', () => {
+  it('leaves no Helm command or chart dependency that needs a clone', () => {
     const pages = files.filter((path) => path.endsWith('.md'));
-    expect(pages.flatMap((path) => stamped(path).match(/\bhelm .*deploy\/helm.*/g) ?? [])).toEqual([]);
+    expect(pages.flatMap((path) => stamped(path).match(/\b(?:helm |repository: ).*deploy\/helm.*/g) ?? [])).toEqual([]);
   });
 
   it.each(['README.md', `${chartDirectory}/README.md`])('shows the published chart in %s, with absolute links', (path) => {
