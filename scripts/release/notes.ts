@@ -6,6 +6,7 @@ const codeBlock = (...lines: readonly string[]): string => ['```sh', ...lines, '
 
 const assetUrl = (plan: Plan, file: string): string =>
   `${plan.repositoryUrl}/releases/download/${tagOf(plan)}/${file}`;
+const download = (plan: Plan, file: string): string => `curl -fsSLO ${assetUrl(plan, file)}`;
 
 export const packageFile = ({ version }: Plan): string => `${projectName}-npm-${version}.tgz`;
 export const chartFile = ({ version }: Plan): string => `${projectName}-${version}.tgz`;
@@ -28,11 +29,12 @@ export function verifyFlags(plan: Plan, publicKey: string): readonly string[] {
   ];
 }
 
+export function installPackageCommands(plan: Plan): readonly string[] {
+  if (plan.publishesToNpm) return [`npm install --save-dev ${projectName}@${plan.version}`];
+  return [download(plan, packageFile(plan)), `npm install --save-dev ./${packageFile(plan)}`];
+}
+
 export function renderInstallation(plan: Plan): string {
-  const download = (file: string) => `curl -fsSLO ${assetUrl(plan, file)}`;
-  const installPackage = plan.publishesToNpm
-    ? [`npm install --save-dev ${projectName}@${plan.version}`]
-    : [download(packageFile(plan)), `npm install --save-dev ./${packageFile(plan)}`];
   return [
     'With Helm:',
     codeBlock(
@@ -46,9 +48,9 @@ export function renderInstallation(plan: Plan): string {
       'kubectl rollout status statefulset/zk',
     ),
     'With Docker Compose, on 127.0.0.1:2181-2183:',
-    codeBlock(download('compose.yaml'), 'docker compose up --wait'),
+    codeBlock(download(plan, 'compose.yaml'), 'docker compose up --wait'),
     'For application tests, with Node.js and Java:',
-    codeBlock(...installPackage, 'npx zk-local --exit'),
+    codeBlock(...installPackageCommands(plan), 'npx zk-local --exit'),
   ].join('\n\n');
 }
 
@@ -69,7 +71,7 @@ export function renderNotes(plan: Plan): string {
     '## Verify',
     'These commands need cosign 3. The last command checks the files that you downloaded from this release.',
     codeBlock(
-      ...files.map((file) => `curl -fsSLO ${assetUrl(plan, file)}`),
+      ...files.map((file) => download(plan, file)),
       `cosign verify ${plan.image}:${plan.version} \\\n  ${flags}`,
       `cosign verify ${chartOf(plan)}:${plan.version} \\\n  ${flags}`,
       `cosign verify-blob SHA256SUMS --bundle ${signatureFile} \\\n  ${flags}`,

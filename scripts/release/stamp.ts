@@ -3,7 +3,7 @@
 import { posix } from 'node:path';
 import { type Document, isMap, parseDocument } from 'yaml';
 import { ReleaseError } from './error.ts';
-import { chartArguments, renderInstallation } from './notes.ts';
+import { chartArguments, installPackageCommands, renderInstallation } from './notes.ts';
 import { isPrerelease, type Plan, projectName, tagOf } from './plan.ts';
 
 export const chartDirectory = `deploy/helm/${projectName}`;
@@ -18,6 +18,7 @@ const rules: readonly (readonly [RegExp, Stamp])[] = [
   [/^deploy\/kubernetes\/base\/kustomization\.yaml$/, stampKustomization],
   [/^docker\/compose\.yaml$/, stampCompose],
   [/^(?:README|docs\/.*|deploy\/.*)\.md$/, stampCommands],
+  [/^docs\/.*\.md$/, stampExamples],
   [/^(?:deploy\/helm\/[^/]+\/)?README\.md$/, makeLinksAbsolute],
   [/^(?:deploy\/helm\/|deploy\/monitoring\/.*\.(?:yaml|json)$|docker\/compose\.yaml$)/, linkToManual],
 ];
@@ -101,10 +102,6 @@ function stampCommands(text: string, plan: Plan): string {
     .replace(/^ *<!-- unreleased -->\n.*?<!-- \/unreleased -->\n/gms, '')
     .replace('<!-- install -->', renderInstallation(plan))
     .replace(
-      /version: .*(\n +repository: )file:\S+\/deploy\/helm\/zk-bootstrap$/gm,
-      `version: ${plan.version}$1oci://${plan.chartPath}`,
-    )
-    .replace(
       /(\bhelm (?:[^\n`]* )?(?:install|upgrade|template) [^\n`]*)deploy\/helm\/zk-bootstrap(?![\w/])/g,
       `$1${chartArguments(plan)}`,
     )
@@ -112,6 +109,23 @@ function stampCommands(text: string, plan: Plan): string {
       /(?: \\\n)? +--set image\.(?:repository=registry\.example\/zk-bootstrap|tag=0\.1\.0)(?=\s)/g,
       '',
     );
+}
+
+/** Replaces the placeholders in the manual's example files, and the installation from a clone. */
+function stampExamples(text: string, plan: Plan): string {
+  const { image, version, chartPath } = plan;
+  const [registry, ...path] = image.split('/');
+  return text
+    .replace(/registry\.example\/zk-bootstrap(, (?:tag|newTag): )0\.1\.0/g, `${image}$1${version}`)
+    .replaceAll(
+      'registry: registry.example, repository: zk-bootstrap, tag: compat',
+      `registry: ${registry}, repository: ${path.join('/')}, tag: ${version}-compat`,
+    )
+    .replace(
+      /version: .*(\n +repository: )file:\S+\/deploy\/helm\/zk-bootstrap$/gm,
+      `version: ${version}$1oci://${chartPath}`,
+    )
+    .replace(/^npm install --save-dev git\+file:.*/gm, installPackageCommands(plan).join('\n'));
 }
 
 /** npm and Artifact Hub show a README without the files around it. */

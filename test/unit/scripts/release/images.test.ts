@@ -21,12 +21,18 @@ describe('the images of a release', () => {
   it('uses no tag twice, and only targets that the Dockerfile has', () => {
     const tags = listImages(plan).flatMap((image) => image.tags);
     expect(tags).toEqual([...new Set(tags)]);
-    for (const { target } of listImages(plan)) expect(readFileSync('Dockerfile', 'utf8')).toContain(` AS ${target}\n`);
+    for (const { target } of listImages(plan))
+      expect(readFileSync('Dockerfile', 'utf8')).toContain(` AS ${target}\n`);
   });
 
   it('finds every base image to pin', () => {
     const names = Object.keys(readBuildArguments(readFileSync('Dockerfile', 'utf8')));
-    expect(names.filter((name) => name.endsWith('_IMAGE'))).toEqual(['NODE_IMAGE', 'JRE_IMAGE', 'JDK_IMAGE', 'OFFICIAL_IMAGE']);
+    expect(names.filter((name) => name.endsWith('_IMAGE'))).toEqual([
+      'NODE_IMAGE',
+      'JRE_IMAGE',
+      'JDK_IMAGE',
+      'OFFICIAL_IMAGE',
+    ]);
   });
 });
 
@@ -56,7 +62,10 @@ describe('a rerun', () => {
   });
 
   it.each(['decade', undefined])('rejects a part from the commit %s', (commit) => {
-    const commits = new Map([['image', plan.commit], ['chart', commit]]);
+    const commits = new Map([
+      ['image', plan.commit],
+      ['chart', commit],
+    ]);
     expect(() => rejectOtherCommits(plan, commits)).toThrow(/^error: chart is already published/);
   });
 });
@@ -81,6 +90,8 @@ describe("the weekly scan's advice", () => {
     ['final', 'pino', 'npm', 'package-lock.json'],
     ['final', 'netty-handler', 'java-archive', 'ZooKeeper'],
   ])('names what to update if the rebuilt %s image still has %s', (target, name, type, origin) => {
-    expect(advise(target, [match(name, type)], [match(name, type)])).toEqual([expect.stringContaining(`update ${origin}`)]);
+    expect(advise(target, [match(name, type)], [match(name, type)])).toEqual([
+      expect.stringContaining(`update ${origin}`),
+    ]);
   });
 });

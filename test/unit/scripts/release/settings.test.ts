@@ -2,7 +2,8 @@ import { expect, it } from 'vitest';
 import { readSettings } from '../../../../scripts/release/settings.ts';
 import { tagPush } from '../../../support/release-plan.ts';
 
-const read = (variables: Readonly<Record<string, string>> = {}) => readSettings({ ...tagPush, ...variables }, '0.1.0');
+const read = (variables: Readonly<Record<string, string>> = {}) =>
+  readSettings({ ...tagPush, ...variables }, '0.1.0');
 const credentials = { RELEASE_REGISTRY_USER: 'user', RELEASE_REGISTRY_PASSWORD: 'password' };
 
 it("publishes to the repository's registry, in lowercase, without any setting", () => {

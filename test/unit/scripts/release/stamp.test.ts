@@ -7,16 +7,21 @@ import { chartDirectory, needsStamp, stamp } from '../../../../scripts/release/s
 import { plan } from '../../../support/release-plan.ts';
 
 const stamped = (path: string) => stamp(path, readFileSync(path, 'utf8'), plan);
-const files = globSync(['README.md', '{deploy,docker,docs}/**']).filter((path) => needsStamp(path) && statSync(path).isFile());
+const files = globSync(['README.md', '{deploy,docker,docs}/**']).filter(
+  (path) => needsStamp(path) && statSync(path).isFile(),
+);
 const chart = 'oci://ghcr.io/acme/charts/zk-bootstrap --version 1.2.3';
 
 describe('the released files', () => {
-  it.each(['values.yaml', 'files/defaults.yaml'])("sets the image and the runbook in the chart's %s", (name) => {
-    expect(parse(stamped(`${chartDirectory}/${name}`))).toMatchObject({
-      image: { repository: plan.image },
-      metrics: { prometheusRule: { runbookUrl: `${plan.siteUrl}troubleshooting.html` } },
-    });
-  });
+  it.each(['values.yaml', 'files/defaults.yaml'])(
+    "sets the image and the runbook in the chart's %s",
+    (name) => {
+      expect(parse(stamped(`${chartDirectory}/${name}`))).toMatchObject({
+        image: { repository: plan.image },
+        metrics: { prometheusRule: { runbookUrl: `${plan.siteUrl}troubleshooting.html` } },
+      });
+    },
+  );
 
   it("adds the release's version, addresses and commit to the chart", () => {
     expect(parse(stamped(`${chartDirectory}/Chart.yaml`))).toMatchObject({
@@ -33,22 +38,37 @@ describe('the released files', () => {
   });
 
   it('links the chart and the alerts only to pages that exist', () => {
-    const texts = files.filter((path) => /^deploy\/(?:helm\/|monitoring\/.*yaml)/.test(path)).map(stamped).join('\n');
+    const texts = files
+      .filter((path) => /^deploy\/(?:helm\/|monitoring\/.*yaml)/.test(path))
+      .map(stamped)
+      .join('\n');
     expect(texts.match(/(?<![\w/])docs\/\S+/g)).toBeNull();
-    const pages = [...texts.matchAll(/acme\.example\/manual\/([\w/-]+)\.html/g)].map(([, page]) => `docs/${page}.md`);
+    const pages = [...texts.matchAll(/acme\.example\/manual\/([\w/-]+)\.html/g)].map(
+      ([, page]) => `docs/${page}.md`,
+    );
     expect(pages).toContain('docs/migrating.md');
     expect(pages.filter((page) => !existsSync(page))).toEqual([]);
   });
 
-  it('leaves no Helm command or chart dependency that needs a clone', () => {
+  it('leaves no installation step that needs a clone', () => {
     const pages = files.filter((path) => path.endsWith('.md'));
-    expect(pages.flatMap((path) => stamped(path).match(/\b(?:helm |repository: ).*deploy\/helm.*/g) ?? [])).toEqual([]);
+    expect(
+      pages.flatMap(
+        (path) =>
+          stamped(path).match(
+            /\b(?:helm |repository: ).*deploy\/helm.*|.*(?:git\+file:|registry\.example\/zk-bootstrap).*/g,
+          ) ?? [],
+      ),
+    ).toEqual([]);
   });
 
-  it.each(['README.md', `${chartDirectory}/README.md`])('shows the published chart in %s, with absolute links', (path) => {
-    expect(stamped(path)).toContain(`helm install zk ${chart}`);
-    expect(stamped(path).match(/\]\((?!https:|#)[^)]*\)|--set image\.\S+/g)).toBeNull();
-  });
+  it.each(['README.md', `${chartDirectory}/README.md`])(
+    'shows the published chart in %s, with absolute links',
+    (path) => {
+      expect(stamped(path)).toContain(`helm install zk ${chart}`);
+      expect(stamped(path).match(/\]\((?!https:|#)[^)]*\)|--set image\.\S+/g)).toBeNull();
+    },
+  );
 
   it('runs the published image with Compose, without a build', () => {
     const text = stamped('docker/compose.yaml');
@@ -86,7 +106,9 @@ describe('the notes', () => {
   });
 
   it('install the package by name only if the release publishes it to npm', () => {
-    expect(renderNotes({ ...plan, publishesToNpm: true })).toContain('npm install --save-dev zk-bootstrap@1.2.3');
+    expect(renderNotes({ ...plan, publishesToNpm: true })).toContain(
+      'npm install --save-dev zk-bootstrap@1.2.3',
+    );
     expect(renderNotes(plan)).toContain('npm install --save-dev ./zk-bootstrap-npm-1.2.3.tgz');
   });
 });
