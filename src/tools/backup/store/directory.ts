@@ -12,7 +12,7 @@ import {
   rmSync,
   statSync,
 } from 'node:fs';
-import { basename, dirname, join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { deferCleanup } from '../../../base/exit.ts';
 import { attemptWrite, ignoreErrors, removeFile, syncDirectory } from '../../../base/files.ts';
 import { errorCode } from '../../../base/problem.ts';
@@ -64,8 +64,8 @@ async function* readChunks(path: string, start = 0, end?: number): AsyncGenerato
 }
 
 /** Host names and process IDs repeat between containers, so only a random name keeps concurrent jobs apart. */
-const temporaryNameOf = (name: string): string => `.${name}.${randomBytes(8).toString('hex')}.new`;
-const temporaryNamePattern = /^\..+\.[0-9a-f]{16}\.new$/;
+const newTemporaryName = (): string => `.zk-backup-${randomBytes(8).toString('hex')}.new`;
+const temporaryNamePattern = /^\.zk-backup-[0-9a-f]{16}\.new$/;
 const abandonedAfterMs = 24 * 3_600_000;
 
 /** Writes to a temporary file in the same directory, so that no other name ever holds a partial backup. */
@@ -76,7 +76,7 @@ async function writeAtomically<Result>(
 ): Promise<Result> {
   const directory = dirname(path);
   ignoreErrors(() => removeAbandonedFiles(directory));
-  const temporaryPath = join(directory, temporaryNameOf(basename(path)));
+  const temporaryPath = join(directory, newTemporaryName());
   const file = attemptWrite(path, () => openSync(temporaryPath, 'wx', 0o600));
   using _ = deferCleanup(() => rmSync(temporaryPath, { force: true }));
   try {

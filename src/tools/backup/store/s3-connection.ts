@@ -27,7 +27,8 @@ export async function connect(options: S3Options, note: (message: string) => voi
   });
   const client = new S3Client(configure(idleTimeoutMs));
   const { credentials } = client.config;
-  await credentials();
+  const retrier = new Retrier(note, options.maxAttempts);
+  await retrier.watchForStall(() => credentials());
 
   // The SDK can follow a redirect too, but it does not remember the region, and would send every part twice.
   const followRedirect = async <Result>(request: () => Promise<Result>): Promise<Result> => {
@@ -43,7 +44,6 @@ export async function connect(options: S3Options, note: (message: string) => voi
       return request();
     }
   };
-  const retrier = new Retrier(note, options.maxAttempts);
   return {
     client,
     patientClient: new S3Client({ ...configure(completionTimeoutMs), credentials }),

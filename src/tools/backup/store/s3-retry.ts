@@ -72,7 +72,7 @@ export class Retrier {
   async run<Result>(request: () => Promise<Result>): Promise<Result> {
     for (let attempt = 1; ; attempt += 1) {
       try {
-        const result = await this.#watchForStall(request);
+        const result = await this.watchForStall(request);
         this.#hasStoreReplied = true;
         this.#outageStartMs = undefined;
         return result;
@@ -98,7 +98,7 @@ export class Retrier {
     return attempt < minAttempts || (this.#hasStoreReplied && nowMs - this.#outageStartMs < maxOutageMs);
   }
 
-  async #watchForStall<Result>(request: () => Promise<Result>): Promise<Result> {
+  async watchForStall<Result>(request: () => Promise<Result>): Promise<Result> {
     let waitedMs = 0;
     const timer = setInterval(() => {
       waitedMs += stallMs;

@@ -58,7 +58,8 @@ export function selectBackup(prefix: string, catalog: readonly CatalogEntry[], r
   const underPrefix = ensembles.filter(({ backups }) => backups.some(isUnderPrefix));
   // An ensemble's prefix can also hold misfiled backups of its successor.
   const named = underPrefix.find(({ id }) => prefix.endsWith(`/${id}/`));
-  const candidates = named ? [named] : underPrefix;
+  const successors = named ? findDescendants(named.id, underPrefix) : [];
+  const candidates = underPrefix.filter((ensemble) => !successors.includes(ensemble));
   const [latest, ...otherLatest] = candidates.filter(
     ({ id }) => findDescendants(id, candidates).length === 0,
   );

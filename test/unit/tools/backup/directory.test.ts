@@ -37,7 +37,11 @@ it('replaces an explicit file with the complete output of one job', async () => 
 
 it("removes only a killed job's temporary file, and only after a day", async () => {
   using directory = temporaryDirectory();
-  const [abandoned, running, foreign] = ['.a.0123456789abcdef.new', '.b.0123456789abcdef.new', '.c.new'];
+  const [abandoned, running, foreign] = [
+    '.zk-backup-0123456789abcdef.new',
+    '.zk-backup-fedcba9876543210.new',
+    '.zoo.cfg.new',
+  ];
   for (const name of [abandoned, running, foreign]) writeFileSync(join(directory.path, name), '');
   for (const name of [abandoned, foreign]) utimesSync(join(directory.path, name), 1, 1);
   await directoryStore(directory.path).write('backup', slowly(''));

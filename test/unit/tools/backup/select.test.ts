@@ -69,6 +69,17 @@ describe("an ensemble's prefix", () => {
     expect(select('a/', catalog)).toBe('a@1');
   });
 
+  it('does not ignore a backup whose corrupt history names no ensemble', () => {
+    const corruptHistory = stored('server1', 3, {
+      hasIdentity: false,
+      beganHour: null,
+      prefix: `${destination}a/`,
+    });
+    expect(select('a/', [stored('a', 1), corruptHistory])).toBe(
+      'they form several lines of descent: server1 a',
+    );
+  });
+
   it('selects nothing without a readable backup', () => {
     expect(select('a/', [corrupt('a', 2), stored('b', 1)])).toBe('none');
   });
