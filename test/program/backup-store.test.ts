@@ -127,6 +127,21 @@ describe('retention', () => {
     expect(test.s3.objects.has(old)).toBe(false);
   });
 
+  it.each([
+    [2999, 0],
+    [2002, 74],
+  ])('deletes nothing if the new backup vanishes, and one from %i appears', async (year, status) => {
+    await using test = await setUp();
+    await test.store('aaaa', 2001);
+    const { objects } = test.s3;
+    test.s3.intercept = failing(1, isDownload, ({ key }, serve) => {
+      objects.set(key.replace(/-\d{4}/, `-${year}`), objects.get(key) ?? Buffer.alloc(0)).delete(key);
+      return serve();
+    });
+    expect(await test.backUp()).toMatchObject({ status });
+    expect(objects.size).toBe(2);
+  });
+
   it('verifies the backup and deletes nothing with --keep=all', async () => {
     await using test = await setUp();
     await test.store('aaaa', 2001);

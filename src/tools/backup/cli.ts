@@ -5,7 +5,7 @@ import { setLogFormat } from '../../base/log.ts';
 import { readSettings } from '../../server/load-settings.ts';
 import { type Command, dispatch, type Invocation } from '../../settings/cli/dispatch.ts';
 import type { Settings } from '../../settings/resolve.ts';
-import { setCommandName } from './diagnostics.ts';
+import { clearProgress, setCommandName } from './diagnostics.ts';
 
 export function runCli(command: Command): void {
   void runCommand(command.name, async (argv) => {
@@ -14,6 +14,8 @@ export function runCli(command: Command): void {
     try {
       return await dispatch(argv, command);
     } finally {
+      // An error can abandon a download, and its message needs a line of its own.
+      clearProgress();
       if (argv.includes('-')) await drainStdin();
     }
   });

@@ -51,7 +51,7 @@ export function startProgress(): Progress {
   };
 }
 
-function clearProgress(): void {
+export function clearProgress(): void {
   if (isProgressVisible) writeStderr(clearLine);
   isProgressVisible = false;
 }

@@ -75,20 +75,32 @@ export async function saveArchive(archive: Archive, output: Output): Promise<voi
   logInfo(name, `${backup.location}: ${formatSummary(description.manifest, bytes)}`);
   if (output.kind !== 'destination' || output.keep === undefined) return;
   // Older backups are deleted only after the new one has been read back intact.
-  await verifyOrRemove(backup);
-  if (output.keep !== 'all') await rotate(backup, description, output.keep);
+  const isIntact = await readBack(backup);
+  if (isIntact && output.keep !== 'all') await rotate(backup, description, output.keep);
 }
 
-/** Removes a backup that proves corrupt, because a restore would otherwise choose it as the newest. */
-async function verifyOrRemove(backup: StoredBackup): Promise<void> {
+/**
+ * Verifies the backup. Removes it if it proves corrupt, because a restore would otherwise choose it as the newest.
+ * @returns false if a concurrent run has already rotated it out, which that run does only for a backup that supersedes it
+ */
+async function readBack(backup: StoredBackup): Promise<boolean> {
   try {
     await verifyBackup(storedSource(backup));
+    return true;
   } catch (error) {
-    if (!hasProblemId(error, 'backup-damaged')) throw error;
     // If the store forbids the removal, the operator needs both errors.
-    await remove(backup).catch((failure: unknown) => reportError(name, failure));
-    throw error;
+    if (hasProblemId(error, 'backup-damaged'))
+      await remove(backup).catch((failure: unknown) => reportError(name, failure));
+    const mayBeGone = hasProblemId(error, 'backup-not-found') || hasProblemId(error, 'backup-unreadable');
+    if (!mayBeGone || !(await isRotatedOut(backup))) throw error;
+    logInfo(name, `${backup.location}: replaced by the backup of a concurrent run`);
+    return false;
   }
+}
+
+async function isRotatedOut(backup: StoredBackup): Promise<boolean> {
+  const names = (await listBackups(backup.store)).map((listed) => listed.name);
+  return !names.includes(backup.name) && names.some((other) => other > backup.name);
 }
 
 async function rotate(latest: StoredBackup, description: Description, keep: number): Promise<void> {
