@@ -10,6 +10,7 @@ Each template reads them from .resolved.derived, changes .Values and returns any
 {{- include "zk.bitnami.scheduling" . -}}
 {{- include "zk.bitnami.network" . -}}
 {{- include "zk.bitnami.tls" . -}}
+{{- include "zk.bitnami.auth" . -}}
 {{- end -}}
 
 {{- define "zk.bitnami.image" -}}

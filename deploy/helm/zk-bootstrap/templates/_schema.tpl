@@ -100,11 +100,11 @@ one of {{ without .enum "" | join ", " }}
 {{- end -}}
 {{- end -}}
 
-{{/* Formats a rejected value; takes (list PATH VALUE). A map, or a misplaced string under auth or tls, could contain a
-password, so only its type is shown. */}}
+{{/* Formats a rejected value; takes (list PATH VALUE). Only the type is shown of a password, and of what could
+contain one: a map, or a misplaced string under auth or tls. */}}
 {{- define "zk.describeValue" -}}
 {{- $value := last . -}}
-{{- if or (kindIs "map" $value) (kindIs "slice" $value) (regexMatch "^(auth|tls)([.]\\w+)?$" (first .)) -}}
+{{- if or (kindIs "map" $value) (kindIs "slice" $value) (regexMatch "^(auth|tls)([.]\\w+)?$|Passwords?$" (first .)) -}}
 {{- include "zk.describeSchema" (dict "type" (include "zk.typeOf" $value)) -}}
 {{- else -}}
 {{- toJson $value -}}

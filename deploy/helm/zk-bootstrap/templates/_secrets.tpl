@@ -6,6 +6,7 @@ Kubernetes never updates a file that is mounted with subPath. */}}
 {{- define "zk.secrets" -}}
 {{- $tls := .Values.tls -}}
 {{- $auth := .Values.auth -}}
+{{- $hasNoGroup := and .Values.security.enabled (not .Values.security.fsGroup) -}}
 {{- range list
   (dict "volume" "tls" "secret" $tls.client.secretName "source" $tls.client.volume "variable" "ZK_TLS_DIR")
   (dict "volume" "quorum-tls" "secret" $tls.quorum.secretName "source" $tls.quorum.volume "variable" "ZK_QUORUM_TLS_DIR")
@@ -13,6 +14,7 @@ Kubernetes never updates a file that is mounted with subPath. */}}
   (dict "volume" "quorum-password" "secret" $auth.quorum.secretName "variable" "ZK_QUORUM_PASSWORD_FILE" "key" $auth.quorum.key)
   (dict "volume" "quorum-users" "secret" (and $auth.quorum.otherUsersKey $auth.quorum.secretName) "variable" "ZK_QUORUM_OTHER_USERS_FILE" "key" $auth.quorum.otherUsersKey)
   (dict "volume" "client-users" "secret" $auth.users.secretName "variable" "ZK_SASL_USERS_FILE" "key" $auth.users.key)
+  (dict "volume" "client-passwords" "secret" (dig "clientAuth" "secretName" "" .resolved) "variable" "ZOO_SERVER_PASSWORDS_FILE" "key" "server-password" "hasNoGroup" $hasNoGroup)
 }}
 {{- if or .secret (get . "source") }}
 - {{ toJson . }}
@@ -43,6 +45,10 @@ Kubernetes never updates a file that is mounted with subPath. */}}
 - { name: ZK_QUORUM_SASL, value: {{ .mode }} }
 {{- end }}
 {{- end }}
+{{- with .resolved.clientAuth }}
+- { name: ZOO_ENABLE_AUTH, value: "yes" }
+- { name: ZOO_SERVER_USERS, value: {{ quote .users }} }
+{{- end }}
 {{- with .Values.auth.require }}
 - { name: ZK_REQUIRE_AUTH, value: {{ join "," . | quote }} }
 {{- end }}
@@ -63,7 +69,11 @@ Kubernetes never updates a file that is mounted with subPath. */}}
   {{- else }}
   secret:
     secretName: {{ .secret | quote }}
+    {{- if get . "hasNoGroup" }}
+    defaultMode: 292 # 0444, because without fsGroup the file belongs to root and its group
+    {{- else }}
     defaultMode: 288 # 0440, for fsGroup, the group of the server
+    {{- end }}
     {{- with get . "key" }}
     items: [{ key: {{ . | quote }}, path: {{ . | quote }} }]
     {{- end }}
@@ -95,9 +105,10 @@ true
 {{- end -}}
 {{- end -}}
 
-{{/* Non-empty if helm test can open a session. The test pod has the server certificate but no other credentials. */}}
+{{/* Non-empty if helm test can open a session and write. The test pod has the server certificate but no other
+credentials, and Bitnami's authentication restricts the root znode to its users. */}}
 {{- define "zk.admitsTest" -}}
-{{- if or (not .Values.auth.require) (has "x509" .Values.auth.require) -}}
+{{- if and (not .resolved.clientAuth) (or (not .Values.auth.require) (has "x509" .Values.auth.require)) -}}
 true
 {{- end -}}
 {{- end -}}
@@ -136,7 +147,7 @@ true
 {{- $extraConfig := get $values.settings "ZK_EXTRA_CONFIG" | toString }}
 {{- $superUser := splitList ":" $values.auth.superUser | first }}
 {{- $requestsCertificate := or (and $client (ne $values.tls.client.auth "none")) (contains "X509AuthenticationProvider" $extraConfig) }}
-{{- $hasUsers := or $values.auth.users.secretName (contains "SASLAuthenticationProvider" $extraConfig) }}
+{{- $hasUsers := or $values.auth.users.secretName .resolved.clientAuth (contains "SASLAuthenticationProvider" $extraConfig) }}
 {{- range $value, $schemes := dict "auth.require" $values.auth.require "auth.superUser" (list $superUser) }}
 {{- if and (has "x509" $schemes) (not $requestsCertificate) }}
 {{- template "zk.problem" (list (printf "%s has x509, and no client is asked for a certificate" $value) "set tls.client.secretName or tls.client.volume, with tls.client.auth: need or want, or choose another scheme") }}

@@ -118,6 +118,17 @@ derived:
   nodeAffinityPreset.values: { type: array }
   networkPolicy.ingressNSMatchLabels: { type: object }
   networkPolicy.ingressNSPodMatchLabels: { type: object }
+  auth.client.enabled: { type: boolean }
+  auth.client.serverUsers: { type: string }
+  auth.client.serverPasswords: { type: string }
+  auth.client.clientPassword: { type: string }
+  auth.client.existingSecret: { type: string }
+  auth.enabled: { type: boolean }
+  auth.serverUsers: { type: string }
+  auth.serverPasswords: { type: string }
+  auth.clientPassword: { type: string }
+  auth.existingSecret: { type: string }
+  allowAnonymousLogin: { type: boolean }
 
 resourcesPresets:
   none: {}
@@ -136,6 +147,8 @@ exported:
 
 templated:
   - affinity
+  - auth.client.existingSecret
+  - auth.existingSecret
   - commonAnnotations
   - commonLabels
   - extraDeploy
@@ -179,6 +192,8 @@ superseded:
   - enableServiceLinks
   - serviceAccount.automountServiceAccountToken
   # These configure only Bitnami's own scripts and templates.
+  - auth.client.clientUser
+  - auth.clientUser
   - image.debug
   - diagnosticMode.command
   - diagnosticMode.args
@@ -191,7 +206,7 @@ healthChecks: [customLivenessProbe, customReadinessProbe, customStartupProbe]
 
 switches:
   auth.enabled:
-    [auth.clientUser, auth.clientPassword, auth.serverUsers, auth.serverPasswords, auth.existingSecret]
+    [auth.clientPassword, auth.serverUsers, auth.serverPasswords, auth.existingSecret]
   auth.client.enabled: [auth.client]
   auth.quorum.enabled:
     - auth.quorum.learnerUser
