@@ -1,5 +1,6 @@
 // A stand-in for a release of Bitnami's chart named "my". It has the same names, labels, PVCs, directories and users, and
 // runs plain ZooKeeper without this toolkit.
+import type { Login } from '../../src/base/parsers.ts';
 import type { Manifest } from '../support/kubernetes/manifests.ts';
 import { image } from './namespace.ts';
 
@@ -20,8 +21,17 @@ pod=$(hostname -s)
   printf '4lw.commands.whitelist=srvr, mntr, ruok\\nadmin.enableServer=false\\n'
   ((REPLICAS == 1)) || for id in $(seq $REPLICAS); do echo "server.$id=my-zookeeper-$((id - 1)).my-zookeeper-headless.$(hostname -d | cut -d. -f2-):2888:3888;2181"; done
 } > $conf/zoo.cfg
+if [ $ZOO_ENABLE_AUTH = yes ]; then
+  printf 'authProvider.1=org.apache.zookeeper.server.auth.SASLAuthenticationProvider\\nfips-mode=false\\n' >> $conf/zoo.cfg
+  {
+    echo 'Server { org.apache.zookeeper.server.auth.DigestLoginModule required'
+    paste -d= <(tr , '\\n' <<< $ZOO_SERVER_USERS) <(tr , '\\n' <<< $ZOO_SERVER_PASSWORDS) | sed 's/^/user_/; s/=/="/; s/$/"/'
+    echo '; };'
+  } > $conf/jaas.conf
+  export SERVER_JVMFLAGS=-Djava.security.auth.login.config=$conf/jaas.conf
+fi
 cp /opt/zookeeper/conf/logback.xml $conf
-export ZOO_LOG_DIR=/tmp ZK_SERVER_HEAP=256
+export ZOO_LOG_DIR=/tmp ZK_SERVER_HEAP=$ZOO_HEAP_SIZE
 exec /opt/zookeeper/bin/zkServer.sh --config $conf start-foreground
 `;
 
@@ -32,7 +42,46 @@ const service = (name: string, ports: readonly (readonly [string, number])[], sp
   spec: { selector: labels, ports: ports.map(([port, number]) => ({ name: port, port: number })), ...spec },
 });
 
-export const bitnamiStandIn = (replicas: number): readonly Manifest[] => [
+export const authSecretName = 'my-zookeeper-client-auth';
+
+export interface StandInOptions {
+  readonly resources?: object;
+  readonly heapMebibytes?: number;
+  /** Enables client authentication. The passwords are only in the release's Secret, as generated passwords are. */
+  readonly logins?: readonly Login[];
+}
+
+const authSecret = (logins: readonly Login[]) => ({
+  apiVersion: 'v1',
+  kind: 'Secret',
+  metadata: { name: authSecretName, labels },
+  data: {
+    'client-password': btoa(logins[0]?.password ?? ''),
+    'server-password': btoa(logins.map(({ password }) => password).join()),
+  },
+});
+
+function authVariables(logins: readonly Login[] | undefined): readonly object[] {
+  if (!logins) return [{ name: 'ZOO_ENABLE_AUTH', value: 'no' }];
+  return [
+    { name: 'ZOO_ENABLE_AUTH', value: 'yes' },
+    { name: 'ZOO_SERVER_USERS', value: logins.map(({ name }) => name).join() },
+    {
+      name: 'ZOO_SERVER_PASSWORDS',
+      valueFrom: { secretKeyRef: { name: authSecretName, key: 'server-password' } },
+    },
+  ];
+}
+
+export const bitnamiStandIn = (
+  replicas: number,
+  {
+    resources = { limits: { memory: '512Mi' }, requests: { cpu: '100m' } },
+    heapMebibytes = 256,
+    logins,
+  }: StandInOptions = {},
+): readonly Manifest[] => [
+  ...(logins ? [authSecret(logins)] : []),
   { apiVersion: 'v1', kind: 'ServiceAccount', metadata: { name: 'my-zookeeper', labels } },
   service(
     'my-zookeeper-headless',
@@ -64,13 +113,17 @@ export const bitnamiStandIn = (replicas: number): readonly Manifest[] => [
               image,
               imagePullPolicy: 'IfNotPresent',
               command: ['bash', '-ec', startServer],
-              env: [{ name: 'REPLICAS', value: String(replicas) }],
+              env: [
+                { name: 'REPLICAS', value: String(replicas) },
+                { name: 'ZOO_HEAP_SIZE', value: String(heapMebibytes) },
+                ...authVariables(logins),
+              ],
               ports: [
                 { name: 'client', containerPort: 2181 },
                 { name: 'follower', containerPort: 2888 },
                 { name: 'election', containerPort: 3888 },
               ],
-              resources: { limits: { memory: '512Mi' }, requests: { cpu: '100m' } },
+              resources,
               readinessProbe: {
                 exec: {
                   command: [

@@ -17,7 +17,8 @@ export async function installStandIn(
   );
   namespace.write(
     'stand-in/templates/all.yaml',
-    manifests.map((manifest) => stringify(manifest)).join('---\n'),
+    // Helm reads YAML 1.1, where a bare yes or no is not a string.
+    manifests.map((manifest) => stringify(manifest, { version: '1.1' })).join('---\n'),
   );
   await namespace.runShell(`helm install ${release} stand-in`);
 }

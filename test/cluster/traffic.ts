@@ -8,6 +8,23 @@ import { checkout, image, type Namespace } from './namespace.ts';
 import type { Measurements } from './report.ts';
 
 const name = 'client';
+const nodePath = '/opt/zk-bootstrap/node/bin/node';
+
+/** Bundles a script of this directory for the client pod. */
+async function bundle(script: string): Promise<string> {
+  const { outputFiles } = await build({
+    entryPoints: [`${checkout}/test/cluster/${script}`],
+    bundle: true,
+    platform: 'node',
+    format: 'esm',
+    banner: {
+      js: "import { createRequire } from 'node:module'; const require = createRequire('/client/');",
+    },
+    minify: true,
+    write: false,
+  });
+  return outputFiles[0]?.text ?? '';
+}
 
 export class Traffic {
   readonly #namespace: Namespace;
@@ -19,17 +36,6 @@ export class Traffic {
 
   /** Bundles client.ts, starts the client pod and waits until it is ready. */
   static async create(namespace: Namespace): Promise<Traffic> {
-    const { outputFiles } = await build({
-      entryPoints: [`${checkout}/test/cluster/client.ts`],
-      bundle: true,
-      platform: 'node',
-      format: 'esm',
-      banner: {
-        js: "import { createRequire } from 'node:module'; const require = createRequire('/client/');",
-      },
-      minify: true,
-      write: false,
-    });
     const securityContext = {
       runAsNonRoot: true,
       runAsUser: 1000,
@@ -40,7 +46,7 @@ export class Traffic {
         apiVersion: 'v1',
         kind: 'ConfigMap',
         metadata: { name },
-        data: { 'client.mjs': outputFiles[0]?.text },
+        data: { 'client.mjs': await bundle('client.ts') },
       },
       {
         apiVersion: 'v1',
@@ -65,6 +71,14 @@ export class Traffic {
     );
     await namespace.untilReady([name]);
     return new Traffic(namespace);
+  }
+
+  /** Writes about that much data below /large, through the HOST:PORT `service`. */
+  async fill(service: string, megabytes: number): Promise<void> {
+    const node = [nodePath, '--input-type=module', '-', service, String(megabytes)];
+    await execa('kubectl', ['-n', this.#namespace.name, 'exec', '-i', name, '--', ...node], {
+      input: await bundle('fill.ts'),
+    });
   }
 
   /**
@@ -95,7 +109,7 @@ export class Traffic {
     action: () => Promise<void>,
   ): Promise<ClientReport> {
     this.#count += 1;
-    const node = ['/opt/zk-bootstrap/node/bin/node', '/client/client.mjs', service, `/t-${this.#count}`];
+    const node = [nodePath, '/client/client.mjs', service, `/t-${this.#count}`];
     const client = execa('kubectl', ['-n', this.#namespace.name, 'exec', '-i', name, '--', ...node], {
       buffer: { stdout: false },
     });
