@@ -210,15 +210,13 @@ describe('migrateFrom: bitnami', () => {
       [
         "podLabels uses include "common.names.name", a template of the previous chart",
         "tickTime and tickTimeMs configure the same thing, but differ",
-        "allowAnonymousLogin is set, but this chart cannot apply it",
-        "auth.client.clientPassword is set, but this chart cannot apply it",
-        "auth.client.enabled is set, but this chart cannot apply it",
         "auth.quorum.enabled is set, but this chart cannot apply it",
         "configuration is set, but this chart cannot apply it",
         "customReadinessProbe.exec.command is set, but this chart cannot apply it",
         "persistence.existingClaim is set, but this chart cannot apply it",
         "tls.client.enabled is set, but this chart cannot apply it",
         "tls.quorum.enabled is set, but this chart cannot apply it",
+        "auth.client.enabled is true, but auth.client.serverUsers is empty",
         "image.repository is bitnamilegacy/zookeeper, which is not a zk-bootstrap image",
         "extraEnv (set by extraEnvVars) has ZOO_ENABLE_AUTH, a variable of the previous image that the server would ignore",
       ]
