@@ -205,8 +205,7 @@ superseded:
 healthChecks: [customLivenessProbe, customReadinessProbe, customStartupProbe]
 
 switches:
-  auth.enabled:
-    [auth.clientPassword, auth.serverUsers, auth.serverPasswords, auth.existingSecret]
+  auth.enabled: [auth.clientPassword, auth.serverUsers, auth.serverPasswords, auth.existingSecret]
   auth.client.enabled: [auth.client]
   auth.quorum.enabled:
     - auth.quorum.learnerUser
