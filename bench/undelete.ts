@@ -1,4 +1,5 @@
-// Measures the rate of `zk-backup undelete` against a pipelined client that creates the same znodes.
+// Measures the rate of `zk-backup undelete` against a pipelined client that creates the same znodes, and advances
+// their sequence counters equally.
 import type zookeeper from 'node-zookeeper-client';
 import { reply } from '../src/zookeeper/client.ts';
 import { create, withSession } from '../test/support/client/clients.ts';
@@ -13,6 +14,8 @@ import { writeSection } from './readme.ts';
 const rounds = Number(process.env.ROUNDS ?? 5);
 const warmUpRounds = 3;
 const size = 10_000;
+/** Each parent's counter is this far beyond its children. */
+const incrementsPerParent = 100;
 const maxInFlight = 1000;
 const data = Buffer.alloc(100, 'x');
 
@@ -34,6 +37,17 @@ async function createPipelined(client: zookeeper.Client, paths: readonly string[
   await Promise.all(Array.from({ length: maxInFlight }, sendRemaining));
 }
 
+/** Sends one multi per parent, all at the same time. */
+async function advanceCounters(client: zookeeper.Client, paths: readonly string[]): Promise<void> {
+  const advance = (parent: string): Promise<unknown> => {
+    const transaction = client.transaction();
+    for (let count = 0; count < incrementsPerParent; count += 1)
+      transaction.create(`${parent}/increment`).remove(`${parent}/increment`, -1);
+    return reply<unknown>((callback) => transaction.commit(callback));
+  };
+  await Promise.all(paths.filter((path) => /\/group-\d+$/.test(path)).map(advance));
+}
+
 async function zkBackup(pod: Pod, ...args: readonly string[]): Promise<string> {
   const { status, stdout, stderr } = await run('zk-backup', args, pod.environment());
   if (status !== 0) throw new Error(stderr);
@@ -51,7 +65,10 @@ async function runRound(pod: Pod, top: string): Promise<{ client: number; undele
   const paths = buildPaths(top);
   const remove = () => withSession(pod.address, (session) => deleteAll(session, paths));
   const client = await perSecond(() =>
-    withSession(pod.address, (session) => createPipelined(session, paths)),
+    withSession(pod.address, async (session) => {
+      await createPipelined(session, paths);
+      await advanceCounters(session, paths);
+    }),
   );
   await remove();
   await create(pod.address, `${top}-deleted`);

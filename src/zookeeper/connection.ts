@@ -33,6 +33,13 @@ export class RequestError extends Error {
   }
 }
 
+/** True if the server answered the request with an error about a znode, and the session continues. */
+export function isZnodeError(error: unknown): error is RequestError {
+  return error instanceof RequestError && znodeErrors.includes(error.code);
+}
+
+const znodeErrors = ['NoNode', 'NoAuth', 'BadVersion', 'QuotaExceeded'];
+
 /** Requests can be pipelined, because the server replies in order. Every failure is a `RequestError`. */
 export class Connection implements AsyncDisposable {
   readonly #socket: Socket;
@@ -41,6 +48,7 @@ export class Connection implements AsyncDisposable {
   #received: Buffer = Buffer.alloc(0);
   #failure: RequestError | undefined;
   #xid = 0;
+  #lastZxid = 0n;
 
   /** @param timeoutMs a request that takes longer closes the connection */
   static async open(server: SessionServer, credentials: Credentials, timeoutMs: number): Promise<Connection> {
@@ -67,9 +75,15 @@ export class Connection implements AsyncDisposable {
     socket.on('close', () => this.#fail(new RequestError('ConnectionLoss')));
   }
 
+  /** The zxid in the last reply. After a write, it is the zxid of that write. */
+  get lastZxid(): bigint {
+    return this.#lastZxid;
+  }
+
   async request(type: number, fields: readonly PacketField[], xid = ++this.#xid): Promise<Response> {
     const body = new FieldReader(await this.#exchange([{ int: xid }, { int: type }, ...fields]));
     const [_xid, zxid, code] = [body.int(), body.long(), body.int()];
+    this.#lastZxid = zxid;
     if (code !== 0) throw new RequestError(codeName(code));
     return { zxid, body };
   }

@@ -1,9 +1,18 @@
-// Encodes the requests that read a znode and that change znodes in one transaction (a multi).
-import { type Connection, codeName, RequestError } from './connection.ts';
-import { aclFields, type PacketField } from './jute.ts';
+// Encodes the requests that read and change znodes, singly or in one transaction (a multi).
+import { type Connection, codeName, isZnodeError } from './connection.ts';
+import { aclFields, encodedSize, type FieldReader, type PacketField } from './jute.ts';
 import type { Znode } from './znode.ts';
 
-const opCodes = { error: -1, create: 1, delete: 2, getData: 4, check: 13, multi: 14 } as const;
+const opCodes = {
+  error: -1,
+  create: 1,
+  delete: 2,
+  exists: 3,
+  getData: 4,
+  setData: 5,
+  check: 13,
+  multi: 14,
+} as const;
 const createRequests = {
   persistent: { type: opCodes.create, flags: 0 },
   ephemeral: { type: opCodes.create, flags: 1 },
@@ -11,32 +20,98 @@ const createRequests = {
   ttl: { type: 21, flags: 5 },
 } as const;
 const anyVersion = -1;
+/** The request ID and the operation code. */
+const requestHeaderBytes = 8;
+export const emptyMultiBytes = requestHeaderBytes + encodedSize(multiHeader(opCodes.error, true));
 
-export interface LiveZnode extends Pick<Znode, 'data' | 'czxid' | 'sequenceCounter'> {
+export interface ZnodeStat extends Pick<Znode, 'czxid' | 'sequenceCounter'> {
+  readonly ctimeMs: number;
   /** The number of times that the data has been set. */
   readonly version: number;
+  readonly dataLength: number;
+}
+
+type Unavailable = 'missing' | 'unreadable';
+
+/** @throws {RequestError} if the session fails */
+export async function readStat(connection: Connection, path: string): Promise<ZnodeStat | Unavailable> {
+  const body = await read(connection, opCodes.exists, path);
+  if (typeof body === 'string') return body;
+  const [czxid, _mzxid, ctime, _mtime] = [body.long(), body.long(), body.long(), body.long()];
+  const [version, cversion] = [body.int(), body.int()];
+  body.skip(12); // aversion and ephemeralOwner
+  const [dataLength, children] = [body.int(), body.int()];
+  // The sequence counter is the number of creates. The server reports cversion = creates + deletes, and children =
+  // creates - deletes, so creates = (cversion + children) / 2. `>>> 1` also halves correctly if cversion has overflowed.
+  return { czxid, ctimeMs: Number(ctime), version, dataLength, sequenceCounter: (cversion + children) >>> 1 };
 }
 
 /** @throws {RequestError} if the session fails */
-export async function readZnode(
+export async function readData(connection: Connection, path: string): Promise<Buffer | Unavailable> {
+  const body = await read(connection, opCodes.getData, path);
+  return typeof body === 'string' ? body : (body.buffer() ?? Buffer.of());
+}
+
+/**
+ * Sends a request of the given size that changes nothing. The server ignores the bytes after a request's last field.
+ * @throws {RequestError} if the session fails, as it does if the size exceeds jute.maxbuffer
+ */
+export async function sendPaddedRead(connection: Connection, bytes: number): Promise<void> {
+  const unpaddedBytes = requestHeaderBytes + encodedSize(readFields('/', [{ buffer: null }]));
+  await read(connection, opCodes.exists, '/', [{ buffer: new Uint8Array(bytes - unpaddedBytes) }]);
+}
+
+async function read(
+  connection: Connection,
+  type: number,
+  path: string,
+  padding: readonly PacketField[] = [],
+): Promise<FieldReader | Unavailable> {
+  try {
+    return (await connection.request(type, readFields(path, padding))).body;
+  } catch (error) {
+    if (!isZnodeError(error)) throw error;
+    return error.code === 'NoNode' ? 'missing' : 'unreadable';
+  }
+}
+
+function readFields(path: string, padding: readonly PacketField[]): readonly PacketField[] {
+  return [{ text: path }, { boolean: false }, ...padding];
+}
+
+/**
+ * Returns the error code if the server rejects the change.
+ * @throws {RequestError} if the session fails
+ */
+export async function setData(
   connection: Connection,
   path: string,
-): Promise<LiveZnode | 'missing' | 'unreadable'> {
+  data: Uint8Array | null,
+  version: number,
+): Promise<string | undefined> {
   try {
-    const { body } = await connection.request(opCodes.getData, [{ text: path }, { boolean: false }]);
-    const [data, czxid] = [body.buffer(), body.long()];
-    body.skip(24); // mzxid, ctime and mtime
-    const [version, cversion] = [body.int(), body.int()];
-    body.skip(16); // aversion, ephemeralOwner and dataLength
-    const children = body.int();
-    // The sequence counter is the number of creates. The server reports cversion = creates + deletes, and children =
-    // creates - deletes, so creates = (cversion + children) / 2. `>>> 1` also halves correctly if cversion has overflowed.
-    return { data, czxid, version, sequenceCounter: (cversion + children) >>> 1 };
+    await connection.request(opCodes.setData, setDataFields(path, data, version));
+    return undefined;
   } catch (error) {
-    if (error instanceof RequestError && error.code === 'NoNode') return 'missing';
-    if (error instanceof RequestError && error.code === 'NoAuth') return 'unreadable';
+    if (isZnodeError(error)) return error.code;
     throw error;
   }
+}
+
+function setDataFields(path: string, data: Uint8Array | null, version: number): readonly PacketField[] {
+  return [{ text: path }, { buffer: data }, { int: version }];
+}
+
+/** Returns the sizes, without data, of a multi that creates only this znode and of a single setData request. */
+export function measureRequests({
+  path,
+  acl,
+  mode,
+}: Pick<Znode, 'path' | 'acl' | 'mode'>): Readonly<Record<'create' | 'setData', number>> {
+  return {
+    create: emptyMultiBytes + encodedSize(createOperation({ path, data: null, acl, mode }).fields),
+    setData: requestHeaderBytes + encodedSize(setDataFields(path, null, anyVersion)),
+  };
 }
 
 /** One part of a multi. */
@@ -58,6 +133,10 @@ export function createOperation({
 
 export function deleteOperation(path: string): MultiOperation {
   return operation(opCodes.delete, path, [{ int: anyVersion }]);
+}
+
+export function setDataOperation(path: string, data: Uint8Array | null, version: number): MultiOperation {
+  return { path, fields: [...multiHeader(opCodes.setData, false), ...setDataFields(path, data, version)] };
 }
 
 /** Fails the multi unless the znode exists and has this data version. */
@@ -86,11 +165,12 @@ export interface MultiFailure {
 export async function runMulti(
   connection: Connection,
   operations: readonly MultiOperation[],
+  xid?: number,
 ): Promise<MultiFailure | undefined> {
   const request: PacketField[] = [];
   for (const { fields } of operations) request.push(...fields);
   request.push(...multiHeader(opCodes.error, true));
-  const { body } = await connection.request(opCodes.multi, request);
+  const { body } = await connection.request(opCodes.multi, request, xid);
   // In a failed multi, every result is an error. The operations before the rejected one have the code 0.
   for (const operation of operations) {
     if (body.int() !== opCodes.error) return undefined;

@@ -29,6 +29,11 @@ export const safetyModules: Readonly<Record<string, SafetyModule>> = {
     tests: ['test/unit/tools/backup/{retention,select}.test.ts'],
   },
 
+  undelete: {
+    sources: ['src/tools/backup/undelete/{origin,plan}.ts'],
+    tests: ['test/unit/tools/backup/undelete/{origin,plan}.test.ts'],
+  },
+
   replicas: {
     sources: ['src/health/ensemble/{compare-replicas,replicas}.ts'],
     tests: ['test/unit/health/ensemble/*replicas.test.ts'],

@@ -265,10 +265,11 @@ describe('on an ensemble with dynamic membership', () => {
     },
   );
 
-  it('advances a sequence counter past the restored children, or refuses', async () => {
+  it('restores a sequence counter that is beyond the last child, or refuses', async () => {
     const consumed = Array.from({ length: 2000 }, () => [znode('/queue/x'), deleteOperation('/queue/x')]);
     await write(pod, [znode('/queue'), znode('/queue/at-1772375820'), ...consumed.flat()]);
     const item = await createSequential(pod, '/queue/item-');
+    await write(pod, consumed.slice(0, 10).flat());
     const flags = [...(await deleteSubtree(pod, '/queue')), '--apply'];
     const refused = await undelete(pod, [...flags, '--max-counter-increments=1000']);
     expect(outcomeOf(refused)).toEqual([78, 'undelete-counter-too-far']);
@@ -276,8 +277,16 @@ describe('on an ensemble with dynamic membership', () => {
     expect(outcomeOf(await undelete(pod, flags))).toEqual([0]);
     expect(JSON.parse((await undelete(pod, flags)).stdout)).toMatchObject({ counterIncrements: 0 });
     expect(item).toBe('/queue/item-0000002001');
-    expect(await createSequential(pod, '/queue/item-')).toBe('/queue/item-0000002002');
+    expect(await createSequential(pod, '/queue/item-')).toBe('/queue/item-0000002012');
     expect(await children(pod.address, '/queue')).toHaveLength(3);
+  });
+
+  it('restores a value that fills a setData request', async () => {
+    await write(pod, [znode('/full')]);
+    const data = Buffer.alloc(0xfffff - 20 - '/full'.length, 'x');
+    await asOwner(pod, (client) => reply((callback) => client.setData('/full', data, callback)));
+    expect(outcomeOf(await undelete(pod, [...(await deleteSubtree(pod, '/full')), '--apply']))).toEqual([0]);
+    expect(await read(pod.address, '/full')).toHaveLength(data.length);
   });
 
   it('restores beneath an ACL that forbids creating children only as the superuser', async () => {
@@ -362,7 +371,9 @@ it('authenticates with SASL, and with a certificate over TLS', async () => {
     const flags = [...(await findIncident(pod, '/sasl')), '--apply'];
     const wrongPassword = await undelete(pod, [...flags, '--sasl-user=app'], { ZK_SASL_USERS: 'app:wrong' });
     expect(outcomeOf(wrongPassword)).toEqual([78, 'undelete-not-authorized']);
-    expect(outcomeOf(await undelete(pod, [...flags, ...credentialFlags], users))).toEqual([0]);
+    // A standalone server does not publish its ensemble ID to --host.
+    const expected = credentialFlags === overTls ? [0, 'undelete-ensemble-unknown'] : [0];
+    expect(outcomeOf(await undelete(pod, [...flags, ...credentialFlags], users))).toEqual(expected);
     expect(await contentsOf(pod, '/sasl')).toEqual(original);
   }
 });
@@ -383,5 +394,8 @@ it.each(releaseMatrix('3.4'))(
     writeFileSync(file, 'owner:secret\n');
     expect(outcomeOf(await undelete(pod, [...flags, `--digest-file=${file}`]))).toEqual([0]);
     expect(await contentsOf(pod, '/app')).toEqual(original);
+    // The rerun recognizes the restored znodes by the request ID in the log.
+    await settle(pod);
+    expect(JSON.parse((await undelete(pod, flags)).stdout)).toMatchObject({ restored: [], recreated: [] });
   },
 );

@@ -11,7 +11,7 @@ import { execa } from 'execa';
 const layers = `
 index
 
-tools/backup
+tools/backup undelete/columns undelete/plan
 tools/local
 tools/member  plan
 tools/metrics prometheus

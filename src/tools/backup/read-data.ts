@@ -10,29 +10,45 @@ import { logScanner, type VisitTransaction } from '../../zookeeper/data/log.ts';
 import { describeFault } from '../../zookeeper/data/state.ts';
 import type { Transaction } from '../../zookeeper/data/transaction.ts';
 import { counterOf, zxidText } from '../../zookeeper/data/zxid.ts';
+import { tap } from './archive/byte-stream.ts';
+import type { Origin } from './archive/description.ts';
 import { scratchDirectory } from './archive/extract.ts';
 import { readBackup } from './archive/read.ts';
-import { openSource } from './archive/source.ts';
+import { openSource, type Source } from './archive/source.ts';
 import { formatDirs, resolveSourceDirs } from './directories.ts';
 import { listingIncomplete, noLogs, rejection, unreadable } from './problems.ts';
 
 type NeededFiles = 'logs' | 'snapshots and logs';
-/** @param subject names the backup or the directories in messages */
-type ReadFiles<Result> = (subject: string, data: DataSet) => Promise<Result>;
+/**
+ * @param subject names the backup or the directories in messages
+ * @param origin undefined for the local volume
+ */
+type ReadFiles<Result> = (subject: string, data: DataSet, origin?: Origin) => Promise<Result>;
 
-/** Calls `read` with the files of the backup at `location` or, without a location, of the local volume. */
+/**
+ * Calls `read` with the files of the backup at `location` or, without a location, of the local volume.
+ * @param beforeEachChunk is called while a backup is extracted, and can throw to stop that
+ */
 export async function withDataFiles<Result>(
   location: string | undefined,
   settings: Settings,
   needed: NeededFiles,
   read: ReadFiles<Result>,
+  beforeEachChunk = (): void => {},
 ): Promise<Result> {
   if (location === undefined) return withVolumeFiles(resolveSourceDirs(settings), needed, read);
   // A backup is extracted first, because an archive can hold its files in any order and its checksums come last.
   using scratch = scratchDirectory();
   const extractTo = needed === 'logs' ? { log: scratch.path } : { log: scratch.path, snapshot: scratch.path };
-  const { path, data } = await readBackup(await openSource(location), extractTo);
-  return await read(path, data);
+  const source = await openSource(location);
+  const entries = tapEntries(source.entries, beforeEachChunk);
+  const { path, data, origin } = await readBackup({ ...source, entries }, extractTo);
+  return await read(path, data, origin);
+}
+
+async function* tapEntries(entries: Source['entries'], observe: () => void): Source['entries'] {
+  for await (const entry of entries)
+    yield { ...entry, content: entry.content && tap(entry.content, observe) };
 }
 
 async function withVolumeFiles<Result>(

@@ -13,6 +13,9 @@ export interface ZxidRange {
   readonly last: bigint;
 }
 
+/** Ends a range that includes every later transaction. */
+export const highestZxid = 2n ** 63n - 1n;
+
 export function epochOf(zxid: bigint): number {
   return Number(zxid >> 32n);
 }

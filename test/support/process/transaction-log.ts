@@ -7,7 +7,7 @@ export interface Reconfiguration {
   readonly members: string;
 }
 
-interface Body {
+export interface Body {
   readonly type: number;
   readonly fields: readonly Buffer[];
 }
@@ -17,6 +17,7 @@ export interface LogRecord extends Body {
   /** The default is 1000 plus the counter of the zxid. */
   readonly timeMs?: number;
   readonly session?: bigint;
+  readonly cxid?: number;
   readonly treeDigest?: bigint;
 }
 
@@ -29,9 +30,9 @@ export const operations = {
     fields: [int(paths.length), ...paths.map(text)],
   }),
   error: (): Body => ({ type: -1, fields: [int(-101)] }),
-  create: (path: string, data = ''): Body => ({
+  create: (path: string, data = '', parentCounter = 0): Body => ({
     type: 1,
-    fields: [text(path), text(data), ...openAcl, Buffer.alloc(5)],
+    fields: [text(path), text(data), ...openAcl, Buffer.of(0), int(parentCounter)],
   }),
   createEphemeral: (path: string): Body => ({
     type: 1,
@@ -63,12 +64,20 @@ export function logOf(...transactions: readonly (bigint | Reconfiguration | LogR
   return Buffer.concat([Buffer.from('ZKLG'), int(2), long(0n), ...records.map(encodeRecord)]);
 }
 
-function encodeRecord({ zxid, type, fields, timeMs, session = 0xabcn, treeDigest }: LogRecord): Buffer {
+function encodeRecord({
+  zxid,
+  type,
+  fields,
+  timeMs,
+  session = 0xabcn,
+  cxid = 0,
+  treeDigest,
+}: LogRecord): Buffer {
   const time = timeMs === undefined ? 1000n + (zxid & 0xffff_ffffn) : BigInt(timeMs);
   const digest = treeDigest === undefined ? [] : [int(2), long(treeDigest)];
   const transaction = Buffer.concat([
     long(session),
-    int(0),
+    int(cxid),
     long(zxid),
     long(time),
     int(type),

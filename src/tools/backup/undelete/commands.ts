@@ -1,82 +1,171 @@
 // Implements `zk-backup deletes`, which finds an accidental delete, and `zk-backup undelete`, which undoes it.
+import { ignoreErrors } from '../../../base/files.ts';
 import { logInfo, logProblems } from '../../../base/log.ts';
 import { exitCodes, OperationalError, type Problem } from '../../../base/problem.ts';
 import { writeStdout } from '../../../base/streams.ts';
 import type { Invocation } from '../../../settings/cli/dispatch.ts';
 import { parseOptionValues } from '../../../settings/cli/option-values.ts';
+import { addressText } from '../../../zookeeper/address.ts';
+import { listDataFiles } from '../../../zookeeper/data/files.ts';
 import { loadSettings } from '../cli.ts';
+import { resolveSourceDirs } from '../directories.ts';
 import { backupSpec, overlapsPeriod } from '../options.ts';
 import { withDataFiles } from '../read-data.ts';
-import { findServer, readCredentials } from './connect.ts';
-import { findIncidents } from './incidents.ts';
+import { UndeleteTransactions } from './authorship.ts';
+import type { Row } from './columns.ts';
+import { findServer, findServerOrigin, readCredentials, readLocalOrigin } from './connect.ts';
+import { findIncidents, groupIncidents, type IncidentGroup } from './incidents.ts';
+import { keepHeapSmall, MemoryGuard } from './memory.ts';
 import { deletesSpec, undeleteSpec } from './options.ts';
+import { checkOrigin, sameEnsemble } from './origin.ts';
+import { isIncomplete } from './plan.ts';
 import {
   commitUnconfirmed,
+  countersLowered,
   deletedRepeatedly,
   namesReused,
+  samplePaths,
   selectionMissing,
   znodesWithheld,
 } from './problems.ts';
 import { type Reconstruction, reconstruct } from './reconstruct.ts';
-import { formatIncidents, formatOutcome, formatUndeleteCommand } from './report.ts';
+import { formatIncidents, formatIncidentsAsJson, formatOutcome, formatUndeleteCommand } from './report.ts';
 import { type Outcome, runUndelete } from './run.ts';
+import { Values } from './values.ts';
 
 const { name } = backupSpec;
+const outputBytesPerIncident = 1500;
+const outputChunkLength = 64 * 1024;
 
-export async function listDeletes({ options, flags, args: [file] }: Invocation): Promise<void> {
-  const settings = loadSettings(flags);
-  const { path = '/', since, until, json } = parseOptionValues(deletesSpec.options, options);
-  const { incidents, warnings } = await withDataFiles(file, settings, 'logs', (subject, { logs }) =>
-    findIncidents(subject, logs, path),
-  );
-  const listed = incidents.filter(({ firstMs, lastMs }) => overlapsPeriod(firstMs, lastMs, { since, until }));
-  writeStdout(formatIncidents(listed, { json }));
-  logProblems(name, warnings);
-  const last = listed.at(-1);
-  if (!last) logInfo(name, 'no matching deletes were found');
-  else if (!json)
-    logInfo(name, `to preview an undelete of the last incident, run: ${formatUndeleteCommand(last, file)}`);
+export interface Context {
+  readonly memory: MemoryGuard;
+  print(text: string): void;
+  warn(problems: readonly Problem[]): void;
 }
 
-export async function undelete(invocation: Invocation): Promise<number> {
-  const settings = loadSettings(invocation.flags);
-  const options = parseOptionValues(undeleteSpec.options, invocation.options);
-  const { incident, path } = options;
-  if (incident === undefined || path === undefined)
+function systemContext(): Context {
+  keepHeapSmall();
+  return { memory: new MemoryGuard(), print: writeStdout, warn: (problems) => logProblems(name, problems) };
+}
+
+export async function listDeletes(
+  { options, flags, args }: Invocation,
+  { memory, print, warn }: Context = systemContext(),
+): Promise<void> {
+  const settings = loadSettings(flags);
+  const { path = '/', since, until, json } = parseOptionValues(deletesSpec.options, options);
+  const isInPeriod = (firstMs: number, lastMs: number): boolean =>
+    overlapsPeriod(firstMs, lastMs, { since, until });
+  const { incidents, warnings } = await withDataFiles(
+    args[0],
+    settings,
+    'logs',
+    (subject, { logs }) => findIncidents(subject, logs, { subtree: path, isInPeriod }, memory.poll),
+    memory.poll,
+  );
+  memory.reserve(incidents.length * outputBytesPerIncident);
+  const groups = groupIncidents(incidents);
+  print(json ? formatIncidentsAsJson(groups) : formatIncidents(groups));
+  warn(warnings);
+  const last = groups.at(-1);
+  if (!last) logInfo(name, 'no matching deletes were found');
+  else if (!json) {
+    const settingFlags = [...flags].flatMap(([flag, values]) => values.map((value) => `--${flag}=${value}`));
+    suggestUndelete(last, [...settingFlags, ...args]);
+  }
+}
+
+function suggestUndelete(group: IncidentGroup, sourceArgs: readonly string[]): void {
+  const count = group.ranges.length;
+  const incidents = count === 1 ? 'incident' : `${count} incidents (remove any that was intended)`;
+  logInfo(
+    name,
+    `to preview an undelete of the last ${incidents}, run: ${formatUndeleteCommand(group, sourceArgs)}`,
+  );
+}
+
+export async function undelete(
+  { options: raw, flags, args: [file] }: Invocation,
+  { memory, print, warn }: Context = systemContext(),
+): Promise<number> {
+  const settings = loadSettings(flags);
+  const options = parseOptionValues(undeleteSpec.options, raw);
+  const { incident: ranges, path } = options;
+  if (ranges === undefined || path === undefined)
     throw new OperationalError(exitCodes.usage, selectionMissing());
   const credentials = readCredentials(options, settings);
+  using values = new Values();
+  const undeletes = new UndeleteTransactions();
   // The files are read before the session opens, because reading them can take longer than its timeout.
-  const [subject, reconstruction] = await withDataFiles(
-    invocation.args[0],
+  const { subject, origin, reconstruction } = await withDataFiles(
+    file,
     settings,
     'snapshots and logs',
-    async (source, data) => [source, reconstruct(source, data, { ...incident, path })] as const,
+    async (subject, data, origin) => {
+      const reconstruction = reconstruct(subject, data, { ranges, path }, { values, memory });
+      undeletes.addLogs(data.logs, reconstruction.firstDeleteZxid);
+      return { subject, origin, reconstruction };
+    },
+    memory.poll,
   );
   const server = await findServer(options, settings);
-  const outcome = await runUndelete(reconstruction, server, credentials, options);
-  const { writes, withheld, reusedNames } = outcome.plan;
-  writeStdout(formatOutcome(reconstruction, outcome, options));
-  logProblems(name, findWarnings(subject, reconstruction, outcome));
-  if (!options.apply && writes.length > 0)
+  const isOwnVolume = file === undefined && options.host === undefined;
+  const { isForeign, warnings } = isOwnVolume
+    ? sameEnsemble
+    : checkOrigin(
+        { name: subject, origin: origin ?? readLocalOrigin(settings) },
+        { name: addressText(server), origin: await findServerOrigin(server, options, settings) },
+        options['from-ensemble'],
+      );
+  warn(warnings);
+  // A backup does not contain the undeletes that ran after it.
+  if (file !== undefined) {
+    const logs = ignoreErrors(() => listDataFiles(resolveSourceDirs(settings).dataLogDir, 'log')) ?? [];
+    undeletes.addLogs(logs, isForeign ? 0n : reconstruction.firstDeleteZxid);
+  }
+  const outcome = await runUndelete({
+    reconstruction,
+    server,
+    credentials,
+    options,
+    undeletes,
+    memory,
+    isForeign,
+  });
+  printInChunks(formatOutcome(reconstruction, outcome, options), print);
+  warn(findWarnings(subject, reconstruction, outcome));
+  if (!options.apply && outcome.restored.size + outcome.increments > 0)
     logInfo(
       name,
       'this is a preview; stop any client that creates sequential znodes in this subtree, then add --apply',
     );
-  const isIncomplete = withheld.length + reusedNames.length > 0;
-  return options.apply && isIncomplete ? exitCodes.different : exitCodes.done;
+  return options.apply && isIncomplete(outcome.plan) ? exitCodes.different : exitCodes.done;
+}
+
+function printInChunks(pieces: Iterable<string>, print: Context['print']): void {
+  let text = '';
+  for (const piece of pieces) {
+    text += piece;
+    if (text.length < outputChunkLength) continue;
+    print(text);
+    text = '';
+  }
+  print(text);
 }
 
 function findWarnings(
   subject: string,
-  { firstOfRepeatedDeletes }: Reconstruction,
+  { paths, repeated, firstRepeatedZxid }: Reconstruction,
   { plan, isCommitConfirmed }: Outcome,
 ): readonly Problem[] {
+  const sample = (rows: Iterable<Row>): readonly string[] => samplePaths(paths, rows);
+  const { withheld, countersWithheld, reusedNames } = plan;
   const warnings: Problem[] = [];
-  const [firstZxid] = firstOfRepeatedDeletes.values();
   if (!isCommitConfirmed) warnings.push(commitUnconfirmed(subject));
-  if (firstZxid !== undefined)
-    warnings.push(deletedRepeatedly([...firstOfRepeatedDeletes.keys()], firstZxid));
-  if (plan.withheld.length > 0) warnings.push(znodesWithheld(plan.withheld.length));
-  if (plan.reusedNames.length > 0) warnings.push(namesReused(plan.reusedNames));
+  if (firstRepeatedZxid !== undefined) warnings.push(deletedRepeatedly(sample(repeated), firstRepeatedZxid));
+  if (withheld.size + countersWithheld.size > 0)
+    warnings.push(znodesWithheld(withheld.size, sample(countersWithheld)));
+  if (reusedNames.size > 0) warnings.push(namesReused(sample(reusedNames), reusedNames.size));
+  if (plan.countersLowered.size > 0) warnings.push(countersLowered(sample(plan.countersLowered)));
   return warnings;
 }

@@ -1,6 +1,7 @@
-// Finds the server that an undelete writes to, and the credentials for it.
+// Finds the server that an undelete writes to, its ensemble, and the credentials for it.
 
 import { existsSync, readFileSync } from 'node:fs';
+import { ignoreErrors } from '../../../base/files.ts';
 import { type Login, userList } from '../../../base/parsers.ts';
 import { exitCodes, OperationalError } from '../../../base/problem.ts';
 import { evaluateReply } from '../../../health/check.ts';
@@ -9,18 +10,24 @@ import { queryTarget } from '../../../health/query.ts';
 import { readTargets } from '../../../health/targets.ts';
 import { passwordPath } from '../../../server/runtime-files.ts';
 import type { Settings } from '../../../settings/resolve.ts';
+import { historyPath } from '../../../volume/volume.ts';
 import type { SessionServer } from '../../../zookeeper/client.ts';
 import type { Credentials } from '../../../zookeeper/connection.ts';
+import { sendCommand } from '../../../zookeeper/four-letter.ts';
+import { parsePublishedState } from '../../../zookeeper/startup-state.ts';
+import { parseOrigin } from '../archive/description.ts';
+import { resolveDataDirs } from '../directories.ts';
 import { invalidFlag } from '../options.ts';
 import { attemptRead } from '../problems.ts';
 import type { UndeleteOptions } from './options.ts';
+import { type EnsembleOrigin, unknownOrigin } from './origin.ts';
 import { credentialsInvalid, serverUnavailable } from './problems.ts';
 
 const standardInput = 0;
 
 /**
- * Finds the server in --host, or else the local server, and checks that it is ready. It reuses the code of the health
- * probe, zk-ok, so that both commands choose the same address, port and TLS files.
+ * Finds the server in --host, or else the local server, and checks that it is ready. It reuses zk-ok's code,
+ * so that both commands choose the same address, port and TLS files.
  * @throws {OperationalError} unless the server is serving
  */
 export async function findServer(
@@ -40,6 +47,25 @@ export async function findServer(
   const { reason, text } = evaluateReply({ host, port, level: 'ready', allowReadOnly: false }, reply);
   if (reason !== 'ok') throw new OperationalError(exitCodes.unavailable, serverUnavailable(text));
   return { host, port, tls };
+}
+
+/** A standalone server publishes no identity, so its origin is known only in its own container. */
+export async function findServerOrigin(
+  server: SessionServer,
+  options: UndeleteOptions,
+  settings: Settings,
+): Promise<EnsembleOrigin> {
+  const reply = await sendCommand({ ...server, word: 'envi', timeoutMs: options.timeout });
+  const identity = reply.kind === 'answer' ? parsePublishedState(reply.text)?.identity : undefined;
+  if (!identity) return options.host === undefined ? readLocalOrigin(settings) : unknownOrigin;
+  const { id, ancestors, restoredFrom = [] } = identity;
+  return { ensemble: id, volume: undefined, ancestors: [...ancestors, ...restoredFrom] };
+}
+
+export function readLocalOrigin(settings: Settings): EnsembleOrigin {
+  return parseOrigin(
+    ignoreErrors(() => readFileSync(historyPath(resolveDataDirs(settings).dataDir), 'utf8')),
+  );
 }
 
 export function readCredentials(options: UndeleteOptions, settings: Settings): Credentials {

@@ -1,115 +1,185 @@
-// Finds deletes in the transaction logs. An incident is a series of deletes that one session made in one top-level
-// subtree without a long pause, such as the transactions of one `deleteall`.
+// Groups the deletes in the transaction logs into incidents. An incident is a series of deletes that one session made in
+// one top-level subtree without a long pause, such as the transactions of one `deleteall`.
 import type { Problem } from '../../../base/problem.ts';
-import { type DataFile, logsFrom, scanFile } from '../../../zookeeper/data/files.ts';
-import { logScanner, type VisitTransaction } from '../../../zookeeper/data/log.ts';
+import type { DataFile } from '../../../zookeeper/data/files.ts';
 import type { Transaction } from '../../../zookeeper/data/transaction.ts';
-import { maxZxid, type ZxidRange, zxidText } from '../../../zookeeper/data/zxid.ts';
-import { commonAncestor, isInSubtree } from '../../../zookeeper/znode.ts';
+import { compareZxids, type ZxidRange, zxidText } from '../../../zookeeper/data/zxid.ts';
+import { commonAncestor, isInSubtree, parentOf } from '../../../zookeeper/znode.ts';
 import { visitLogs } from '../read-data.ts';
 
 /**
- * The deletes to undo: those in the range and in the subtree, by the session that made the range's first transaction.
+ * The deletes to undo: those in the subtree and in a range, by the session that made the range's first transaction.
  * Zxids are the same on every server and in every backup, so a selection from one source also works with another.
  */
-export interface Selection extends ZxidRange {
+export interface Selection {
+  readonly ranges: readonly ZxidRange[];
   readonly path: string;
 }
 
-export interface Incident extends Selection {
+export interface Incident extends ZxidRange {
+  /** The common ancestor of the deleted znodes. */
+  readonly path: string;
   readonly session: bigint;
   readonly firstMs: number;
   readonly lastMs: number;
   readonly deletes: number;
+  /** True if the session went on to write in the same top-level subtree, as an application does in normal operation. */
+  readonly isRoutine: boolean;
+}
+
+/** Incidents that look like parts of one accident, oldest first. */
+export interface IncidentGroup extends Selection {
+  readonly ranges: readonly Incident[];
 }
 
 /** Long enough for a recursive delete to continue after an election. */
 const maxPauseMs = 10_000;
+/** Long enough for an operator to repeat a recursive delete that failed. */
+const maxAccidentMs = 600_000;
+/** Linux limits a command-line argument, such as --incident, to 128 KiB. */
+const maxGroupSize = 3500;
+/** The number of groups that an incident is compared with, which keeps the grouping linear. */
+const maxCandidates = 100;
 
 /** The znode that an undelete creates and deletes to advance a sequence counter. */
 export const counterZnodeName = 'zk-undelete-counter';
 
-export function formatRange({ first, last }: ZxidRange): string {
-  return `${zxidText(first)}-${zxidText(last)}`;
+export function formatRanges(ranges: readonly ZxidRange[]): string {
+  return ranges.map(({ first, last }) => `${zxidText(first)}-${zxidText(last)}`).join(',');
 }
 
-/** Returns the incidents in a subtree, oldest first, and a warning for each gap in the logs. */
+/** Excludes the automatic deletes of ephemeral, container and TTL znodes, and quota definitions. */
+export function isUndoable(operation: string, path: string): boolean {
+  return (
+    operation === 'delete' && !isInSubtree(path, '/zookeeper/quota') && !path.endsWith(`/${counterZnodeName}`)
+  );
+}
+
+export interface IncidentFilter {
+  readonly subtree: string;
+  readonly isInPeriod: (firstMs: number, lastMs: number) => boolean;
+}
+
+/** Returns the matching incidents, oldest first, and a warning for each gap in the logs. */
 export async function findIncidents(
   subject: string,
   logs: readonly DataFile[],
-  subtree: string,
+  { subtree, isInPeriod }: IncidentFilter,
+  afterEachTransaction: () => void,
 ): Promise<{ readonly incidents: readonly Incident[]; readonly warnings: readonly Problem[] }> {
-  const finished: Incident[] = [];
-  /** The latest incident of each session in each top-level subtree. */
-  const latest = new Map<string, Incident>();
-  const visit = visitDeletesIn(subtree, ({ session, zxid, timeMs }, path) => {
-    const [, topLevelName] = path.split('/', 2);
-    const key = `${session} ${topLevelName}`;
-    const previous = latest.get(key);
-    if (previous && timeMs - previous.lastMs <= maxPauseMs) {
-      const top = commonAncestor(previous.path, path);
-      latest.set(key, { ...previous, path: top, last: zxid, lastMs: timeMs, deletes: previous.deletes + 1 });
-      return;
-    }
-    if (previous) finished.push(previous);
-    latest.set(key, { session, path, first: zxid, last: zxid, firstMs: timeMs, lastMs: timeMs, deletes: 1 });
+  type Series = Omit<Incident, 'isRoutine'>;
+  const keyOf = (session: bigint, path: string): string => `${session} ${topLevelName(path)}`;
+  const finished: Series[] = [];
+  const finish = (series: Series): void => {
+    if (isInPeriod(series.firstMs, series.lastMs)) finished.push(series);
+  };
+  const latest = new Map<string, Series>();
+  const routineKeys = new Set<string>();
+  const visit = visitChanges({
+    onWrite({ session }, path) {
+      const key = keyOf(session, path);
+      if (latest.has(key)) routineKeys.add(key);
+    },
+    onDelete({ session, zxid, timeMs }, path) {
+      if (!isInSubtree(path, subtree)) return;
+      const key = keyOf(session, path);
+      const previous = latest.get(key);
+      if (previous && timeMs - previous.lastMs <= maxPauseMs) {
+        const top = commonAncestor(previous.path, path);
+        latest.set(key, {
+          ...previous,
+          path: top,
+          last: zxid,
+          lastMs: timeMs,
+          deletes: previous.deletes + 1,
+        });
+        return;
+      }
+      if (previous) finish(previous);
+      latest.set(key, {
+        session,
+        path,
+        first: zxid,
+        last: zxid,
+        firstMs: timeMs,
+        lastMs: timeMs,
+        deletes: 1,
+      });
+    },
   });
-  const warnings = await visitLogs(subject, logs, visit);
-  return { incidents: [...finished, ...latest.values()].sort((a, b) => Number(a.first - b.first)), warnings };
+  const warnings = await visitLogs(subject, logs, (transaction) => {
+    visit(transaction);
+    afterEachTransaction();
+  });
+  for (const series of latest.values()) finish(series);
+  const incidents = finished
+    .sort((a, b) => compareZxids(a.first, b.first))
+    .map((series) => ({ ...series, isRoutine: routineKeys.has(keyOf(series.session, series.path)) }));
+  return { incidents, warnings };
 }
 
+type OnChange = (transaction: Transaction, path: string) => void;
+
 /** Returns a visitor that leaves out the deletes of ephemeral znodes. Every lock release is one, and they would fill the list. */
-function visitDeletesIn(
-  subtree: string,
-  onDelete: (transaction: Transaction, path: string) => void,
-): (transaction: Transaction) => void {
+function visitChanges({
+  onWrite,
+  onDelete,
+}: Readonly<Record<'onWrite' | 'onDelete', OnChange>>): (transaction: Transaction) => void {
   const ephemeralPaths = new Set<string>();
   return (transaction) => {
     for (const { name, path, isEphemeral } of transaction.operations) {
       if (path === undefined) continue;
+      if (name.startsWith('create') || name === 'setData') onWrite(transaction, path);
       if (isEphemeral) ephemeralPaths.add(path);
       // Before ZooKeeper 3.6, the log does not name the znodes that vanish with a session, so their paths stay in the
       // set. A later create of another mode shows that the path is no longer ephemeral.
       else if (name.startsWith('create') || name === 'deleteEphemeral') ephemeralPaths.delete(path);
-      else if (isUndoable(name, path, subtree)) {
-        const wasEphemeral = ephemeralPaths.delete(path);
-        if (!wasEphemeral) onDelete(transaction, path);
-      }
+      else if (isUndoable(name, path) && !ephemeralPaths.delete(path)) onDelete(transaction, path);
     }
   };
 }
 
-/** The deletes in a selection. */
-export interface Deletes {
-  /** The zxid of each path's delete. If a path was deleted more than once, this is its last delete. */
-  readonly deleteZxids: ReadonlyMap<string, bigint>;
-  /** The zxid of the first delete of each path that was deleted more than once. */
-  readonly firstOfRepeatedDeletes: ReadonlyMap<string, bigint>;
-  readonly lastDeleteZxid: bigint;
+interface GrowingGroup {
+  readonly newest: Incident;
+  readonly ranges: Incident[];
+  path: string;
 }
 
-export function findDeletes(logs: readonly DataFile[], selection: Selection): Deletes {
-  const deleteZxids = new Map<string, bigint>();
-  const firstOfRepeatedDeletes = new Map<string, bigint>();
-  let selectedSession: bigint | undefined;
-  const visit: VisitTransaction = ({ zxid, session, operations }) => {
-    if (zxid === selection.first) selectedSession = session;
-    if (session !== selectedSession || zxid > selection.last) return;
-    for (const { name, path } of operations) {
-      if (path === undefined || !isUndoable(name, path, selection.path)) continue;
-      const firstZxid = firstOfRepeatedDeletes.get(path) ?? deleteZxids.get(path);
-      if (firstZxid !== undefined) firstOfRepeatedDeletes.set(path, firstZxid);
-      deleteZxids.set(path, zxid);
+/**
+ * Groups the incidents, in the order of each group's newest incident. The time limit applies to that incident, not to
+ * neighbors, so that a periodic cleanup does not chain into an accident.
+ */
+export function groupIncidents(oldestFirst: readonly Incident[]): readonly IncidentGroup[] {
+  const groups: GrowingGroup[] = [];
+  const candidatesByTopLevel = new Map<string, GrowingGroup[]>();
+  for (const incident of oldestFirst.toReversed()) {
+    const topLevel = topLevelName(incident.path);
+    const candidates = candidatesByTopLevel.get(topLevel) ?? [];
+    candidatesByTopLevel.set(topLevel, candidates);
+    const group = incident.isRoutine ? undefined : candidates.find((other) => isRelated(incident, other));
+    if (group) {
+      group.ranges.push(incident);
+      group.path = commonAncestor(group.path, incident.path);
+      continue;
     }
-  };
-  for (const log of logsFrom(logs, selection.first))
-    if (log.zxid <= selection.last) scanFile(log.path, logScanner(selection, visit));
-  const lastDeleteZxid = [...deleteZxids.values()].reduce((a, b) => maxZxid(a, b), 0n);
-  return { deleteZxids, firstOfRepeatedDeletes, lastDeleteZxid };
+    const created = { newest: incident, ranges: [incident], path: incident.path };
+    groups.push(created);
+    if (!incident.isRoutine && candidates.unshift(created) > maxCandidates) candidates.pop();
+  }
+  return groups.reverse().map(({ ranges, path }) => ({ ranges: ranges.reverse(), path }));
 }
 
-/** Excludes the automatic deletes of ephemeral, container and TTL znodes, and quota definitions. */
-function isUndoable(operation: string, path: string, subtree: string): boolean {
-  if (operation !== 'delete' || !isInSubtree(path, subtree)) return false;
-  return !isInSubtree(path, '/zookeeper/quota') && !path.endsWith(`/${counterZnodeName}`);
+function isRelated({ session, path, firstMs, lastMs }: Incident, group: GrowingGroup): boolean {
+  const { newest } = group;
+  if (group.ranges.length === maxGroupSize) return false;
+  if (session === newest.session) return newest.firstMs - lastMs <= maxAccidentMs;
+  const isNearby =
+    isInSubtree(path, group.path) || isInSubtree(group.path, path) || parentOf(path) === parentOf(group.path);
+  // Another session that had been deleting for longer is a queue's consumer, not a part of the accident.
+  return isNearby && newest.firstMs - firstMs <= maxAccidentMs;
+}
+
+function topLevelName(path: string): string {
+  const end = path.indexOf('/', 1);
+  return end < 0 ? path : path.slice(0, end);
 }

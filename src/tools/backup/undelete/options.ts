@@ -1,7 +1,4 @@
 // Defines the command lines and help texts of `zk-backup deletes` and `zk-backup undelete`.
-//
-// An incident is a series of deletes that one session made in one top-level subtree without a long pause, such as one
-// `deleteall`. Its top path is the deepest path that contains all of the deleted znodes.
 import { matching, maxJavaInt, wholeNumber } from '../../../base/parsers.ts';
 import { targetOptions } from '../../../health/options.ts';
 import type { CommandSpec } from '../../../settings/cli/command.ts';
@@ -15,12 +12,20 @@ const pathValue = {
   example: '--path=/app',
 };
 
-const rangeParser = matching<ZxidRange>(
-  'a range of zxids, as zk-backup deletes prints it',
-  /^(0x[0-9a-f]{1,16})(?:-(0x[0-9a-f]{1,16}))?$/i,
-  ([, first = '', last = first]) =>
-    BigInt(first) <= BigInt(last) ? { first: BigInt(first), last: BigInt(last) } : undefined,
+const rangesParser = matching<readonly ZxidRange[]>(
+  'ranges of zxids as zk-backup deletes prints them, separated by commas',
+  /^.+$/s,
+  ([text]) => {
+    const ranges = text.split(',').map(parseRange);
+    return ranges.every((range) => range !== undefined) ? ranges : undefined;
+  },
 );
+
+function parseRange(text: string): ZxidRange | undefined {
+  const [, first, last = first] = /^(0x[0-9a-f]{1,16})(?:-(0x[0-9a-f]{1,16}))?$/i.exec(text) ?? [];
+  if (first === undefined || last === undefined || BigInt(first) > BigInt(last)) return undefined;
+  return { first: BigInt(first), last: BigInt(last) };
+}
 
 export const deletesSpec = {
   name: 'zk-backup deletes',
@@ -47,22 +52,28 @@ export const undeleteSpec = {
     'zk-backup undelete --incident=RANGE --path=PATH [--apply] [flags] [FILE]\n\nRecreates deleted znodes in the serving ensemble, from a backup or, without FILE, from the local volume. It never changes an existing znode, and only previews without --apply.',
   options: {
     incident: {
-      about: 'The incident, from zk-backup deletes',
+      about: 'The incident, from zk-backup deletes; separate several with commas',
       value: 'RANGE',
-      parser: rangeParser,
-      example: '--incident=0x200000009-0x200000013',
+      parser: rangesParser,
     },
-    path: { about: "The incident's top path, or a part of it to restore", ...pathValue },
+    path: { about: 'The path that contains the incidents, or a part of it to restore', ...pathValue },
     apply: { about: 'Create the znodes' },
-    // A client may have created a deleted znode again after the incident.
-    'beneath-recreated': { about: 'Also restore beneath znodes that have been recreated since' },
-    // A recreated parent numbers its sequential children from 0 again. Undelete advances that counter past the restored
-    // children, so that new names do not collide with theirs.
+    'beneath-recreated': {
+      about: 'Also restore the children and sequence counters of znodes that an application has recreated',
+    },
     'max-counter-increments': {
       about: 'Refuse to advance the sequence counters by more than this in total',
       value: 'N',
       parser: wholeNumber(0, maxJavaInt),
       default: '1000000',
+    },
+    'allow-lower-counters': {
+      about:
+        'Stay within that limit by leaving the largest counters lower than before. Sequence numbers are then issued twice, which can corrupt data: ClickHouse acknowledges inserts and discards them',
+    },
+    'from-ensemble': {
+      about: 'Accept data from the unrelated ensemble with this ID',
+      value: 'ID',
     },
     json: { about: 'Print the result as JSON, with every path' },
     ...targetOptions,
@@ -93,7 +104,7 @@ export const undeleteSpec = {
   positionals: ['FILE'],
   ...directorySettings,
   epilogue:
-    'Exit codes: 0 success, 1 some znodes were left out, 64 usage error, 69 server unavailable, 70 internal error, 74 I/O error or corrupt archive, 78 refused, 130 SIGINT, 143 SIGTERM.',
+    'Exit codes: 0 success, 1 some znodes or counters were left out, 64 usage error, 69 server unavailable, 70 internal error, 74 I/O error or corrupt archive, 78 refused, 130 SIGINT, 143 SIGTERM.',
 } satisfies CommandSpec;
 
 export type UndeleteOptions = OptionValues<typeof undeleteSpec.options>;

@@ -1,179 +1,230 @@
-// Compares the deleted znodes with the serving ensemble, and decides which writes restore them. It does no I/O.
-//
-// An "original" is a znode as it was before the delete. A znode is "recreated" if an application has since put its own
-// znode at that path. A parent's sequence counter supplies the number in the name of its next sequential child.
-import type { LiveZnode } from '../../../zookeeper/requests.ts';
-import { parentOf, type Znode } from '../../../zookeeper/znode.ts';
+// Compares the deleted znodes with the serving ensemble, and decides which writes restore them.
+import type { ZnodeMode } from '../../../zookeeper/znode.ts';
+import { type Column, type ReadonlyRowSet, type Row, RowSet, uint32Column } from './columns.ts';
 
-/** An original with its descendants. The whole tree starts at `/`, and holds the deleted znodes and their ancestors. */
-export interface Tree {
-  readonly znode: Znode;
-  /** In the order of their sequence numbers. */
-  readonly children: readonly Tree[];
+/** A znode as it was before its delete. */
+export interface Original {
+  /** The root is its own parent. */
+  readonly parent: Row;
+  /** False for an ancestor that the selected incidents did not delete. */
+  readonly isDeleted: boolean;
+  readonly kind: ZnodeMode['kind'];
+  readonly sequenceCounter: number;
+  /** For a sequential znode, the number in its name plus one; otherwise 0. */
+  readonly minParentCounter: number;
+  /** The size of a request that creates the znode with its data. */
+  readonly createBytes: number;
+  /** The size of the larger request if the znode is created empty, and its data is then set. */
+  readonly twoStepBytes: number;
 }
 
-/** A znode in the serving ensemble. To save memory, it records only whether its data equals the original's. */
-export type SurveyedZnode = (Omit<LiveZnode, 'data'> & { readonly hasOriginalData: boolean }) | 'unreadable';
+/** The deleted znodes and their ancestors. */
+export interface Tree {
+  /** Depth first, starting at the root. */
+  readonly rows: Iterable<Row>;
+  original(row: Row): Original;
+}
 
-/** The znodes of the tree that exist in the serving ensemble, by path. */
-export type Survey = ReadonlyMap<string, SurveyedZnode>;
+/** A znode in the serving ensemble. */
+export interface Existing {
+  /** `original` is the very znode of the tree, not a later one with its path. In doubt, a znode is the application's. */
+  readonly creator: 'original' | 'undelete' | 'application';
+  /** Determined only for the application's znodes. */
+  readonly hasOriginalData: boolean;
+  /** True if it was created without data, and its data has never been set. */
+  readonly isBlank: boolean;
+  readonly sequenceCounter: number;
+}
 
-export type PlannedWrite =
-  | { readonly kind: 'create'; readonly znode: Znode }
-  | { readonly kind: 'advance-counter'; readonly znode: Znode; readonly increments: number };
+export type Surveyed = Existing | 'missing' | 'unreadable';
 
-export interface Plan {
-  /** Depth first, and a create is followed immediately by the create of its first child. */
-  readonly writes: readonly PlannedWrite[];
-  /** The paths at which an application's znode has taken the original's place. See `isRecreatedByApplication`. */
-  readonly recreated: readonly string[];
-  /** The recreated paths with a sequence number. A new sequential create got the same name, for an unrelated znode. */
-  readonly reusedNames: readonly string[];
-  /** The missing znodes that stay missing, because they are beneath a recreated znode. */
-  readonly withheld: readonly string[];
-  /** The existing znodes that this session cannot read, and that have children to restore. */
-  readonly unreadable: readonly string[];
+export interface Survey {
+  get(row: Row): Surveyed;
 }
 
 export interface PlanOptions {
   readonly beneathRecreated: boolean;
-  /** The paths that this process has restored. */
-  readonly restored: ReadonlySet<string>;
+  readonly allowLowerCounters: boolean;
+  readonly maxIncrements: number;
+  readonly maxRequestBytes: number;
+  /** The znodes that have existed during this run. If one is missing, a client has deleted it on purpose. */
+  readonly seen: ReadonlyRowSet;
 }
 
-/** Leaves out ephemeral znodes. Their sessions own them, and a persistent copy would hold a lock forever. */
-export function buildTree(znodes: ReadonlyMap<string, Znode>): Tree {
-  const childrenByParent = Map.groupBy(
-    [...znodes.values()].filter(({ path, mode }) => path !== '/' && mode.kind !== 'ephemeral'),
-    ({ path }) => parentOf(path),
-  );
-  const build = (znode: Znode): Tree => {
-    const children = childrenByParent.get(znode.path) ?? [];
-    children.sort((a, b) => sequenceNumber(a, znode) - sequenceNumber(b, znode));
-    return { znode, children: children.map(build) };
-  };
-  const root = znodes.get('/');
-  if (!root) throw new Error('the reconstruction has no root');
-  return build(root);
+const planSets = [
+  'create',
+  /** Too large for a create, so the data is set in a second request. */
+  'setData',
+  /** Skipped: their sessions own them, and a persistent copy would hold a lock forever. */
+  'ephemeral',
+  /** The application's znode has taken the original's place. */
+  'recreated',
+  /** Recreated by a sequential create that got the same name, for an unrelated znode. */
+  'reusedNames',
+  /** Missing beneath a recreated znode, or beneath one that was deleted during this run. */
+  'withheld',
+  /** Existing znodes whose counters stay too low, because they are recreated or beneath a recreated znode. */
+  'countersWithheld',
+  /** Their counters stay too low, to keep the increments within the limit. */
+  'countersLowered',
+  /** These two sets prevent the undelete. */
+  'unreadable',
+  'oversized',
+] as const;
+
+type PlanSets<Set> = Readonly<Record<(typeof planSets)[number], Set>>;
+
+export interface Plan extends PlanSets<ReadonlyRowSet>, CounterPlan {}
+
+interface CounterPlan {
+  /** The znodes whose counters are advanced, the most increments first. */
+  readonly counters: readonly Row[];
+  readonly increments: Column<number>;
+  readonly totalIncrements: number;
+  /** The increments that take each counter only past its restored children. */
+  readonly minIncrements: number;
+}
+
+interface Draft extends PlanSets<RowSet> {
+  readonly writable: RowSet;
+  readonly newChildren: Column<number>;
+  readonly minCounters: Column<number>;
+}
+
+export function planUndelete(tree: Tree, survey: Survey, options: PlanOptions): Plan {
+  // Object.fromEntries loses the type of each key.
+  const sets = Object.fromEntries(planSets.map((name) => [name, new RowSet()])) as PlanSets<RowSet>;
+  const draft = { ...sets, writable: new RowSet(), newChildren: uint32Column(), minCounters: uint32Column() };
+  for (const row of tree.rows) planZnode(draft, row, tree.original(row), survey.get(row), options);
+  return { ...sets, ...planCounters(draft, tree, survey, options) };
+}
+
+function planZnode(draft: Draft, row: Row, original: Original, live: Surveyed, options: PlanOptions): void {
+  const { parent, minParentCounter } = original;
+  if (original.kind === 'ephemeral') {
+    draft.ephemeral.add(row);
+    return;
+  }
+  draft.minCounters.set(parent, Math.max(draft.minCounters.get(parent), minParentCounter));
+  const isParentWritable = parent === row || draft.writable.has(parent);
+  if (live !== 'missing') planExisting(draft, row, original, live, isParentWritable, options);
+  // Invariant: a run creates no path twice. A queue's consumer would receive the item twice.
+  else if (options.seen.has(row)) return;
+  else if (!isParentWritable) draft.withheld.add(row);
+  else {
+    draft.create.add(row);
+    draft.writable.add(row);
+    draft.newChildren.set(parent, draft.newChildren.get(parent) + 1);
+    planLargeValue(draft, row, original, options);
+  }
+}
+
+function planExisting(
+  draft: Draft,
+  row: Row,
+  original: Original,
+  live: Existing | 'unreadable',
+  isParentWritable: boolean,
+  options: PlanOptions,
+): void {
+  if (live === 'unreadable' || live.creator !== 'application') {
+    if (isParentWritable) draft.writable.add(row);
+    // An earlier run was interrupted between the create and the setData.
+    const mayLackData = live !== 'unreadable' && live.creator === 'undelete' && live.isBlank;
+    if (mayLackData) planLargeValue(draft, row, original, options);
+    return;
+  }
+  // Invariant: nothing is written beneath a recreated znode without --beneath-recreated. The application may have
+  // initialized new state there, and old children would be mixed into it.
+  if (options.beneathRecreated && isParentWritable) draft.writable.add(row);
+  // A znode that never had children is as good as the original if it has the same data.
+  if (!live.hasOriginalData || original.sequenceCounter > 0) draft.recreated.add(row);
+  if (!live.hasOriginalData && original.minParentCounter > 0) draft.reusedNames.add(row);
+}
+
+/** A setData request is smaller than a create, so an application can fill a znode beyond what a create can carry. */
+function planLargeValue(draft: Draft, row: Row, original: Original, { maxRequestBytes }: PlanOptions): void {
+  if (original.createBytes <= maxRequestBytes) return;
+  (original.twoStepBytes <= maxRequestBytes ? draft.setData : draft.oversized).add(row);
 }
 
 /**
- * Returns the number that the server appended to a sequential znode's name, or -1. A number that the parent's counter had
- * not reached, such as a timestamp, was chosen by the application.
+ * Invariant: a counter ends at the original's, or else the plan names its znode. An application can depend on numbers that
+ * left no child behind: ClickHouse discards an insert whose block number it has used before.
+ *
+ * Invariant: even a lowered counter ends past the restored children. A sequential create fails if its name is taken, and a
+ * failed create does not advance the counter, so it would fail forever.
  */
-function sequenceNumber({ path }: Znode, parent: Znode): number {
-  const suffix = path.slice(-10);
-  return /^\d{10}$/.test(suffix) && Number(suffix) < parent.sequenceCounter ? Number(suffix) : -1;
-}
-
-export function planUndelete(root: Tree, survey: Survey, options: PlanOptions): Plan {
-  const planner = new Planner(survey, options);
-  planner.visitExisting(root, survey.get('/') ?? 'unreadable', root.znode, { mayWrite: true });
-  return planner;
-}
-
-/** Walks the tree from the root, and fills the lists of a plan. */
-class Planner implements Plan {
-  readonly writes: PlannedWrite[] = [];
-  readonly recreated: string[] = [];
-  readonly reusedNames: string[] = [];
-  readonly withheld: string[] = [];
-  readonly unreadable: string[] = [];
-  readonly #survey: Survey;
-  readonly #options: PlanOptions;
-
-  constructor(survey: Survey, options: PlanOptions) {
-    this.#survey = survey;
-    this.#options = options;
-  }
-
-  visitExisting(
-    tree: Tree,
-    existing: SurveyedZnode,
-    parent: Znode,
-    inherited: { readonly mayWrite: boolean },
-  ): void {
-    const { path } = tree.znode;
-    const { restored, beneathRecreated } = this.#options;
-    const isRecreated = !restored.has(path) && isRecreatedByApplication(tree, existing, this.#survey);
-    if (isRecreated) this.recreated.push(path);
-    if (isRecreated && sequenceNumber(tree.znode, parent) >= 0) this.reusedNames.push(path);
-    // Invariant: nothing is written beneath a recreated znode without --beneath-recreated. The application may have
-    // initialized new state there, and old children would be mixed into it.
-    const mayWrite = inherited.mayWrite && (!isRecreated || beneathRecreated);
-    if (mayWrite) this.#prepareForChildren(tree, existing);
-    for (const child of tree.children) {
-      const existingChild = this.#survey.get(child.znode.path);
-      if (existingChild) this.visitExisting(child, existingChild, tree.znode, { mayWrite });
-      else if (mayWrite) this.#restoreSubtree(child);
-      else this.#withholdSubtree(child);
+function planCounters(draft: Draft, tree: Tree, survey: Survey, options: PlanOptions): CounterPlan {
+  const [increments, required] = [uint32Column(), uint32Column()];
+  const rows: Row[] = [];
+  for (const row of tree.rows) {
+    const needed = countIncrements(draft, row, tree.original(row), survey.get(row));
+    if (needed.full <= 0) continue;
+    if (!draft.writable.has(row)) draft.countersWithheld.add(row);
+    else {
+      rows.push(row);
+      increments.set(row, needed.full);
+      required.set(row, Math.max(0, needed.min));
     }
   }
-
-  /** Advances the sequence counter of an existing parent, which is possible only if the session can read that counter. */
-  #prepareForChildren(tree: Tree, existing: SurveyedZnode): void {
-    const missingChildren = tree.children.filter(({ znode }) => !this.#survey.has(znode.path)).length;
-    if (existing !== 'unreadable')
-      this.writes.push(...counterWrites(tree, existing.sequenceCounter + missingChildren));
-    else if (missingChildren > 0) this.unreadable.push(tree.znode.path);
+  const sum = (column: Column<number>): number => rows.reduce((total, row) => total + column.get(row), 0);
+  let totalIncrements = sum(increments);
+  const saving = (row: Row): number => increments.get(row) - required.get(row);
+  // The largest savings come first, so that as few counters as possible are lowered.
+  const lowerable = options.allowLowerCounters
+    ? rows.filter(saving).sort((a, b) => saving(b) - saving(a))
+    : [];
+  for (const row of lowerable) {
+    if (totalIncrements <= options.maxIncrements) break;
+    totalIncrements -= saving(row);
+    increments.set(row, required.get(row));
+    draft.countersLowered.add(row);
   }
+  const counters = rows
+    .filter((row) => increments.get(row))
+    .sort((a, b) => increments.get(b) - increments.get(a));
+  return { counters, increments, totalIncrements, minIncrements: sum(required) };
+}
 
-  #restoreSubtree(tree: Tree): void {
-    const [first, ...others] = tree.children;
-    this.writes.push({ kind: 'create', znode: tree.znode });
-    // The counter is advanced before the children are created, except for the first child. That child must share a
-    // transaction with its parent (see `isRecreatedByApplication`), so no write may come between them.
-    if (first) this.#restoreSubtree(first);
-    this.writes.push(...counterWrites(tree, tree.children.length));
-    for (const child of others) this.#restoreSubtree(child);
-  }
+/** Returns the increments that reach the original counter, and those that pass the children. Each new child adds one itself. */
+function countIncrements(
+  draft: Draft,
+  row: Row,
+  original: Original,
+  live: Surveyed,
+): { readonly full: number; readonly min: number } {
+  const newChildren = draft.newChildren.get(row);
+  if (live === 'unreadable' && (newChildren > 0 || (original.isDeleted && original.sequenceCounter > 0)))
+    draft.unreadable.add(row);
+  const existing = typeof live === 'object' ? live : undefined;
+  if (!existing && !draft.create.has(row)) return { full: 0, min: 0 };
+  const reached = (existing?.sequenceCounter ?? 0) + newChildren;
+  const min = draft.minCounters.get(row) - reached;
+  // The original has never lost its counter.
+  return { full: existing?.creator === 'original' ? min : original.sequenceCounter - reached, min };
+}
 
-  #withholdSubtree({ znode, children }: Tree): void {
-    this.withheld.push(znode.path);
-    for (const child of children) this.#withholdSubtree(child);
-  }
+export interface Write {
+  readonly kind: 'create' | 'set-data' | 'advance-counter';
+  readonly row: Row;
 }
 
 /**
- * Invariant: a parent's sequence counter ends up past all of its restored children. A sequential create fails if its
- * name is taken, and a failed create does not advance the counter, so it would fail forever.
- * @param counterAfterCreates the counter once the missing children exist, each of which adds one
+ * A counter is advanced right after its znode's create, so that a running client has little time to draw a used number.
+ * Containers and TTL znodes must wait for their children, because the server deletes them once they have become empty.
  */
-function counterWrites({ znode, children }: Tree, counterAfterCreates: number): readonly PlannedWrite[] {
-  const lastChild = children.at(-1);
-  const increments = lastChild ? sequenceNumber(lastChild.znode, znode) + 1 - counterAfterCreates : 0;
-  return increments > 0 ? [{ kind: 'advance-counter', znode, increments }] : [];
+export function* listWrites(tree: Tree, { create, setData, counters, increments }: Plan): Generator<Write> {
+  const isPersistent = (row: Row): boolean => tree.original(row).kind === 'persistent';
+  for (const row of tree.rows) {
+    if (create.has(row)) yield { kind: 'create', row };
+    if (setData.has(row)) yield { kind: 'set-data', row };
+    if (increments.get(row) > 0 && isPersistent(row)) yield { kind: 'advance-counter', row };
+  }
+  for (const row of counters) if (!isPersistent(row)) yield { kind: 'advance-counter', row };
 }
 
-/**
- * Decides whether an existing znode comes from an application. If not, it is the original, or an earlier undelete
- * restored it. An undelete stores no progress, so the znodes are the only evidence:
- * - The original still has its czxid, the zxid of the transaction that created it.
- * - If the original had no children, the znode counts as the application's if its data differs.
- * - Most parents have no data, so equal data proves nothing for them. An undelete creates a parent and its first child
- *   in one transaction, so the two have the same czxid. Client libraries create missing parents one at a time.
- */
-function isRecreatedByApplication(
-  { znode, children }: Tree,
-  existing: SurveyedZnode,
-  survey: Survey,
-): boolean {
-  if (existing === 'unreadable' || existing.czxid === znode.czxid) return false;
-  if (children.length === 0) return !existing.hasOriginalData;
-  const wasCreatedWithChild = children.some((child) => {
-    const existingChild = survey.get(child.znode.path);
-    // An unreadable child proves nothing.
-    return typeof existingChild === 'object' && existingChild.czxid === existing.czxid;
-  });
-  // Version 0 means that the data is unchanged since the create, and an undelete would have written the original's data.
-  const wasCreatedWithOtherData = existing.version === 0 && !existing.hasOriginalData;
-  return !wasCreatedWithChild || wasCreatedWithOtherData;
-}
-
-export function countIncrements({ writes }: Plan): number {
-  return writes.reduce((sum, write) => sum + (write.kind === 'advance-counter' ? write.increments : 0), 0);
-}
-
-export function znodesToCreate(writes: readonly PlannedWrite[]): readonly Znode[] {
-  return writes.filter(({ kind }) => kind === 'create').map(({ znode }) => znode);
+/** True if the plan leaves anything unrestored that the operator has not agreed to give up. */
+export function isIncomplete({ withheld, reusedNames, countersWithheld }: Plan): boolean {
+  return [withheld, reusedNames, countersWithheld].some(({ size }) => size > 0);
 }

@@ -1,10 +1,16 @@
-// Defines the problems that `zk-backup undelete` reports. An incident is a series of deletes by one session, such as one
-// `deleteall`. `zk-backup deletes` lists the incidents.
+// Defines the problems that `zk-backup deletes` and `zk-backup undelete` report.
+import { formatSize } from '../../../base/format.ts';
 import type { Problem } from '../../../base/problem.ts';
 import { zxidText } from '../../../zookeeper/data/zxid.ts';
 import { formatPath } from '../format.ts';
-import { formatRange, type Selection } from './incidents.ts';
+import type { Row } from './columns.ts';
+import { formatRanges, type Selection } from './incidents.ts';
+import type { PathIndex } from './paths.ts';
+import type { Plan } from './plan.ts';
 
+/** A create and a delete with a typical path. */
+export const logBytesPerIncrement = 200;
+const maxNamedPaths = 3;
 const credentialsFix =
   'pass credentials with --digest-file, --sasl-user or --cert; a superuser (ZK_SUPER_USER) bypasses all ACLs';
 
@@ -23,7 +29,7 @@ export function incidentNotFound(subject: string, selection: Selection): Problem
     id: 'undelete-incident-not-found',
     severity: 'error',
     subject,
-    message: `${subject} has no incident ${formatRange(selection)} with a delete in ${formatPath(selection.path)}`,
+    message: `${subject} has no incident ${formatRanges(selection.ranges)} with a delete in ${formatPath(selection.path)}`,
     fix: 'take --incident and --path from zk-backup deletes, on the same server or backup',
   };
 }
@@ -49,7 +55,6 @@ export function notCommitted(zxid: bigint, evidence: string): Problem {
   };
 }
 
-/** Only a transaction from a later leader proves that the deletes were committed, and these logs contain none. */
 export function commitUnconfirmed(subject: string): Problem {
   return {
     id: 'undelete-commit-unconfirmed',
@@ -108,15 +113,78 @@ export function writeRejected(code: string, paths: readonly string[], restoredCo
   };
 }
 
-/** A parent's sequence counter must exceed the numbers of its restored children, or new znodes would reuse their names. */
-export function counterTooFar(increments: number, limit: number): Problem {
+export function counterTooFar(
+  parents: readonly string[],
+  { totalIncrements, minIncrements }: Plan,
+  limit: number,
+): Problem {
   const subject = `--max-counter-increments=${limit}`;
+  const logSize = formatSize(totalIncrements * logBytesPerIncrement);
+  const alternative =
+    minIncrements <= limit
+      ? 'add --allow-lower-counters if no application depends on unique sequence numbers there (ClickHouse does, and loses inserts)'
+      : 'restore other parts with a narrower --path';
   return {
     id: 'undelete-counter-too-far',
     severity: 'error',
     subject,
-    message: `the sequence counters need ${increments} increments to pass the restored znodes, which exceeds ${subject}`,
-    fix: `pass --max-counter-increments=${increments} if each server has about 200 bytes of log space per increment, or restore other parts with a narrower --path`,
+    message: `the sequence counters of ${formatPaths(parents)} need ${totalIncrements} increments, which exceeds ${subject}`,
+    fix: `pass --max-counter-increments=${totalIncrements} if each server has ${logSize} of log space, or ${alternative}`,
+  };
+}
+
+export function countersLowered(parents: readonly string[]): Problem {
+  const subject = formatPaths(parents);
+  return {
+    id: 'undelete-counters-lowered',
+    severity: 'warning',
+    subject,
+    message: `the sequence counters of ${subject} stay lower than before, so their numbers will be issued again`,
+    fix: 'to restore them, rerun the command without --allow-lower-counters and with a higher --max-counter-increments',
+  };
+}
+
+export function valueTooLarge(paths: readonly string[], neededBytes: number, limit: number): Problem {
+  const subject = formatPaths(paths);
+  return {
+    id: 'undelete-value-too-large',
+    severity: 'error',
+    subject,
+    message: `the data of ${subject} does not fit into the ${limit} bytes that the server accepts in one request`,
+    fix: `add -Djute.maxbuffer=${neededBytes} to ZK_JVM_FLAGS on every server, or restore other parts with a narrower --path`,
+  };
+}
+
+export function notEnoughMemory(neededBytes: number, freeBytes: number, limit: number): Problem {
+  const subject = `the memory limit of ${formatSize(limit)}`;
+  return {
+    id: 'undelete-memory-insufficient',
+    severity: 'error',
+    subject,
+    message: `this command needs at least ${formatSize(neededBytes)}, but only ${formatSize(freeBytes)} are left under ${subject}; nothing was written`,
+    fix: 'save the files with zk-backup --all > incident.tar, and run this command on another machine or in a separate pod, with incident.tar as its argument and, for an undelete, --host=HOST:PORT',
+  };
+}
+
+type EnsembleIds = Readonly<Record<'source' | 'target', string | undefined>>;
+
+export function otherEnsemble(subject: string, address: string, { source, target }: EnsembleIds): Problem {
+  return {
+    id: 'undelete-other-ensemble',
+    severity: 'error',
+    subject,
+    message: `${subject} is from ensemble ${source}, but ${address} serves the unrelated ensemble ${target}`,
+    fix: `check the backup and the server; to write that ensemble's znodes here anyway, add --from-ensemble=${source}`,
+  };
+}
+
+export function ensembleUnknown(subject: string, address: string, { source }: EnsembleIds): Problem {
+  return {
+    id: 'undelete-ensemble-unknown',
+    severity: 'warning',
+    subject,
+    message: `${subject} may not be from the ensemble at ${address}: the ${source === undefined ? "data's" : "server's"} ensemble ID is unknown`,
+    fix: 'check that the data and the server belong together before you add --apply',
   };
 }
 
@@ -127,37 +195,33 @@ export function serverUnavailable(reason: string): Problem {
     severity: 'error',
     subject: 'the undelete',
     message: `the undelete is incomplete: ${reason}`,
-    fix: 'rerun the same command once the server is ready, or on another server; it continues where it stopped',
+    fix: "rerun the same command once the server is ready, or on another server; on a machine without a server's logs, add --beneath-recreated",
   };
 }
 
-export function znodesWithheld(count: number): Problem {
-  const subject = `${count} znodes`;
+/** @param parents the znodes whose sequence counters are left too low */
+export function znodesWithheld(count: number, parents: readonly string[]): Problem {
+  const subject = count > 0 ? `${count} of the znodes` : `the sequence counters of ${formatPaths(parents)}`;
   return {
     id: 'undelete-znodes-withheld',
     severity: 'warning',
     subject,
-    message: `${subject} are left out, because they are beneath znodes that have been recreated since the delete`,
-    fix: 'if the application can handle old children alongside its new ones, add --beneath-recreated',
+    message: `the undelete leaves out ${subject}, because a parent has been recreated or deleted again`,
+    fix: 'add --beneath-recreated if the application can handle its old state alongside the new, or if an undelete that is not in these logs created the parent',
   };
 }
 
-/** New sequential znodes have taken the names of deleted znodes, which the message calls the originals. */
-export function namesReused(paths: readonly string[]): Problem {
+export function namesReused(paths: readonly string[], count: number): Problem {
   const subject = formatPaths(paths);
   return {
     id: 'undelete-names-reused',
     severity: 'warning',
     subject,
-    message: `the sequential znodes ${subject} exist with other data, so ${paths.length} originals are not restored`,
+    message: `the sequential znodes ${subject} exist with other data, which prevents restoring ${count} of the deleted znodes`,
     fix: 'stop the clients that create sequential znodes there, save and delete the new znodes, then rerun the command',
   };
 }
 
-/**
- * A path was deleted, recreated and deleted again, and the undelete restores the znode that was deleted last. To restore the
- * earlier znode, the range must include the first delete and end before the second.
- */
 export function deletedRepeatedly(paths: readonly string[], firstZxid: bigint): Problem {
   const subject = formatPaths(paths);
   return {
@@ -169,10 +233,17 @@ export function deletedRepeatedly(paths: readonly string[], firstZxid: bigint): 
   };
 }
 
+/** Returns just enough paths for a message. */
+export function samplePaths(index: PathIndex, rows: Iterable<Row>): readonly string[] {
+  const paths: string[] = [];
+  for (const row of rows) if (paths.push(index.path(row)) > maxNamedPaths) break;
+  return paths;
+}
+
 function formatPaths(paths: readonly string[]): string {
   const distinct = [...new Set(paths)];
-  const listed = distinct.slice(0, 3).map(formatPath).join(', ');
-  return distinct.length > 3 ? `${listed} and others` : listed;
+  const listed = distinct.slice(0, maxNamedPaths).map(formatPath).join(', ');
+  return distinct.length > maxNamedPaths ? `${listed} and others` : listed;
 }
 
 function formatProgress(restoredCount: number): string {

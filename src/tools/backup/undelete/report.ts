@@ -1,74 +1,140 @@
 // Formats the output of `zk-backup deletes` and `zk-backup undelete`. It never includes znode data.
-import { formatColumns } from '../../../base/format.ts';
+import { formatColumns, formatSize } from '../../../base/format.ts';
 import { escapeControls, formatJsonLine, formatPath, formatSession } from '../format.ts';
-import { formatRange, type Incident } from './incidents.ts';
-import { countIncrements } from './plan.ts';
+import { type ReadonlyRowSet, type Row, RowSet } from './columns.ts';
+import { formatRanges, type Incident, type IncidentGroup, type Selection } from './incidents.ts';
+import { logBytesPerIncrement } from './problems.ts';
 import type { Reconstruction } from './reconstruct.ts';
 import type { Outcome } from './run.ts';
 
 const maxListedPaths = 10;
+/** A cautious rate, from servers that share two cores. */
+const incrementsPerSecond = 12_500;
 
-export function formatIncidents(
-  incidents: readonly Incident[],
-  { json }: { readonly json: boolean },
-): string {
-  const documents = incidents.map((incident) => ({
-    time: new Date(incident.firstMs).toISOString(),
-    session: formatSession(incident.session),
-    znodes: incident.deletes,
-    incident: formatRange(incident),
-    path: incident.path,
-  }));
-  if (json) return documents.map(formatJsonLine).join('');
-  const rows = documents.map(({ time, session, znodes, incident, path }) => [
-    time,
-    session,
-    String(znodes),
-    incident,
-    formatPath(path),
-  ]);
+/** Related incidents share the value of `group`, which is the newest of them. */
+export function formatIncidentsAsJson(groups: readonly IncidentGroup[]): string {
+  return groups
+    .flatMap(({ ranges }) => ranges.map((incident) => ({ incident, group: formatRanges(ranges.slice(-1)) })))
+    .sort((a, b) => Number(a.incident.first - b.incident.first))
+    .map(({ incident, group }) => formatJsonLine({ ...describeIncident(incident), group }))
+    .join('');
+}
+
+export function formatIncidents(groups: readonly IncidentGroup[]): string {
+  const rows = groups.flatMap((group) => {
+    const incidentRows = group.ranges
+      .map(describeIncident)
+      .map(({ time, session, znodes, incident, path }) => [
+        time,
+        session,
+        `${znodes}`,
+        incident,
+        formatPath(path),
+      ]);
+    if (incidentRows.length === 1) return incidentRows;
+    return [...incidentRows, [`  these ${incidentRows.length} together: ${formatSelection(group)}`]];
+  });
   return formatColumns([['TIME', 'SESSION', 'ZNODES', 'INCIDENT', 'PATH'], ...rows]);
 }
 
-/** Returns the command that previews an undelete of the incident, quoted for a shell. */
-export function formatUndeleteCommand(incident: Incident, file: string | undefined): string {
-  const shellQuote = (text: string): string =>
-    /^[\w/.:@=-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
-  const args = [`--incident=${formatRange(incident)}`, `--path=${shellQuote(escapeControls(incident.path))}`];
-  return ['zk-backup undelete', ...args, ...(file === undefined ? [] : [shellQuote(file)])].join(' ');
+function describeIncident(incident: Incident) {
+  return {
+    time: new Date(incident.firstMs).toISOString(),
+    session: formatSession(incident.session),
+    znodes: incident.deletes,
+    incident: formatRanges([incident]),
+    path: incident.path,
+  };
 }
 
-export function formatOutcome(
-  { znodes, deleteZxids }: Reconstruction,
-  { plan, restored }: Outcome,
+/** @param sourceArgs the arguments that select the volume or backup */
+export function formatUndeleteCommand(selection: Selection, sourceArgs: readonly string[]): string {
+  return ['zk-backup undelete', formatSelection(selection), ...sourceArgs.map(quoteForShell)].join(' ');
+}
+
+function formatSelection({ ranges, path }: Selection): string {
+  return `--incident=${formatRanges(ranges)} --path=${quoteForShell(path)}`;
+}
+
+/** A character that could control the terminal is printed as octal escapes for printf, which every POSIX shell has. */
+function quoteForShell(text: string): string {
+  if (/^[\w/.:@=-]+$/.test(text)) return text;
+  const quoted = Array.from(text, (character) => {
+    if (character === "'") return "'\\''";
+    if (escapeControls(character) === character) return character;
+    const bytes = Array.from(Buffer.from(character), (byte) => `\\${byte.toString(8).padStart(3, '0')}`);
+    return `'"$(printf '${bytes.join('')}')"'`;
+  });
+  return `'${quoted.join('')}'`;
+}
+
+/** Yields the output in pieces, because it can list every path. */
+export function* formatOutcome(
+  { paths, deleted }: Reconstruction,
+  { tree, plan, restored, increments }: Outcome,
   { apply, json }: { readonly apply: boolean; readonly json: boolean },
-): string {
-  const { recreated, withheld } = plan;
-  const deleted = [...deleteZxids.keys()];
-  const ephemeral = deleted.filter((path) => znodes.get(path)?.mode.kind === 'ephemeral');
-  const listed = new Set([...restored, ...recreated, ...withheld, ...ephemeral]);
-  const present = deleted.filter((path) => !listed.has(path));
-  const counterIncrements = countIncrements(plan);
-  if (json) {
-    const paths = { restored: [...restored], present, recreated, withheld, ephemeral };
-    return formatJsonLine({ applied: apply, ...paths, counterIncrements });
+): Generator<string> {
+  const { recreated, withheld, ephemeral, countersWithheld, countersLowered, setData } = plan;
+  const present = new RowSet();
+  for (const row of deleted)
+    if (![restored, recreated, withheld, ephemeral].some((rows) => rows.has(row))) present.add(row);
+  const lowerCounters = new RowSet([...countersWithheld, ...countersLowered]);
+  function* pathsOf(rows: ReadonlyRowSet): Generator<string> {
+    for (const row of tree.rows) if (rows.has(row)) yield paths.path(row);
   }
-  return [
-    apply ? formatCount('restored', restored.size) : formatList('to restore', [...restored]),
-    present.length > 0 ? formatCount('already present', present.length) : '',
-    recreated.length > 0 ? formatList('recreated since, left unchanged', recreated, recreated.length) : '',
-    withheld.length > 0 ? formatList('withheld beneath recreated znodes', withheld) : '',
-    ephemeral.length > 0 ? formatList('ephemeral, skipped', ephemeral) : '',
-    counterIncrements > 0 ? `sequence counter increments: ${counterIncrements}\n` : '',
-  ].join('');
+  if (json) {
+    yield `{"applied":${apply}`;
+    const lists = { restored, present, recreated, withheld, ephemeral, lowerCounters };
+    for (const [name, rows] of Object.entries(lists)) yield* formatJsonList(name, pathsOf(rows));
+    yield `,"counterIncrements":${increments}}\n`;
+    return;
+  }
+  function* list(title: string, rows: ReadonlyRowSet, maxListed = maxListedPaths): Generator<string> {
+    if (rows.size > 0) yield* formatList(title, rows.size, pathsOf(rows), maxListed);
+  }
+  yield* formatList(
+    apply ? 'restored' : 'to restore',
+    restored.size,
+    pathsOf(restored),
+    apply ? 0 : maxListedPaths,
+  );
+  yield* list('already present', present, 0);
+  yield* list('recreated since, left unchanged', recreated, recreated.size);
+  yield* list('withheld beneath recreated znodes', withheld);
+  yield* list('ephemeral, skipped', ephemeral);
+  yield* list('near jute.maxbuffer, created empty and then set', setData);
+  yield* list('sequence counter lower than before', lowerCounters);
+  if (increments === 0) return;
+  yield `sequence counter increments: ${increments}\n`;
+  if (apply) return;
+  const describe = (row: Row): string => `  ${plan.increments.get(row)} for ${formatPath(paths.path(row))}\n`;
+  yield* plan.counters.slice(0, maxListedPaths).map(describe);
+  const logSize = formatSize(increments * logBytesPerIncrement);
+  yield `  about ${Math.ceil(increments / incrementsPerSecond)} s in total, and ${logSize} of log on each server\n`;
 }
 
-function formatCount(title: string, count: number): string {
-  return `${title}: ${count} ${count === 1 ? 'znode' : 'znodes'}\n`;
+function* formatJsonList(name: string, paths: Iterable<string>): Generator<string> {
+  yield `,"${name}":[`;
+  let separator = '';
+  for (const path of paths) {
+    yield separator + escapeControls(JSON.stringify(path));
+    separator = ',';
+  }
+  yield ']';
 }
 
-function formatList(title: string, paths: readonly string[], maxListed = maxListedPaths): string {
-  const lines = paths.slice(0, maxListed).map(formatPath);
-  if (paths.length > maxListed) lines.push(`and ${paths.length - maxListed} more`);
-  return formatCount(title, paths.length) + lines.map((line) => `  ${line}\n`).join('');
+function* formatList(
+  title: string,
+  count: number,
+  paths: Iterable<string>,
+  maxListed: number,
+): Generator<string> {
+  yield `${title}: ${count} ${count === 1 ? 'znode' : 'znodes'}\n`;
+  if (maxListed === 0) return;
+  let listed = 0;
+  for (const path of paths) {
+    yield `  ${formatPath(path)}\n`;
+    if (++listed === maxListed) break;
+  }
+  if (count > listed) yield `  and ${count - listed} more\n`;
 }

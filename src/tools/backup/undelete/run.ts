@@ -5,126 +5,203 @@ import { addressText } from '../../../zookeeper/address.ts';
 import type { SessionServer } from '../../../zookeeper/client.ts';
 import { Connection, type Credentials, RequestError } from '../../../zookeeper/connection.ts';
 import { epochOf, zxidText } from '../../../zookeeper/data/zxid.ts';
-import type { MultiFailure } from '../../../zookeeper/requests.ts';
 import { parentOf } from '../../../zookeeper/znode.ts';
 import { rejection } from '../problems.ts';
-import { applyWrites, rehearse, surveyTree } from './ensemble.ts';
+import { applyWrites, normalTransactionBytes, rehearse, type WriteFailure, type Writer } from './apply.ts';
+import type { UndeleteTransactions } from './authorship.ts';
+import { type ReadonlyRowSet, type Row, RowSet } from './columns.ts';
+import type { MemoryGuard } from './memory.ts';
 import type { UndeleteOptions } from './options.ts';
-import { buildTree, countIncrements, type Plan, planUndelete, type Tree, znodesToCreate } from './plan.ts';
+import { type Plan, planUndelete, type Tree } from './plan.ts';
 import {
   authenticationFailed,
   counterTooFar,
   notAuthorized,
   notCommitted,
+  samplePaths,
   serverUnavailable,
+  valueTooLarge,
   writeRejected,
 } from './problems.ts';
 import { checkOriginalsAreGone, type Reconstruction } from './reconstruct.ts';
+import { findRequestLimit } from './request-limit.ts';
+import { surveyTree } from './survey.ts';
+import { buildTree } from './tree.ts';
+
+export interface Request {
+  readonly reconstruction: Reconstruction;
+  readonly server: SessionServer;
+  readonly credentials: Credentials;
+  readonly options: UndeleteOptions;
+  readonly undeletes: UndeleteTransactions;
+  readonly memory: MemoryGuard;
+  /** True if the data is from an unrelated ensemble, whose zxids mean nothing to the server. */
+  readonly isForeign: boolean;
+}
 
 export interface Outcome {
+  readonly tree: Tree;
   /** The last plan. After a concurrent change, earlier plans may have restored a part of the znodes. */
   readonly plan: Plan;
-  /** The znodes that were created, or in a preview would be. */
-  readonly restored: ReadonlySet<string>;
+  /** The znodes that were created and the counter increments that were made, or in a preview would be. */
+  readonly restored: ReadonlyRowSet;
+  readonly increments: number;
   /** False if nothing proves or disproves that the ensemble committed the deletes. */
   readonly isCommitConfirmed: boolean;
 }
 
 /** The errors that mean that the tree has changed since the survey, as when the server deletes an empty container. */
-const conflictCodes = ['NodeExists', 'NoNode'];
+const conflictCodes = ['NodeExists', 'NoNode', 'BadVersion'];
 const authenticationCodes = ['AuthFailed', 'SessionClosedRequireAuth'];
 const maxAttempts = 20;
+/** The survey and the plan. */
+const planBytesPerZnode = 40;
+/** Sent requests stay in memory until V8 collects them. It was measured to do so before they reach either limit. */
+const maxUncollectedRequests = 100;
+const maxUncollectedBytes = 64 * 1024 ** 2;
 
-interface Undelete {
-  readonly connection: Connection;
-  /** The server's address, for messages. */
-  readonly address: string;
-  readonly reconstruction: Reconstruction;
-  readonly tree: Tree;
-  readonly options: UndeleteOptions;
-  /** Collects the paths that this process has created. */
-  readonly restored: Set<string>;
+interface Undelete extends Request, Writer {
+  readonly seen: RowSet;
 }
 
 /** @throws {OperationalError} if the undelete is rejected or interrupted */
-export async function runUndelete(
-  reconstruction: Reconstruction,
-  server: SessionServer,
-  credentials: Credentials,
-  options: UndeleteOptions,
-): Promise<Outcome> {
-  const { znodes, lastDeleteZxid, isAdoptedByLaterEpoch } = reconstruction;
-  const address = addressText(server);
-  const tree = buildTree(znodes);
-  const restored = new Set<string>();
+export async function runUndelete(request: Request): Promise<Outcome> {
+  const { reconstruction, server, credentials, options, undeletes } = request;
+  const tree = buildTree(reconstruction);
+  const largestBytes = reserveMemory(request, tree);
+  const progress = { restored: new RowSet(), undeletes, increments: 0 };
+  const connect = (): Promise<Connection> => Connection.open(server, credentials, options.timeout);
   try {
-    await using connection = await Connection.open(server, credentials, options.timeout);
-    const serverZxid = await connection.sync();
-    if (serverZxid < lastDeleteZxid)
-      throw rejection(notCommitted(lastDeleteZxid, `${address} is only at zxid ${zxidText(serverZxid)}`));
-    // Within one epoch, a server applies every zxid in order, so a server that is past the deletes has applied them.
-    const isCommitConfirmed = isAdoptedByLaterEpoch || epochOf(serverZxid) === epochOf(lastDeleteZxid);
-    const plan = await restoreTree({ connection, address, reconstruction, tree, options, restored });
-    const plannedPaths = znodesToCreate(plan.writes).map(({ path }) => path);
-    return { plan, restored: options.apply ? restored : new Set(plannedPaths), isCommitConfirmed };
+    const maxRequestBytes = await findRequestLimit(connect, largestBytes);
+    await using connection = await connect();
+    const isCommitConfirmed = confirmCommit(request, await connection.sync());
+    const plan = await restoreTree({
+      ...request,
+      connection,
+      tree,
+      maxRequestBytes,
+      progress,
+      seen: new RowSet(),
+    });
+    const planned = { restored: new RowSet(plan.create), increments: plan.totalIncrements };
+    for (const row of plan.setData) planned.restored.add(row);
+    const { restored, increments } = options.apply ? progress : planned;
+    return { tree, plan, restored, increments, isCommitConfirmed };
   } catch (error) {
-    throw error instanceof RequestError ? sessionFailure(error, address, restored.size) : error;
+    if (!(error instanceof RequestError)) throw error;
+    throw sessionFailure(error, addressText(server), progress.restored.size);
   }
+}
+
+/**
+ * Returns the size of the largest request.
+ * Invariant: the last check for memory precedes the first write, so a refusal never leaves half a subtree.
+ */
+function reserveMemory({ reconstruction, memory }: Request, tree: Tree): number {
+  let [largestBytes, totalBytes] = [normalTransactionBytes, 0];
+  for (const row of tree.rows) {
+    const { createBytes } = tree.original(row);
+    largestBytes = Math.max(largestBytes, createBytes);
+    totalBytes += createBytes;
+  }
+  // Each value is held as read and as encoded, while the next one is read.
+  const heldBytes = 3 * largestBytes;
+  const uncollectedBytes = Math.min(
+    2 * totalBytes,
+    maxUncollectedRequests * largestBytes,
+    maxUncollectedBytes,
+  );
+  memory.reserve(reconstruction.paths.size * planBytesPerZnode + heldBytes + uncollectedBytes);
+  return largestBytes;
+}
+
+/** @throws {OperationalError} if the server has not reached the deletes */
+function confirmCommit({ reconstruction, server, isForeign }: Request, serverZxid: bigint): boolean {
+  const { lastDeleteZxid, isAdoptedByLaterEpoch } = reconstruction;
+  if (isForeign) return isAdoptedByLaterEpoch;
+  if (serverZxid < lastDeleteZxid)
+    throw rejection(
+      notCommitted(lastDeleteZxid, `${addressText(server)} is only at zxid ${zxidText(serverZxid)}`),
+    );
+  // Within one epoch, a server applies every zxid in order, so a server that is past the deletes has applied them.
+  return isAdoptedByLaterEpoch || epochOf(serverZxid) === epochOf(lastDeleteZxid);
 }
 
 /** Plans again whenever another client or the server changes the tree in between. */
 async function restoreTree(undelete: Undelete): Promise<Plan> {
   for (let attempt = 1; ; attempt += 1) {
     const plan = await surveyAndPlan(undelete);
+    const obstacles = findObstacles(undelete, plan);
+    if (obstacles.length > 0) throw rejection(obstacles);
     const failures = await rehearseAndApply(undelete, plan);
     if (failures.length === 0) return plan;
     const isConflict = failures.some(({ code }) => conflictCodes.includes(code));
     if (!isConflict || attempt === maxAttempts)
-      throw rejection(describeFailures(failures, undelete.restored.size));
+      throw rejection(describeFailures(failures, undelete.progress.restored.size));
   }
 }
 
 async function surveyAndPlan(undelete: Undelete): Promise<Plan> {
-  const { connection, address, reconstruction, tree, options, restored } = undelete;
-  const survey = await surveyTree(connection, tree);
-  checkOriginalsAreGone(reconstruction, address, (path) => {
-    const existing = survey.get(path);
-    return existing === 'unreadable' ? undefined : existing?.czxid;
+  const { connection, reconstruction, tree, options, progress, seen, maxRequestBytes } = undelete;
+  const survey = await surveyTree(connection, reconstruction, progress.undeletes, undelete.isForeign);
+  checkOriginalsAreGone(reconstruction, addressText(undelete.server), (row) => {
+    const live = survey.get(row);
+    return typeof live === 'object' && live.creator === 'original';
   });
-  const plan = planUndelete(tree, survey, { beneathRecreated: options['beneath-recreated'], restored });
-  if (plan.unreadable.length > 0) throw rejection(notAuthorized('read', plan.unreadable, restored.size));
-  const increments = countIncrements(plan);
-  const maxIncrements = options['max-counter-increments'];
-  if (increments > maxIncrements) throw rejection(counterTooFar(increments, maxIncrements));
-  return plan;
+  // An ancestor that was only found does not count: the server may delete it for being empty, and it is then restored too.
+  for (const row of reconstruction.deleted) if (survey.get(row) !== 'missing') seen.add(row);
+  for (const row of progress.restored) seen.add(row);
+  return planUndelete(tree, survey, {
+    beneathRecreated: options['beneath-recreated'],
+    allowLowerCounters: options['allow-lower-counters'],
+    maxIncrements: options['max-counter-increments'] - progress.increments,
+    maxRequestBytes,
+    seen,
+  });
+}
+
+function findObstacles(undelete: Undelete, plan: Plan): readonly Problem[] {
+  const { reconstruction, tree, options, progress, maxRequestBytes } = undelete;
+  const sample = (rows: Iterable<Row>): readonly string[] => samplePaths(reconstruction.paths, rows);
+  const obstacles: Problem[] = [];
+  if (plan.unreadable.size > 0)
+    obstacles.push(notAuthorized('read', sample(plan.unreadable), progress.restored.size));
+  if (plan.oversized.size > 0) {
+    const neededBytes = [...plan.oversized].reduce(
+      (max, row) => Math.max(max, tree.original(row).createBytes),
+      0,
+    );
+    obstacles.push(valueTooLarge(sample(plan.oversized), neededBytes, maxRequestBytes));
+  }
+  const limit = options['max-counter-increments'];
+  if (plan.totalIncrements > limit) obstacles.push(counterTooFar(sample(plan.counters), plan, limit));
+  return obstacles;
 }
 
 /**
  * Invariant: nothing is written unless the whole plan passes its rehearsal. Otherwise missing credentials would leave
  * half a subtree, which an application could mistake for complete.
  */
-async function rehearseAndApply(
-  { connection, options, restored }: Undelete,
-  { writes }: Plan,
-): Promise<readonly MultiFailure[]> {
-  const rehearsalFailures = await rehearse(connection, writes);
-  if (rehearsalFailures.length > 0 || !options.apply) return rehearsalFailures;
-  const failure = await applyWrites(connection, writes, restored);
+async function rehearseAndApply(undelete: Undelete, plan: Plan): Promise<readonly WriteFailure[]> {
+  const rehearsalFailures = await rehearse(undelete, plan);
+  if (rehearsalFailures.length > 0 || !undelete.options.apply) return rehearsalFailures;
+  const failure = await applyWrites(undelete, plan);
   return failure ? [failure] : [];
 }
 
-/** Returns one problem for each error code. */
-function describeFailures(failures: readonly MultiFailure[], restoredCount: number): readonly Problem[] {
-  return Array.from(
-    Map.groupBy(failures, ({ code }) => code),
-    ([code, group]) => {
-      const paths = group.map(({ operation }) => operation.path);
-      // The parent's ACL decides who may create or delete a znode.
-      return code === 'NoAuth'
-        ? notAuthorized('create or delete children of', paths.map(parentOf), restoredCount)
-        : writeRejected(code, paths, restoredCount);
-    },
+/** Returns one problem for each kind of failure. */
+function describeFailures(failures: readonly WriteFailure[], restoredCount: number): readonly Problem[] {
+  const groups = Map.groupBy(failures, ({ code, isSetData }) =>
+    isSetData && code === 'NoAuth' ? 'NoWrite' : code,
   );
+  return Array.from(groups, ([code, group]) => {
+    const paths = group.map(({ path }) => path);
+    if (code === 'NoWrite') return notAuthorized('set the data of', paths, restoredCount);
+    // The parent's ACL decides who may create or delete a znode.
+    return code === 'NoAuth'
+      ? notAuthorized('create or delete children of', paths.map(parentOf), restoredCount)
+      : writeRejected(code, paths, restoredCount);
+  });
 }
 
 function sessionFailure(error: RequestError, address: string, restoredCount: number): OperationalError {

@@ -1,113 +1,141 @@
 // Follows deleted znodes and their ancestors through a snapshot and the transaction logs, to find the data and ACL that
-// each had just before its delete. Only those znodes are kept in memory.
+// each had just before its delete.
 //
 // A snapshot is fuzzy: it can already include changes that follow the zxid in its name. Replaying them again is harmless,
 // because each operation has the complete new data or ACL.
 import { type DataFile, logsFrom, scanFile } from '../../../zookeeper/data/files.ts';
 import { type LogScan, logScanner, type VisitTransaction } from '../../../zookeeper/data/log.ts';
-import type { SnapshotZnode, ZnodeVisitor } from '../../../zookeeper/data/snapshot.ts';
+import { type SnapshotScan, type SnapshotZnode, snapshotScanner } from '../../../zookeeper/data/snapshot.ts';
 import type { Operation } from '../../../zookeeper/data/transaction.ts';
-import { openAcl, parentOf, type Znode, type ZnodeMode } from '../../../zookeeper/znode.ts';
+import { counterOf, highestZxid } from '../../../zookeeper/data/zxid.ts';
+import { type Acl, openAcl, parentOf, type ZnodeMode } from '../../../zookeeper/znode.ts';
+import { type Column, type Row, RowSet, SharedColumn, uint32Column, zxidColumn } from './columns.ts';
+import type { MemoryGuard } from './memory.ts';
+import { rootRow } from './paths.ts';
+import type { Deletes } from './selection.ts';
+import type { Values } from './values.ts';
 
-type TrackedZnode = Omit<SnapshotZnode, 'aclVersion' | 'dataOffset'>;
+/** The znodes as they were before their deletes. */
+export interface Originals {
+  readonly values: Values;
+  readonly acls: SharedColumn<Acl>;
+  readonly modes: SharedColumn<ZnodeMode>;
+  readonly czxids: Column<bigint>;
+  /** The highest counter that any znode with the path has reached since the first delete. */
+  readonly sequenceCounters: Column<number>;
+}
 
 const persistent: ZnodeMode = { kind: 'persistent' };
-const initialRoot: Znode = {
-  path: '/',
-  data: null,
-  acl: openAcl,
-  mode: persistent,
-  czxid: 0n,
-  sequenceCounter: 0,
-};
 
-export class ZnodeTracker implements ZnodeVisitor {
-  /**
-   * The tracked paths. A path can be created and deleted many times, so its cutoff selects one of those znodes: the first
-   * that is deleted at or after the cutoff. If /app/a is to be restored from its delete at zxid 7, its cutoff is 7.
-   * Unless /app has a cutoff already, it also gets 7, which selects the /app that contained /app/a.
-   */
-  readonly #cutoffZxids: Map<string, bigint>;
-  readonly #snapshotZxid: bigint;
-  /** The tracked znodes that exist at the current point of the replay. */
-  readonly #current = new Map<string, TrackedZnode>([['/', { ...initialRoot }]]);
-  /** Each selected znode as it was just before its delete, or undefined if the replay never saw that znode. */
-  readonly #beforeDelete = new Map<string, TrackedZnode | undefined>();
+export class ZnodeTracker implements Originals {
+  readonly values: Values;
+  readonly acls = new SharedColumn(openAcl);
+  readonly modes = new SharedColumn(persistent, (mode) =>
+    mode.kind === 'ttl' ? `${mode.ttlMs}` : mode.kind,
+  );
+  readonly czxids = zxidColumn();
+  readonly sequenceCounters = uint32Column();
+  readonly #deletes: Deletes;
+  readonly #memory: MemoryGuard;
+  /** The rows that hold a znode. */
+  readonly #known = new RowSet([rootRow]);
+  readonly #withoutAcl = new RowSet();
+  /** The rows whose delete has been replayed. Later znodes with the same path do not replace them. */
+  readonly #final = new RowSet();
+  #snapshotZxid = 0n;
 
-  /** @param deletes the zxid at which each path was deleted */
-  constructor(deletes: ReadonlyMap<string, bigint>, snapshotZxid: bigint) {
-    this.#snapshotZxid = snapshotZxid;
-    this.#cutoffZxids = new Map(deletes);
-    // The ancestors may be missing too. For example, the server deletes a container soon after its last child.
-    for (const [path, zxid] of deletes)
-      for (let ancestor = parentOf(path); !this.#cutoffZxids.has(ancestor); ancestor = parentOf(ancestor))
-        this.#cutoffZxids.set(ancestor, zxid);
+  constructor(deletes: Deletes, values: Values, memory: MemoryGuard) {
+    this.#deletes = deletes;
+    this.values = values;
+    this.#memory = memory;
   }
 
-  /** The snapshot scanner passes the selected znodes to `visit`. */
-  selects(path: string): boolean {
-    return this.#cutoffZxids.has(path);
+  /** False if the snapshot and the logs lack any of the znodes. */
+  get isComplete(): boolean {
+    return this.#known.size === this.#deletes.paths.size && this.#withoutAcl.size === 0;
   }
 
-  visit(znode: SnapshotZnode): void {
-    // Skip a znode that was created while the snapshot was being written: an application may have recreated the path
-    // after the delete. If it is the deleted znode after all, the replay of the logs creates it.
-    if (znode.czxid <= this.#snapshotZxid)
-      this.#current.set(znode.path, { ...znode, data: znode.data && Buffer.from(znode.data) });
-  }
-
-  /** Applies the transactions up to `lastZxid` to the tracked znodes, and returns the scan of each log that it read. */
-  applyLogs(logs: readonly DataFile[], lastZxid: bigint): ReadonlyMap<DataFile, LogScan> {
-    const range = { first: this.#snapshotZxid + 1n, last: lastZxid };
-    const visit: VisitTransaction = ({ zxid, operations }) => {
-      if (zxid < range.first || zxid > range.last) return;
-      for (const operation of operations) this.#apply(operation, zxid);
+  loadSnapshot(file: DataFile): SnapshotScan {
+    this.#snapshotZxid = file.zxid;
+    let row: Row | undefined;
+    const selects = (path: string): boolean => {
+      row = this.#deletes.paths.find(path);
+      return row !== undefined;
     };
-    const needsContent = (path: string): boolean => this.selects(path);
+    const visit = (znode: SnapshotZnode): void => {
+      // Skip a znode that was created while the snapshot was being written: an application may have recreated the path
+      // after the delete. If it is the deleted znode after all, the replay of the logs creates it.
+      if (row === undefined || znode.czxid > file.zxid) return;
+      this.#create(row, znode.mode, znode.czxid);
+      this.#setAcl(row, znode.acl);
+      this.values.set(row, znode.data, file, znode.dataOffset);
+      this.sequenceCounters.set(row, znode.sequenceCounter);
+    };
+    return scanFile(file.path, this.#memory.watch(snapshotScanner(file.name, { selects, visit })));
+  }
+
+  /**
+   * Replays the logs, and returns the scan of each. The replay continues after the last selected delete, up to the first gap,
+   * because an ancestor can change until its own delete in a later incident.
+   */
+  applyLogs(logs: readonly DataFile[]): ReadonlyMap<DataFile, LogScan> {
+    const { paths, lastDeleteZxid } = this.#deletes;
+    const range = { first: this.#snapshotZxid + 1n, last: highestZxid };
+    const needsContent = (path: string): boolean => paths.find(path) !== undefined;
     const scans = new Map<DataFile, LogScan>();
-    for (const log of logsFrom(logs, this.#snapshotZxid))
-      scans.set(log, scanFile(log.path, logScanner(range, visit, needsContent)));
+    let reachedZxid = this.#snapshotZxid;
+    let isPastGap = false;
+    for (const log of logsFrom(logs, this.#snapshotZxid)) {
+      const visit: VisitTransaction = ({ zxid, operations }) => {
+        if (zxid <= reachedZxid) return;
+        isPastGap ||= zxid > lastDeleteZxid && zxid > reachedZxid + 1n && counterOf(zxid) !== 1;
+        if (isPastGap) return;
+        reachedZxid = zxid;
+        for (const operation of operations) this.#apply(operation, zxid, log);
+      };
+      scans.set(log, scanFile(log.path, this.#memory.watch(logScanner(range, visit, needsContent))));
+    }
     return scans;
   }
 
-  /** Returns undefined if the snapshot and the logs lack any of the znodes. */
-  result(): ReadonlyMap<string, Znode> | undefined {
-    const znodes = new Map<string, Znode>();
-    for (const path of this.#cutoffZxids.keys()) {
-      // An ancestor that has not been deleted is taken from the end of the replay.
-      const znode = this.#beforeDelete.has(path) ? this.#beforeDelete.get(path) : this.#current.get(path);
-      if (!znode || !hasAcl(znode)) return undefined;
-      znodes.set(path, znode);
-    }
-    return znodes;
-  }
-
-  #apply(operation: Operation, zxid: bigint): void {
-    const { name, path, acl, parentCounter } = operation;
-    const data = operation.data ? Buffer.from(operation.data) : null;
+  #apply(operation: Operation, zxid: bigint, log: DataFile): void {
+    const { name, path, data = null, dataOffset = 0, acl, parentCounter } = operation;
+    const { paths, cutoffZxids, firstDeleteZxid } = this.#deletes;
     if (path === undefined) return;
-    if (parentCounter !== undefined) this.#update(parentOf(path), { sequenceCounter: parentCounter });
-    const cutoffZxid = this.#cutoffZxids.get(path);
-    if (cutoffZxid === undefined) return;
-    if (name === 'setData') this.#update(path, { data });
-    else if (name === 'setACL') this.#update(path, { acl });
-    else if (name.startsWith('create'))
-      this.#current.set(path, { path, data, acl, mode: modeOf(operation), czxid: zxid, sequenceCounter: 0 });
-    else if (name.startsWith('delete')) {
-      if (zxid >= cutoffZxid && !this.#beforeDelete.has(path))
-        this.#beforeDelete.set(path, this.#current.get(path));
-      this.#current.delete(path);
+    if (parentCounter !== undefined) this.#raiseCounter(parentOf(path), parentCounter);
+    const row = paths.find(path);
+    if (row === undefined || this.#final.has(row)) return;
+    const isCreate = name.startsWith('create');
+    if (isCreate) this.#create(row, modeOf(operation), zxid);
+    if (isCreate && zxid < firstDeleteZxid) this.sequenceCounters.set(row, 0);
+    if (isCreate || name === 'setData') this.values.set(row, data, log, dataOffset);
+    if (isCreate || name === 'setACL') this.#setAcl(row, acl);
+    if (!name.startsWith('delete')) return;
+    if (zxid >= cutoffZxids.get(row)) this.#final.add(row);
+    else this.#known.delete(row);
+  }
+
+  #create(row: Row, mode: ZnodeMode, czxid: bigint): void {
+    this.#known.add(row);
+    this.modes.set(row, mode);
+    this.czxids.set(row, czxid);
+  }
+
+  #setAcl(row: Row, acl: Acl | undefined): void {
+    if (!acl) {
+      this.#withoutAcl.add(row);
+      return;
     }
+    this.#withoutAcl.delete(row);
+    this.acls.set(row, acl);
   }
 
-  #update(path: string, change: Partial<TrackedZnode>): void {
-    const znode = this.#current.get(path);
-    if (znode) Object.assign(znode, change);
+  /** @param counter a Java int, which is negative after it has overflowed */
+  #raiseCounter(path: string, counter: number): void {
+    const row = this.#deletes.paths.find(path);
+    if (row !== undefined && counter >>> 0 > this.sequenceCounters.get(row))
+      this.sequenceCounters.set(row, counter);
   }
-}
-
-function hasAcl(znode: TrackedZnode): znode is Znode {
-  return znode.acl !== undefined;
 }
 
 function modeOf({ name, isEphemeral, ttlMs }: Operation): ZnodeMode {

@@ -1,14 +1,35 @@
 // Tests how deletes are grouped into incidents.
 import { writeFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { findIncidents, formatRange } from '../../../../../src/tools/backup/undelete/incidents.ts';
+import {
+  findIncidents,
+  formatRanges,
+  groupIncidents,
+  type Incident,
+} from '../../../../../src/tools/backup/undelete/incidents.ts';
 import { temporaryDirectory } from '../../../../support/process/run.ts';
 import { type LogRecord, logOf, operations } from '../../../../support/process/transaction-log.ts';
 
 const { delete: remove, multi, error, create, createEphemeral, closeSession, deleteContainer } = operations;
 
-// The transactions get the zxids 1, 2, 3 and so on. Columns: title, transactions, subtree, `RANGE PATH COUNT` of each incident.
-it.each<[string, Omit<LogRecord, 'zxid'>[], string, string[]]>([
+type Transaction = Omit<LogRecord, 'zxid'>;
+
+/** The transactions get the zxids 1, 2, 3 and so on. */
+async function incidentsOf(
+  transactions: readonly Transaction[],
+  subtree: string,
+): Promise<readonly Incident[]> {
+  using directory = temporaryDirectory();
+  const log = { kind: 'log', name: 'log.1', path: `${directory.path}/log.1`, zxid: 1n } as const;
+  writeFileSync(
+    log.path,
+    logOf(...transactions.map((body, index) => ({ ...body, zxid: BigInt(index + 1) }))),
+  );
+  return (await findIncidents('', [log], { subtree, isInPeriod: () => true }, () => {})).incidents;
+}
+
+// Columns: title, transactions, subtree, `RANGE PATH COUNT` of each incident.
+it.each<[string, Transaction[], string, string[]]>([
   [
     'a recursive delete between other writes',
     [multi(remove('/app/a/x'), remove('/app/b')), create('/other'), multi(remove('/app/a'), remove('/app'))],
@@ -40,14 +61,69 @@ it.each<[string, Omit<LogRecord, 'zxid'>[], string, string[]]>([
   ],
   ["the server's own deletes", [closeSession('/lock'), deleteContainer('/locks')], '/', []],
 ])('finds the incidents for %s', async (_, transactions, subtree, expected) => {
-  using directory = temporaryDirectory();
-  const log = { kind: 'log', name: 'log.1', path: `${directory.path}/log.1`, zxid: 1n } as const;
-  writeFileSync(
-    log.path,
-    logOf(...transactions.map((body, index) => ({ ...body, zxid: BigInt(index + 1) }))),
-  );
-  const { incidents } = await findIncidents('', [log], subtree);
+  const incidents = await incidentsOf(transactions, subtree);
   expect(
-    incidents.map((incident) => `${formatRange(incident)} ${incident.path} ${incident.deletes}`),
+    incidents.map((incident) => `${formatRanges([incident])} ${incident.path} ${incident.deletes}`),
   ).toEqual(expected);
+});
+
+const minutes = 60_000;
+
+function removeAt(timeMs: number, path: string, session: bigint): Transaction {
+  return { ...remove(path), timeMs, session };
+}
+
+// Columns: title, transactions, `FIRST ZXIDS PATH` of each group.
+it.each<[string, Transaction[], string[]]>([
+  ['a pause', [removeAt(0, '/app/a/x', 1n), removeAt(10 * minutes, '/app/b/y', 1n)], ['1,2 /app']],
+  [
+    'a pause that is too long',
+    [removeAt(0, '/app/a', 1n), removeAt(10 * minutes + 1, '/app', 1n)],
+    ['1 /app/a', '2 /app'],
+  ],
+  [
+    'a later delete of an ancestor',
+    [removeAt(0, '/app/a/x', 1n), removeAt(10 * minutes, '/app', 2n)],
+    ['1,2 /app'],
+  ],
+  [
+    'a later delete of a descendant',
+    [removeAt(0, '/app/a', 1n), removeAt(0, '/app/a/x/y', 2n)],
+    ['1,2 /app/a'],
+  ],
+  ['siblings', [removeAt(0, '/app/a', 1n), removeAt(0, '/app/b', 2n)], ['1,2 /app']],
+  ['distant paths', [removeAt(0, '/app/a/x', 1n), removeAt(0, '/app/b', 2n)], ['1 /app/a/x', '2 /app/b']],
+  [
+    'another top-level znode in between',
+    [removeAt(0, '/app/a', 1n), removeAt(0, '/other', 1n), removeAt(0, '/app', 2n)],
+    ['2 /other', '1,3 /app'],
+  ],
+  [
+    'a periodic cleanup',
+    [removeAt(0, '/app/a', 1n), removeAt(6 * minutes, '/app/b', 1n), removeAt(12 * minutes, '/app/c', 1n)],
+    ['1 /app/a', '2,3 /app'],
+  ],
+  [
+    'a session that began deleting long before',
+    [removeAt(0, '/app/a', 1n), removeAt(10_000, '/app/b', 1n), removeAt(10 * minutes + 1, '/app', 2n)],
+    ['1 /app', '3 /app'],
+  ],
+  [
+    'an application that keeps writing',
+    [
+      removeAt(0, '/app/a', 1n),
+      { ...create('/app/b'), session: 1n },
+      removeAt(0, '/app', 2n),
+      removeAt(minutes, '/app/c', 1n),
+    ],
+    ['1 /app/a', '3 /app', '4 /app/c'],
+  ],
+  [
+    'a session that wrote only before its deletes',
+    [{ ...create('/app/a'), session: 1n }, removeAt(0, '/app/a', 1n), removeAt(0, '/app', 2n)],
+    ['2,3 /app'],
+  ],
+])('groups the incidents for %s', async (_, transactions, expected) => {
+  const groups = groupIncidents(await incidentsOf(transactions, '/'));
+  expect(groups.map(({ ranges, path }) => `${ranges.map(({ first }) => first)} ${path}`)).toEqual(expected);
 });

@@ -1,12 +1,15 @@
 // Tests the reconstruction of deleted znodes from fuzzy snapshots, and from logs with gaps and uncommitted transactions.
 import { mkdirSync, writeFileSync } from 'node:fs';
-import { describe, expect, it } from 'vitest';
+import { gzipSync } from 'node:zlib';
+import { describe, expect, it, onTestFinished } from 'vitest';
 import { OperationalError } from '../../../../../src/base/problem.ts';
+import { MemoryGuard } from '../../../../../src/tools/backup/undelete/memory.ts';
 import { type Reconstruction, reconstruct } from '../../../../../src/tools/backup/undelete/reconstruct.ts';
+import { Values } from '../../../../../src/tools/backup/undelete/values.ts';
 import { openDataSet } from '../../../../../src/zookeeper/data/files.ts';
 import type { Files } from '../../../../support/process/data-set.ts';
 import { temporaryDirectory } from '../../../../support/process/run.ts';
-import { snapshotWith, type Znode } from '../../../../support/process/snapshot.ts';
+import { snappyOf, snapshotWith, type Znode } from '../../../../support/process/snapshot.ts';
 import { logOf, operations } from '../../../../support/process/transaction-log.ts';
 
 const { create, setData, delete: remove, deleteContainer, multi } = operations;
@@ -16,14 +19,23 @@ function reconstructFrom(files: Files, first: bigint, last = first, path = '/'):
   mkdirSync(`${directory.path}/version-2`);
   for (const [name, bytes] of Object.entries(files))
     writeFileSync(`${directory.path}/version-2/${name}`, bytes);
-  return reconstruct('', openDataSet(directory.path, directory.path), { first, last, path });
+  const workspace = { values: new Values(), memory: new MemoryGuard(directory.path) };
+  onTestFinished(() => workspace.values[Symbol.dispose]());
+  // The files are deleted before their values are read, as autopurge can do.
+  return reconstruct(
+    '',
+    openDataSet(directory.path, directory.path),
+    { ranges: [{ first, last }], path },
+    workspace,
+  );
 }
 
 /** Returns the data of each znode except the root, or the ID of the problem. */
 function summarize(...args: Parameters<typeof reconstructFrom>): Record<string, string> | string | undefined {
   try {
-    const znodes = [...reconstructFrom(...args).znodes].filter(([path]) => path !== '/');
-    return Object.fromEntries(znodes.map(([path, { data }]) => [path, String(data)]));
+    const { paths, originals } = reconstructFrom(...args);
+    const rows = Array.from({ length: paths.size - 1 }, (_, index) => index + 1);
+    return Object.fromEntries(rows.map((row) => [paths.path(row), String(originals.values.read(row))]));
   } catch (error) {
     if (error instanceof OperationalError) return error.problems[0]?.id;
     throw error;
@@ -63,8 +75,8 @@ describe('with an incident from zxid 4 to 6', () => {
 
   it('includes the deleted ancestors of a part of the incident', () => {
     expect(Object.keys(summarize({ ...before, ...log }, 4n, 6n, '/app/child') ?? {})).toEqual([
-      '/app/child',
       '/app',
+      '/app/child',
     ]);
   });
 
@@ -101,8 +113,43 @@ it('takes the last znode of a path that was deleted twice, and reports the earli
   );
   const files = { ...before, 'log.3': log };
   expect(summarize(files, 3n, 5n)).toMatchObject({ '/app/child': 'default' });
-  expect([...reconstructFrom(files, 3n, 5n).firstOfRepeatedDeletes]).toEqual([['/app/child', 3n]]);
+  expect(reconstructFrom(files, 3n, 5n).firstRepeatedZxid).toBe(3n);
   expect(summarize(files, 3n, 4n)).toMatchObject({ '/app/child': 'old' });
+});
+
+it.each([
+  ['snapshot.2', (bytes: Buffer) => bytes],
+  ['snapshot.2.gz', gzipSync],
+  ['snapshot.2.snappy', snappyOf],
+])('reads values from far into %s and a log', (name, compress) => {
+  const large = { path: '/app/large', data: '0123456789'.repeat(200_000), czxid: 2n };
+  const log = logOf(
+    { zxid: 3n, ...create('/other', large.data) },
+    { zxid: 4n, ...multi(setData('/other', ''), setData('/app', 'new')) },
+    { zxid: 5n, ...multi(remove(large.path), remove(child.path)) },
+  );
+  const files = { [name]: compress(snapshotOfZnodes(app, large, child)), 'log.3': log };
+  expect(summarize(files, 5n)).toEqual({ '/app': 'new', [large.path]: large.data, [child.path]: 'old' });
+});
+
+it.each([
+  ['without a gap', 4n, 'later'],
+  ['in the next epoch', 0x1_0000_0001n, 'later'],
+  ['after a gap', 5n, 'app'],
+])('decides whether a parent gets a change that follows the incident %s', (_, zxid, expected) => {
+  const log = logOf({ zxid: 3n, ...remove('/app/child') }, { zxid, ...setData('/app', 'later') });
+  expect(summarize({ ...before, 'log.3': log }, 3n)).toMatchObject({ '/app': expected });
+});
+
+it('takes the highest counter since the first delete', () => {
+  const log = logOf(
+    { zxid: 1n, ...multi(create('/q'), create('/q/a', '', 90), remove('/q/a'), remove('/q')) },
+    { zxid: 2n, ...multi(create('/q'), create('/q/b', '', 40)) },
+    { zxid: 3n, ...multi(remove('/q/b'), remove('/q'), create('/q'), create('/q/c', '', 1)) },
+    { zxid: 4n, ...multi(remove('/q/c'), remove('/q')) },
+  );
+  const { paths, originals } = reconstructFrom({ 'log.1': log }, 3n, 4n);
+  expect(originals.sequenceCounters.get(paths.add('/q'))).toBe(40);
 });
 
 describe('on a former leader that has synced from a snapshot', () => {

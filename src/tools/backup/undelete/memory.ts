@@ -1,0 +1,70 @@
+// Stops a command before it exhausts its container's memory. The kernel would then kill the largest process, the server.
+import { readFileSync } from 'node:fs';
+import { ignoreErrors } from '../../../base/files.ts';
+import { readMemoryLimit } from '../../../base/host.ts';
+import type { Scanner } from '../../../zookeeper/data/scanner.ts';
+import { rejection } from '../problems.ts';
+import { notEnoughMemory } from './problems.ts';
+
+/** Covers what this process and the server allocate between two checks. */
+const marginBytes = 16 * 1024 ** 2;
+const pollIntervalMs = 20;
+
+/** V8 otherwise grows its space for short-lived objects to more than 64 MiB during a long scan. */
+export function keepHeapSmall(): void {
+  process.getBuiltinModule('node:v8').setFlagsFromString('--semi-space-growth-factor=1');
+}
+
+export class MemoryGuard {
+  readonly #cgroups: string;
+  readonly #limit: number | undefined;
+  readonly #freeAtStart: number;
+  #nextPollMs = 0;
+
+  constructor(cgroups = '/sys/fs/cgroup') {
+    this.#cgroups = cgroups;
+    this.#limit = readMemoryLimit(cgroups);
+    this.#freeAtStart = this.#readFree();
+  }
+
+  /** @throws {OperationalError} unless this process can grow by `bytes` */
+  reserve(bytes: number): void {
+    if (this.#limit === undefined) return;
+    const resident = process.memoryUsage.rss();
+    // The cgroup counts Node's code as reclaimable cache, although it is in use. The resident size includes that code, but
+    // only the cgroup shows the server's growth and the files in a memory-backed TMPDIR.
+    const available = Math.min(this.#freeAtStart, this.#readFree() + resident);
+    const needed = resident + bytes + marginBytes;
+    if (needed > available) throw rejection(notEnoughMemory(needed, Math.max(0, available), this.#limit));
+  }
+
+  /** Checks the current usage, unless that has just been done. It is cheap enough to call for every record. */
+  readonly poll = (): void => {
+    if (performance.now() < this.#nextPollMs) return;
+    this.reserve(0);
+    this.#nextPollMs = performance.now() + pollIntervalMs;
+  };
+
+  /** Returns a scanner that polls before each chunk. */
+  watch<Result>(scanner: Scanner<Result>): Scanner<Result> {
+    const write = (chunk: Buffer): boolean => {
+      this.poll();
+      return scanner.write(chunk);
+    };
+    return { write, end: () => scanner.end() };
+  }
+
+  /** The page cache counts as free, because the kernel reclaims it before it kills a process. */
+  #readFree(): number {
+    const read = (...names: readonly string[]): string =>
+      names
+        .map((name) => ignoreErrors(() => readFileSync(`${this.#cgroups}/${name}`, 'utf8')))
+        .find(Boolean) ?? '';
+    // The first file is cgroup v2's, and the second v1's. In v1, only the `total_` values include nested cgroups.
+    const usage = Number(read('memory.current', 'memory/memory.usage_in_bytes'));
+    const lines = read('memory.stat', 'memory/memory.stat').split('\n');
+    const stats = Object.fromEntries(lines.map((line) => line.split(' ')));
+    const stat = (name: string): number => Number(stats[`total_${name}`] ?? stats[name] ?? 0);
+    return (this.#limit ?? 0) - usage + stat('active_file') + stat('inactive_file');
+  }
+}

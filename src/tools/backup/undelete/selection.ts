@@ -1,0 +1,88 @@
+// Finds the deletes that --incident and --path select in the transaction logs.
+import { type DataFile, logsFrom, scanFile } from '../../../zookeeper/data/files.ts';
+import { logScanner, type VisitTransaction } from '../../../zookeeper/data/log.ts';
+import { compareZxids, maxZxid, type ZxidRange } from '../../../zookeeper/data/zxid.ts';
+import { isInSubtree } from '../../../zookeeper/znode.ts';
+import { rejection } from '../problems.ts';
+import { type Column, type ReadonlyRowSet, RowSet, zxidColumn } from './columns.ts';
+import { isUndoable, type Selection } from './incidents.ts';
+import type { MemoryGuard } from './memory.ts';
+import { PathIndex, rootRow } from './paths.ts';
+import { incidentNotFound } from './problems.ts';
+
+export interface Deletes {
+  /** The deleted znodes and their ancestors, which may be missing too: the server deletes a container after its last child. */
+  readonly paths: PathIndex;
+  readonly deleted: ReadonlyRowSet;
+  /**
+   * A path can be created and deleted many times. The znode to restore is the first that is deleted at or after the path's
+   * cutoff. For a deleted path, that is its last selected delete. An ancestor has the lowest cutoff of its children.
+   */
+  readonly cutoffZxids: Column<bigint>;
+  /** The paths that were deleted more than once, and the first delete of the first such path. */
+  readonly repeated: ReadonlyRowSet;
+  readonly firstRepeatedZxid: bigint | undefined;
+  readonly firstDeleteZxid: bigint;
+  readonly lastDeleteZxid: bigint;
+}
+
+/** @throws {OperationalError} if a range is not an incident, or if no delete is in the selected path */
+export function findDeletes(
+  sourceName: string,
+  logs: readonly DataFile[],
+  selection: Selection,
+  memory: MemoryGuard,
+): Deletes {
+  const [paths, deleted, repeated, cutoffZxids] = [new PathIndex(), new RowSet(), new RowSet(), zxidColumn()];
+  let [firstDeleteZxid, lastDeleteZxid] = [0n, 0n];
+  let firstRepeatedZxid: bigint | undefined;
+  const unknownRanges = visitRanges(logs, selection.ranges, memory, (path, zxid) => {
+    if (!isInSubtree(path, selection.path)) return;
+    const row = paths.add(path);
+    if (deleted.has(row)) {
+      repeated.add(row);
+      firstRepeatedZxid ??= cutoffZxids.get(row);
+    }
+    deleted.add(row);
+    cutoffZxids.set(row, zxid);
+    firstDeleteZxid ||= zxid;
+    lastDeleteZxid = zxid;
+  });
+  const ranges = deleted.size === 0 ? selection.ranges : unknownRanges;
+  if (ranges.length > 0) throw rejection(incidentNotFound(sourceName, { ...selection, ranges }));
+  for (let row = paths.size - 1; row > rootRow; row -= 1) {
+    const parent = paths.parent(row);
+    const [cutoff, parentCutoff] = [cutoffZxids.get(row), cutoffZxids.get(parent)];
+    if (!deleted.has(parent) && (parentCutoff === 0n || cutoff < parentCutoff))
+      cutoffZxids.set(parent, cutoff);
+  }
+  return { paths, deleted, cutoffZxids, repeated, firstRepeatedZxid, firstDeleteZxid, lastDeleteZxid };
+}
+
+/** Visits the deletes that each range's session made in that range. Returns the ranges without any. */
+function visitRanges(
+  logs: readonly DataFile[],
+  ranges: readonly ZxidRange[],
+  memory: MemoryGuard,
+  onDelete: (path: string, zxid: bigint) => void,
+): readonly ZxidRange[] {
+  const rangesByFirst = Map.groupBy(ranges, ({ first }) => first);
+  const rangesBySession = new Map<bigint, readonly ZxidRange[]>();
+  const withoutDeletes = new Set(ranges);
+  const visit: VisitTransaction = ({ zxid, session, operations }) => {
+    const started = [...(rangesBySession.get(session) ?? []), ...(rangesByFirst.get(zxid) ?? [])];
+    const current = started.filter(({ last }) => zxid <= last);
+    if (current.length === 0) return;
+    rangesBySession.set(session, current);
+    for (const { name, path } of operations) {
+      if (path === undefined || !isUndoable(name, path)) continue;
+      for (const range of current) withoutDeletes.delete(range);
+      onDelete(path, zxid);
+    }
+  };
+  const [first = 0n] = [...rangesByFirst.keys()].sort(compareZxids);
+  const last = maxZxid(...ranges.map((range) => range.last));
+  for (const log of logsFrom(logs, first))
+    if (log.zxid <= last) scanFile(log.path, memory.watch(logScanner({ first, last }, visit)));
+  return [...withoutDeletes];
+}

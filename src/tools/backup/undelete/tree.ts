@@ -1,0 +1,67 @@
+// Prepares the reconstructed znodes for the plan: their order, their sequence numbers and the size of their requests.
+import { measureRequests } from '../../../zookeeper/requests.ts';
+import { type Row, uint32Column } from './columns.ts';
+import { rootRow } from './paths.ts';
+import type { Original, Tree } from './plan.ts';
+import type { Reconstruction } from './reconstruct.ts';
+
+export function buildTree(reconstruction: Reconstruction): Tree {
+  const { paths, deleted, originals } = reconstruction;
+  const { acls, modes, values, sequenceCounters } = originals;
+  const [minParentCounters, createBytes, twoStepBytes] = [uint32Column(), uint32Column(), uint32Column()];
+  for (let row = rootRow + 1; row < paths.size; row += 1) {
+    const path = paths.path(row);
+    minParentCounters.set(row, minParentCounter(path, sequenceCounters.get(paths.parent(row))));
+    const withoutData = measureRequests({ path, acl: acls.get(row), mode: modes.get(row) });
+    createBytes.set(row, withoutData.create + values.length(row));
+    twoStepBytes.set(row, Math.max(withoutData.create, withoutData.setData + values.length(row)));
+  }
+  const original = (row: Row): Original => ({
+    parent: paths.parent(row),
+    isDeleted: deleted.has(row),
+    kind: modes.get(row).kind,
+    sequenceCounter: sequenceCounters.get(row),
+    minParentCounter: minParentCounters.get(row),
+    createBytes: createBytes.get(row),
+    twoStepBytes: twoStepBytes.get(row),
+  });
+  return { rows: orderDepthFirst(reconstruction, (row) => minParentCounters.get(row)), original };
+}
+
+/** A number that the parent's counter had not reached, such as a timestamp, was chosen by the application. */
+function minParentCounter(path: string, parentCounter: number): number {
+  const suffix = path.slice(-10);
+  return /^\d{10}$/.test(suffix) && Number(suffix) < parentCounter ? Number(suffix) + 1 : 0;
+}
+
+/** Siblings keep the order in which they were created, so that a running consumer receives a queue's items in order. */
+function orderDepthFirst(
+  { paths, originals }: Reconstruction,
+  sequenceOf: (row: Row) => number,
+): Uint32Array {
+  const { czxids } = originals;
+  const descendants = uint32Column();
+  for (let row = paths.size - 1; row > rootRow; row -= 1) {
+    const parent = paths.parent(row);
+    descendants.set(parent, descendants.get(parent) + descendants.get(row) + 1);
+  }
+  const byParent = new Uint32Array(paths.size - 1)
+    .map((_, index) => index + 1)
+    .sort(
+      (a, b) =>
+        paths.parent(a) - paths.parent(b) ||
+        Number(czxids.get(a) - czxids.get(b)) ||
+        sequenceOf(a) - sequenceOf(b),
+    );
+  const ordered = new Uint32Array(paths.size);
+  /** The last position that each row's subtree has used so far. */
+  const lastPositions = uint32Column();
+  for (const row of byParent) {
+    const parent = paths.parent(row);
+    const position = lastPositions.get(parent) + 1;
+    ordered[position] = row;
+    lastPositions.set(row, position);
+    lastPositions.set(parent, position + descendants.get(row));
+  }
+  return ordered;
+}
