@@ -9,7 +9,7 @@ import { jaasProperty } from './jaas.ts';
 export interface JaasFile {
   readonly text: string;
   /** The text with its passwords hidden, for display. */
-  readonly shown: string;
+  readonly redactedText: string;
 }
 
 export function hasPasswordSettings({ quorumPassword, saslUsers }: SettingValues): boolean {
@@ -24,7 +24,7 @@ export function jaasFlags(values: SettingValues, confFiles: ConfFiles): readonly
 
 export function renderJaasFile(values: SettingValues): JaasFile | undefined {
   if (!hasPasswordSettings(values)) return undefined;
-  return { text: renderText(values, quoteJaasString), shown: renderText(values, () => '[hidden]') };
+  return { text: renderText(values, quoteJaasString), redactedText: renderText(values, () => '[hidden]') };
 }
 
 function renderText(values: SettingValues, formatSecret: (secret: string) => string): string {

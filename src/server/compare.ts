@@ -45,16 +45,18 @@ export function compareTexts(path: string, planned: string, existing: string | u
   return { path, state: existing === undefined ? 'missing' : 'different', lines };
 }
 
-function compareFile({ path, text, shown }: PlannedFile, normalize: (text: string) => string): Comparison {
+function compareFile(
+  { path, text, redactedText }: PlannedFile,
+  normalize: (text: string) => string,
+): Comparison {
   const existing = readExisting(path);
   const { state, lines } = compareTexts(
     path,
     normalize(text),
     existing && normalize(withoutChecksum(existing)),
   );
-  // `redact` cannot find the passwords in a file such as jaas.conf, so the plan has a masked copy of it, `shown`. The diff
-  // is of the unmasked text, so report only whether such a file differs.
-  const hasUnrecognizedSecrets = shown !== undefined;
+  // A diff would show the secrets that `redact` cannot find, so report only whether such a file differs.
+  const hasUnrecognizedSecrets = redactedText !== undefined;
   return { path, state, lines: hasUnrecognizedSecrets ? [] : lines.map((line) => redactLine(path, line)) };
 }
 

@@ -100,8 +100,8 @@ function encodeProblem({ id, severity, subject, message, fix }: Problem) {
   return { id, severity, subject, message, fix };
 }
 
-function encodeFile({ path, text, shown = text }: PlannedFile) {
-  return { path, text: redact(shown) };
+function encodeFile({ path, text, redactedText = text }: PlannedFile) {
+  return { path, text: redact(redactedText) };
 }
 
 function encodeCustomZooCfg(plan: Plan | undefined) {

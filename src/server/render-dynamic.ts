@@ -114,7 +114,7 @@ function discardsStoredList({ volumeState }: MemberServer, outcome: StartupOutco
 /** Lists the stored list's files, including ZooKeeper's file for a pending change and zk-bootstrap's copy of that file. */
 function listStoredFiles({ dynamicConfig, settings }: MemberServer): readonly string[] {
   const { dataDir } = settings.values;
-  return [...dynamicConfig.files, pendingListPath(dataDir), pendingListCopyPath(dataDir)];
+  return [...dynamicConfig.committedPaths, pendingListPath(dataDir), pendingListCopyPath(dataDir)];
 }
 
 /** Plans the history, the `initialize` marker and the epoch files. */

@@ -84,7 +84,7 @@ export function recordSuperseded(
   peerId: number,
   successor: EnsembleIdentity | undefined,
 ): Error {
-  writeProgress(program, server, { kind: 'superseded', by: peerId, successor });
+  writeProgress(program, server, { kind: 'superseded', peerId, successor });
   const errors = findVolumeErrors(reloadVolume(server));
   // There is no error only if the volume was replaced just after the write.
   return errors.length > 0 ? toOperationalError(errors) : volumeChangedError(server);

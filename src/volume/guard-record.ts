@@ -1,7 +1,6 @@
-// Reads and removes the guard record, which shows that the server's last run was protected by the server guard. The
-// guard runs inside the server's JVM and halts it after a failed write, before the server can append to a torn record.
-// It writes the name of the newest transaction log to the guard record. A server opens a new log in every run, so a
-// later run without the guard invalidates the record.
+// Reads and removes the guard record, which shows that the server's last run was guarded, and so appended nothing after a
+// torn record. The guard writes the name of the newest transaction log to the guard record. A server opens a new log in
+// every run, so a later run without the guard invalidates the record.
 import { existsSync } from 'node:fs';
 import { readText, removeFile } from '../base/files.ts';
 import type { DataFile } from '../zookeeper/data/files.ts';

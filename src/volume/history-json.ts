@@ -1,6 +1,5 @@
-// Converts the volume history, the toolkit's record of earlier startups (history.ts), to and from `zk-bootstrap.json`.
-// Other toolkit releases read and write the same file after an upgrade or a rollback, so its keys must never change. Some
-// of them therefore differ from the field names in `History`.
+// Converts the volume history to and from `zk-bootstrap.json`. Other toolkit releases read and write the same file after an
+// upgrade or a rollback, so its keys must never change. Some of them therefore differ from the field names in `History`.
 
 import { zxidFromHex, zxidToHex } from '../zookeeper/data/zxid.ts';
 import { formatMemberList, parseMemberList } from '../zookeeper/member-list.ts';

@@ -1,7 +1,6 @@
-// Defines the volume history, the toolkit's record of a volume: where its data came from, which ensemble it belongs to,
-// and with which members its server last started and last served. Every startup rewrites it, as `zk-bootstrap.json` in the
-// data directory (history-json.ts). Only this toolkit writes the file, so a volume with data and no history was run by
-// another image.
+// Defines the volume history: where its data came from, which ensemble it belongs to, and with which members its server
+// last started and last served. Every startup rewrites it, as `zk-bootstrap.json` in the data directory (history-json.ts).
+// Only this toolkit writes the file, so a volume with data and no history was run by another image.
 
 import { parseIdentity } from '../zookeeper/ensemble-id.ts';
 import { buildMemberList, type MemberList } from '../zookeeper/member-list.ts';
@@ -18,7 +17,6 @@ export interface History {
   readonly volumeId: string | null;
   /** Where the data came from. `adopted` means that the volume already had data when the toolkit first ran. */
   readonly origin: (typeof origins)[number];
-  /** The record of the toolkit's first startup on this volume. */
   readonly first: RecordedStart;
   /** The last startup after which the server is known to have served. A startup may never reach a quorum. */
   readonly served: RecordedStart | null;
@@ -36,7 +34,7 @@ export interface History {
   readonly supersededByEnsemble?: string | undefined;
   /** When the successor was created. Earlier releases did not record this. */
   readonly successorCreatedMs?: number | undefined;
-  /** The ensemble's identity: its ID and ancestry (zookeeper/ensemble-id.ts). Earlier releases drop it when they write. */
+  /** An encoded `EnsembleIdentity`. Earlier releases drop it when they write. */
   readonly ensemble?: string | undefined;
   /** For a restore over data: startup undoes it if the other members have not restarted by this ISO 8601 time. */
   readonly restoreDeadline?: string | undefined;
@@ -48,19 +46,16 @@ export interface History {
 export interface RecordedStart {
   /** The member list in zoo.cfg; empty for a standalone server. */
   readonly members: MemberList;
-  /** The server ID. */
   readonly id: number;
   /** The ZooKeeper version; null if it could not be determined. */
   readonly zookeeper: string | null;
-  /** The toolkit version. */
   readonly toolkit: string;
   /** ISO 8601, UTC. */
   readonly time: string;
 }
 
-/** The most recent startup. */
 export interface LastStart extends RecordedStart {
-  /** The volume's fingerprint (its epoch and newest files) just before this startup. */
+  /** Taken just before this startup. */
   readonly before: VolumeFingerprint;
 }
 

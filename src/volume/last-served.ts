@@ -2,8 +2,8 @@
 // change would let the old and the new members form separate quorums.
 //
 // The volume history records every startup, but a startup does not prove that the server served: it may never have reached
-// a quorum. So the history also records a fingerprint of the volume, which is its epoch file and the names of its newest
-// data files. If the next startup finds a different fingerprint, the server has served in between.
+// a quorum. So the history also records a `VolumeFingerprint`. If the next startup finds a different fingerprint, the
+// server has served in between.
 
 import { buildMemberList, parseMemberList } from '../zookeeper/member-list.ts';
 import type { History, LastStart, RecordedStart } from './history.ts';

@@ -1,8 +1,5 @@
 // Plans the files that startup writes to the volume, while it waits for its peers and just before the server starts.
-// startup/decision/ decides whether the server bootstraps, joins or recovers; this file only records that decision in:
-// - the marker, ZooKeeper's `initialize` file, which lets a server without data vote;
-// - ZooKeeper's epoch files;
-// - the history, the toolkit's record of earlier startups and of the ensemble's identity (its unique ID and ancestry).
+// startup/decision/ decides; this file only records the decision in the marker, the epoch files and the history.
 
 import type { Ensemble } from '../settings/members.ts';
 import type { Settings } from '../settings/resolve.ts';
@@ -45,11 +42,15 @@ export type WaitProgress =
   | RecoveryProgress
   /** This server kept running through a recovery and synced with the new ensemble, but still records the old identity. */
   | { readonly kind: 'identity-updated'; readonly identity: EnsembleIdentity }
-  /** The server with the ID `by` has diverged data that prevails. `successor` is its ensemble, if that replaced this one. */
-  | { readonly kind: 'superseded'; readonly by: number; readonly successor?: EnsembleIdentity | undefined }
+  /** A peer has diverged data that prevails. `successor` is its ensemble, if that replaced this one. */
+  | {
+      readonly kind: 'superseded';
+      readonly peerId: number;
+      readonly successor?: EnsembleIdentity | undefined;
+    }
   | StartupOutcome;
 
-/** The fields that startup adds to the operator's request to rebuild the ensemble from this volume. See `RecoveryRequest`. */
+/** The fields that startup adds to a `RecoveryRequest`. */
 interface RecoveryProgress {
   readonly kind: 'requested';
   /** Marks the request as accepted. For a restore, `replacedEpoch` is added at the same time. */
@@ -62,14 +63,13 @@ interface RecoveryProgress {
 export interface PlannedFile {
   readonly path: string;
   readonly text: string;
-  /** The file must be removed instead of written. */
   readonly isRemoved?: true;
   /** The file is rewritten at every startup, so it need not survive a power failure. */
   readonly isDisposable?: true;
   /** Undefined keeps the mode of an existing file, and uses 0644 for a new file. */
   readonly mode?: number | undefined;
-  /** The text to print in place of `text`, with secrets hidden. For files that are not `key=value` lines, such as JAAS. */
-  readonly shown?: string;
+  /** Needed where `redact` cannot find the secrets, as in a JAAS file. */
+  readonly redactedText?: string;
 }
 
 /** The details that this startup adds to the volume history. */
@@ -123,7 +123,7 @@ export function planVolumeFiles(
     case 'superseded':
       return [
         amendHistory(startup, {
-          supersededByServer: progress.by,
+          supersededByServer: progress.peerId,
           supersededByEnsemble: progress.successor?.id,
           successorCreatedMs: progress.successor?.createdMs,
         }),

@@ -165,7 +165,7 @@ function replaysWithoutLoss(data: DataSet): boolean {
   return !loadState(data).damage.some(({ losesData }) => losesData);
 }
 
-/** Reads the file `initialize`. The earliest toolkit releases wrote `founding` in it where later ones write `bootstrap`. */
+/** The earliest toolkit releases wrote `founding` where later ones write `bootstrap`. */
 function readMarker(reader: Reader, dataLogDir: string): string | undefined {
   const marker = reader.text(markerPath(dataLogDir));
   return marker?.startsWith('found') ? 'bootstrap\n' : marker;
@@ -208,7 +208,6 @@ export function readSaslUsers(dataDir: string): readonly string[] {
 export function readLastWrite(dataLogDir: string, newestSnapshot: bigint | null): LastWrite | undefined {
   const snapshot = newestSnapshot === null ? undefined : { zxid: newestSnapshot, time: null };
   for (const file of listDataFiles(dataLogDir, 'log').toReversed()) {
-    // `runs` are the log's ranges of consecutive zxids.
     const last = readLog(file, 'quick').runs.at(-1)?.last;
     if (last === undefined) continue;
     const logged = { zxid: last.zxid, time: new Date(last.timeMs).toISOString() };

@@ -35,13 +35,13 @@ export function setDataAside(program: string, context: SetAsideContext, id: numb
   const intent = intentPath(settings.values);
   if (!existsSync(intent)) writeFile(intent, `${formatStamp(time)}\n`);
   const stamp = readText(intent).trim();
-  // A leftover marker, ZooKeeper's `initialize` file, would let the empty volume vote.
+  // A leftover marker would let the empty volume vote.
   removeFile(markerPath(dataLogDir));
   removeResyncRequest(settings.values);
   // The guard record describes the newest log by name, and a later log could get the same name.
   removeGuardRecord(dataLogDir);
   for (const directory of new Set([dataDir, dataLogDir])) moveAside(`${directory}/version-2`, stamp);
-  // The stored member lists and the history (the record of earlier startups) go with the data that they describe.
+  // The stored member lists and the history go with the data that they describe.
   for (const path of [dynamicConfigDir(dataDir), historyPath(dataDir)]) moveAside(path, stamp);
   // A new history shows that this server once had data. Otherwise it would look new, and could help form an empty ensemble.
   const history = buildLostHistory({ id, zookeeper: null, toolkit, time }, mode);

@@ -1,8 +1,5 @@
 // Interprets a volume for startup: whether it has data, has lost its data or never had any, and with which members its
-// server last served. Besides ZooKeeper's files, it uses the history, which is the toolkit's record of earlier startups,
-// and the marker, which is ZooKeeper's `initialize` file. ZooKeeper lets an empty server vote if the marker exists, and
-// deletes it on startup. The toolkit also stores a decision in it: the operator's request to recover the ensemble from this
-// volume, or this server's agreement to bootstrap, which means to form a new ensemble from empty volumes.
+// server last served.
 
 import type { Ensemble } from '../settings/members.ts';
 import { counterOf } from '../zookeeper/data/zxid.ts';
@@ -34,11 +31,10 @@ export interface VolumeState {
 
   // Set only for a volume with data:
 
-  /** The ID and ancestry of the ensemble that the data belongs to. */
   readonly identity: EnsembleIdentity | undefined;
   /** True if ZooKeeper stores the member list on the volume (dynamic membership). */
   readonly hasStoredList: boolean;
-  /** True if the operator has requested that the ensemble continue from this volume. `request` has the details. */
+  /** True if the operator has requested that the ensemble continue from this volume. */
   readonly isRecoverySource: boolean;
   readonly request: RecoveryRequest | undefined;
   /** The ID of a server whose data has diverged from this volume's, and takes precedence. */
@@ -127,7 +123,6 @@ function hasNeverLoggedWrite(volume: Volume, { origin, started }: History): bool
   // If the log directory has changed since the last startup, it may have had logs that were deleted.
   const { logDirModifiedMs } = started.before;
   if (logDirModifiedMs !== null && logDirModifiedMs !== fingerprint.logDirModifiedMs) return false;
-  // The low half of a zxid counts the writes in its epoch.
   if (tornSnapshotZxids(volume).some((zxid) => counterOf(zxid) > 0)) return false;
   if (volume.hasValidSnapshot) return fingerprint.newestSnapshot === 0n;
   // A power failure just after a bootstrap can truncate all of the initial snapshots.

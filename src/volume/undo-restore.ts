@@ -44,7 +44,6 @@ export function undoRestore(dirs: DataDirs): void {
   removeFile(cleanupPath(dirs));
 }
 
-/** A restore writes the data, the toolkit's record of earlier startups, and ZooKeeper's `initialize` marker. */
 function listRestoredPaths(dirs: DataDirs): readonly string[] {
   const dataPaths = distinctDirs(dirs).map((directory) => `${directory}/version-2`);
   return [...dataPaths, historyPath(dirs.dataDir), markerPath(dirs.dataLogDir)];

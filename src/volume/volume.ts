@@ -1,11 +1,7 @@
 // Describes the content of a server's volume as plain values, and names the toolkit's files on the volume.
 //
-// - The marker is ZooKeeper's `initialize` file. On 3.6 and later, a server without data may vote only if the marker
-//   exists. The toolkit writes it when that is safe, for example when all members agree to form a new ensemble.
-// - The volume history is the toolkit's record of earlier startups, including the ensemble ID and the last member list
-//   (see history.ts).
-// - The volume ID is stored both in the volume history and in a separate transaction log directory. If the two copies
-//   differ, the directories do not belong together.
+// The marker is ZooKeeper's `initialize` file. On 3.6 and later, a server without data may vote only if the marker exists,
+// and ZooKeeper deletes it on startup. The toolkit writes it when that is safe, and stores the reason in it (marker.ts).
 import { maxZxid, zxidFromHex } from '../zookeeper/data/zxid.ts';
 
 /** The content of a volume, as read from disk. */
@@ -33,7 +29,7 @@ export interface Volume {
    * marker then fails: "The current epoch, ffffffffffffffff, is older than the last zxid, 0".
    */
   readonly epochFilesAtMinusOne: readonly EpochFile[];
-  /** The content of the `initialize` marker; undefined if the file does not exist. */
+  /** The content of the marker; undefined if the file does not exist. */
   readonly marker: string | undefined;
   /** The content of the volume history; undefined if the file does not exist. */
   readonly history: string | undefined;
@@ -71,11 +67,7 @@ export const emptyFingerprint: VolumeFingerprint = {
   logDirModifiedMs: null,
 };
 
-/**
- * Returns a value that changes whenever the server syncs with a leader. `zk-member recover` stores the value in its
- * request to rebuild the ensemble from this volume. Startup can then tell whether the server has synced since the
- * request.
- */
+/** Changes whenever the server syncs with a leader. A recovery request stores it, to detect a sync since the request. */
 export function lastSyncToken({ epoch }: VolumeFingerprint): string {
   return epoch === null ? 'never' : `${epoch.value}@${epoch.writtenMs}`;
 }

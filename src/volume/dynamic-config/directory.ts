@@ -10,8 +10,7 @@ export interface DynamicConfigState {
   readonly pendingListCopy: string | undefined;
   /** True if the pending list is known never to have been committed, so the next startup discards it. */
   readonly isPendingListDiscarded: boolean;
-  /** The paths of all committed versions. */
-  readonly files: readonly string[];
+  readonly committedPaths: readonly string[];
 }
 
 export const noDynamicConfig: DynamicConfigState = {
@@ -19,7 +18,7 @@ export const noDynamicConfig: DynamicConfigState = {
   pendingList: undefined,
   pendingListCopy: undefined,
   isPendingListDiscarded: false,
-  files: [],
+  committedPaths: [],
 };
 
 export const dynamicConfigDirName = 'membership';

@@ -1,6 +1,4 @@
-// Reads and writes the member lists that ZooKeeper stores on the volume: the committed list, and the pending list of a
-// reconfiguration that may not be committed yet. A list's version is the zxid of the reconfiguration that created it.
-// ZooKeeper deletes the pending list's file when it starts, so startup keeps a copy of that file (see plan.ts).
+// Reads and writes the member lists that ZooKeeper stores on the volume (see `DynamicConfigState`).
 
 import { chownSync, readdirSync, readlinkSync, rmSync, statSync } from 'node:fs';
 import { basename } from 'node:path';
@@ -33,7 +31,7 @@ export function readDynamicConfig(dataDir: string): DynamicConfigState {
     pendingList: readTextIfExists(pendingListPath(dataDir)),
     pendingListCopy: readTextIfExists(pendingListCopyPath(dataDir)),
     isPendingListDiscarded: false,
-    files: readdirSync(directory)
+    committedPaths: readdirSync(directory)
       .filter((file) => parseFileVersion(file) !== undefined)
       .map((file) => `${directory}/${file}`),
   };

@@ -1,5 +1,5 @@
 // Parses and renders ZooKeeper's dynamic configuration: the versioned member list in /zookeeper/config and in the
-// zoo.cfg.dynamic files.
+// zoo.cfg.dynamic files. A list's version is the zxid of the reconfiguration that created it.
 import { isPlaintextLoopbackOnly } from '../../config/security.ts';
 import type { SettingValues } from '../../settings/table.ts';
 import { hostInAddress } from '../../zookeeper/address.ts';

@@ -1,10 +1,7 @@
 // Compares a server's pending list with its transaction log, and corrects the list if they disagree.
 //
-// The pending list is the member list of a reconfiguration that may not be committed yet. ZooKeeper records it both in
-// the log and in the file zoo.cfg.dynamic.next, and a failure can leave it in only one of them. ZooKeeper deletes that
-// file at startup, so the toolkit keeps a copy, which is used when the file is missing.
-//
-// A list's version is the zxid of the reconfiguration that created it.
+// ZooKeeper records a pending list both in the log and in the file zoo.cfg.dynamic.next, and a failure can leave it in only
+// one of them.
 
 import { type DataSet, openDataSet, readLog, validSnapshots } from '../../zookeeper/data/files.ts';
 import type { MemberList } from '../../zookeeper/member-list.ts';
@@ -78,7 +75,7 @@ function readTail(data: DataSet, knownVersion: bigint): LogTail | undefined {
   if (data.logs.length === 0) return undefined;
   let lastZxid = 0n;
   for (const file of data.logs.toReversed()) {
-    // `runs` are the log's ranges of consecutive zxids. The newest logs may be empty, and then have none.
+    // The newest logs may be empty.
     const { runs, config } = readLog(file, 'quick');
     if (lastZxid === 0n) lastZxid = runs.at(-1)?.last.zxid ?? 0n;
     if (config !== undefined || file.zxid <= knownVersion) return { lastZxid, listText: config };

@@ -1,6 +1,4 @@
-// Plans the changes to DATA_DIR/membership just before a server with dynamic membership starts. That directory holds zoo.cfg,
-// the committed member list (zoo.cfg.dynamic.VERSION), and possibly a pending list (zoo.cfg.dynamic.next), which belongs to a
-// reconfiguration that may not be committed yet.
+// Plans the changes to DATA_DIR/membership just before a server with dynamic membership starts.
 
 import { zooCfgFile } from '../../config/zoo-cfg.ts';
 import type { MemberList } from '../../zookeeper/member-list.ts';
@@ -37,7 +35,7 @@ export function planStartFiles(
   const listFiles = start.isOnVolume ? [] : [{ path: listPath, text: renderServers(servers) }];
   const zooCfg = { path: zooCfgPath(dataDir), ...zooCfgFile([...entries, ['dynamicConfigFile', listPath]]) };
   const pending = planPendingList(start, stored, dataDir);
-  const olderLists = stored.files.filter((path) => isOlderThan(version, path));
+  const olderLists = stored.committedPaths.filter((path) => isOlderThan(version, path));
   return {
     written: [...pending.written, ...listFiles, zooCfg],
     removed: [...pending.removed, ...olderLists],

@@ -1,6 +1,5 @@
-// Chooses the member list that a server with dynamic membership starts with, once startup has decided that it may start.
-// Every list has a version, the zxid of the reconfiguration that created it. A running server adopts another list only if
-// its version is higher.
+// Chooses the member list that a server with dynamic membership starts with, once startup has decided that it may start. A
+// running server adopts another list only if its version is higher.
 
 import { zxidOf } from '../../zookeeper/data/zxid.ts';
 import {

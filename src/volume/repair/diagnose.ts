@@ -67,7 +67,7 @@ function scanFully(server: DiagnosedServer, data: DataSet): readonly Problem[] {
 
 /**
  * After a failed write, an ensemble member keeps appending after the incomplete record, which leaves a hole in the log. A
- * standalone server exits instead. So does a member with the server guard, which is toolkit code inside the JVM.
+ * standalone server exits instead. So does a guarded member.
  */
 function mayHaveHole({ isStandalone, dataLogDir }: DiagnosedServer, data: DataSet): boolean {
   return !isStandalone && !wasGuarded(dataLogDir, data.logs);

@@ -14,7 +14,6 @@ const maxFlushSpanMs = 10_000;
  * Suppose that the oldest log starts later than the transaction after the snapshot. If the log starts inside an epoch,
  * the earlier transactions of that epoch are missing. If the log starts a new epoch, nothing need be missing: a snapshot
  * sync or a restore leaves the same files. In that case, only the history can show that a log in between once existed.
- * @param history the toolkit's record of earlier startups on this volume, which names the newest log at the last startup
  */
 export function isFirstLogMissing(
   snapshot: DataFile,
@@ -23,17 +22,16 @@ export function isFirstLogMissing(
 ): boolean {
   if (!oldestLog || oldestLog.zxid <= snapshot.zxid + 1n) return false;
   const startsInsideEpoch = counterOf(oldestLog.zxid) !== 1;
-  // `before` describes the volume just before the last startup.
   const logAtLastStartup = history?.started.before.newestLog ?? 0n;
   const hadLogInBetween = logAtLastStartup > snapshot.zxid && logAtLastStartup < oldestLog.zxid;
   return startsInsideEpoch || hadLogInBetween;
 }
 
-/** Reports a missing log between the snapshot and the oldest log. `fix` says how to replace this server's data. */
+/** Reports a missing log between the snapshot and the oldest log. */
 export function checkFirstLog(
   { snapshot, logs }: DataState,
   history: History | undefined,
-  fix: string,
+  replaceDataFix: string,
 ): Problem | undefined {
   const [first] = logs;
   if (!snapshot || !first || !isFirstLogMissing(snapshot, logs, history)) return undefined;
@@ -42,19 +40,19 @@ export function checkFirstLog(
     severity: 'error',
     subject: first.path,
     message: `${first.path} is the oldest transaction log, but ${snapshot.name} needs the transactions after zxid ${zxidText(snapshot.zxid)}; ZooKeeper would silently start without those in between`,
-    fix: `put the missing logs back, or ${fix}`,
+    fix: `put the missing logs back, or ${replaceDataFix}`,
   };
 }
 
-/**
- * Reports a hole: an incomplete record with more records after it. ZooKeeper stops reading the log at the hole, and so
- * would silently drop the later transactions.
- */
-export function checkLogsForHole(state: DataState, dataLogDir: string, fix: string): Problem | undefined {
+/** ZooKeeper stops reading a log at a hole, and so would silently drop the later transactions. */
+export function checkLogsForHole(
+  state: DataState,
+  dataLogDir: string,
+  replaceDataFix: string,
+): Problem | undefined {
   const log = state.logs.find((candidate) => hasHarmfulHole(candidate, state));
   if (!log) return undefined;
   const laterLogs = state.logs.filter(({ zxid }) => zxid > log.zxid);
-  // `runs` are a log's ranges of consecutive zxids. A log without runs has no readable transaction.
   const lastRead = maxZxid(state.snapshot?.zxid ?? 0n, log.runs.at(-1)?.last.zxid ?? 0n);
   const count = countTransactionsAfter(lastRead, log, laterLogs);
   const commands = commandsToCutAtHole(log, laterLogs, state, dataLogDir);
@@ -64,7 +62,7 @@ export function checkLogsForHole(state: DataState, dataLogDir: string, fix: stri
     severity: 'error',
     subject: log.path,
     message: `${log.path} has an incomplete record at byte ${log.validBytes}, as a full disk leaves; ZooKeeper would stop reading it there, which puts ${transactions} after zxid ${zxidText(lastRead)} at stake`,
-    fix: `${fix}; if that is not possible, give up this server's copy of the ${transactions} (in an ensemble, on one member at a time, starting with the highest zxid): sh -c '${commands.join(' && ')}'`,
+    fix: `${replaceDataFix}; if that is not possible, give up this server's copy of the ${transactions} (in an ensemble, on one member at a time, starting with the highest zxid): sh -c '${commands.join(' && ')}'`,
   };
 }
 

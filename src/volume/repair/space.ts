@@ -27,14 +27,14 @@ export interface Space {
 }
 
 /** Returns undefined if the directory does not exist yet, or its file system reports no size. */
-function readSpace(directory: string, isRoot = false): Space | undefined {
+function readSpace(directory: string, serverRunsAsRoot = false): Space | undefined {
   try {
     const { bsize, blocks, bfree, bavail, files, ffree } = statfsSync(directory);
     if (blocks === 0) return undefined;
     return {
       directory,
       usedBytes: (blocks - bfree) * bsize,
-      freeBytes: (isRoot ? bfree : bavail) * bsize,
+      freeBytes: (serverRunsAsRoot ? bfree : bavail) * bsize,
       // A file system that allocates inodes on demand reports a total of 0.
       hasInodes: files === 0 || ffree >= minFreeInodes,
     };
@@ -43,10 +43,13 @@ function readSpace(directory: string, isRoot = false): Space | undefined {
   }
 }
 
-/** @param isRoot true if the server runs as root, and so may use the reserved blocks */
-export function findFullVolume({ dataDir, dataLogDir }: DataDirs, isRoot: boolean): Space | undefined {
+/** A server that runs as root may use the reserved blocks. */
+export function findFullVolume(
+  { dataDir, dataLogDir }: DataDirs,
+  serverRunsAsRoot: boolean,
+): Space | undefined {
   return [dataDir, dataLogDir]
-    .map((directory) => readSpace(directory, isRoot))
+    .map((directory) => readSpace(directory, serverRunsAsRoot))
     .find((space) => space && (space.freeBytes < minFreeBytes || !space.hasInodes));
 }
 

@@ -1,7 +1,7 @@
 // Finds stray files that interfere with ZooKeeper's startup: copies with a suffix, and an empty last transaction log.
 //
-// The volume history, the toolkit's record of earlier startups, names the log that was newest just before the last startup
-// (`started.before.newestLog`). If that log disappears, startup suspects data loss, so moving a log must update the history.
+// The history names the newest log at the last startup. If that log disappears, startup suspects data loss, so moving a log
+// must update the history.
 
 import { statSync } from 'node:fs';
 import { writeFile } from '../../base/files.ts';

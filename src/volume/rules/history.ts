@@ -1,6 +1,4 @@
-// Validates a volume against its history, the toolkit's record of earlier startups: data that existed at the last
-// startup must still be there. For that, the history records a fingerprint: the epoch, the newest log and snapshot, and the
-// modification time of the log directory.
+// Validates a volume against its history: data that existed at the last startup must still be there.
 import { type Problem, quote } from '../../base/problem.ts';
 import { compareZxids, epochOf, zxidToHex } from '../../zookeeper/data/zxid.ts';
 import { isAtLeast } from '../../zookeeper/version.ts';

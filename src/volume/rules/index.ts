@@ -45,7 +45,6 @@ const rules: readonly VolumeRule[] = [
   checkDowngrade,
 ];
 
-/** Returns every problem with the volume. */
 export function checkVolume(input: VolumeRuleInput): readonly Problem[] {
   return rules.flatMap((check) => check(input) ?? []);
 }

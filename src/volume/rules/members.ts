@@ -27,7 +27,7 @@ export function checkIncompleteBootstrap(input: VolumeRuleInput): Problem | unde
   const { state, ensemble, settings } = input;
   const { incompleteBootstrap: bootstrap } = state;
   const current = configuredQuorum(ensemble);
-  // With `ensembleState` set to `new`, the operator has confirmed that a new ensemble is intended.
+  // With `new`, the operator has confirmed that a new ensemble is intended.
   if (!bootstrap || settings.values.ensembleState === 'new') return undefined;
   const unlisted = without(bootstrap.voters, current.voters);
   if (!hasQuorum(bootstrap, unlisted)) return undefined;

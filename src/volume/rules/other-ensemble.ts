@@ -23,8 +23,8 @@ interface DisjointAddresses {
 /**
  * Suppose that a volume last served with prod-0 to prod-2, and is now configured with test-0 to test-2. It may be mounted
  * in the wrong ensemble. A copied ensemble has the same ensemble ID as the original, so only the addresses tell them apart.
- * The two lists must therefore share an address. To confirm an intended change, the operator creates the marker
- * (ZooKeeper's `initialize` file), which makes `mustCompareMembers` false.
+ * The two lists must therefore share an address. To confirm an intended change, the operator creates the marker, which
+ * makes `mustCompareMembers` false.
  */
 export function checkOtherEnsemble(input: VolumeRuleInput): Problem | undefined {
   const disjoint = mustCompareMembers(input.state) ? findUnconfirmedChange(input) : undefined;

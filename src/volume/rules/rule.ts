@@ -27,7 +27,6 @@ export interface VolumeRuleInput {
   readonly version: string | undefined;
 }
 
-/** Returns a problem if the volume violates the rule. */
 export type VolumeRule = (input: VolumeRuleInput) => Problem | undefined;
 
 /**

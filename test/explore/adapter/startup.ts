@@ -153,12 +153,12 @@ function applyDecision(
       };
     }
     case 'superseded':
-      return reject(kind, record({ kind: 'superseded', by: decision.id }));
+      return reject(kind, record({ kind: 'superseded', peerId: decision.id }));
     case 'reject-identity':
       return reject(
         kind,
         decision.isSuperseded
-          ? record({ kind: 'superseded', by: decision.id, successor: decision.identity })
+          ? record({ kind: 'superseded', peerId: decision.id, successor: decision.identity })
           : [],
       );
     case 'reject-standalone':

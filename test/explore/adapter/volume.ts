@@ -87,7 +87,7 @@ function toDynamicConfig({ committed, proposal, files, log }: Disk): DynamicConf
     pendingList: proposal && !isUnsettled ? formatConfiguration(proposal) : undefined,
     pendingListCopy: isUnsettled ? formatConfiguration(logged) : files[paths.proposalCopy],
     isPendingListDiscarded: false,
-    files: [],
+    committedPaths: [],
   };
 }
 

@@ -83,7 +83,7 @@ describe('the users', () => {
       {
         path: '/opt/bitnami/zookeeper/conf/jaas.conf',
         mode: 0o600,
-        shown: expect.not.stringContaining('hunter'),
+        redactedText: expect.not.stringContaining('hunter'),
       },
     ]);
     expect(JSON.stringify(problems)).not.toContain('hunter');

@@ -33,6 +33,6 @@ Server {
   "user_me@REALM"="two: with a colon";
 };
 `);
-    expect(file?.shown).not.toMatch(/quoted|next|one|two/);
+    expect(file?.redactedText).not.toMatch(/quoted|next|one|two/);
   });
 });

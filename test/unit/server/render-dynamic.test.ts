@@ -106,7 +106,7 @@ describe('buildPlan with dynamic membership', () => {
     const volume = volumeWith({ membership: 'dynamic' });
     const { written, removed, dynamicFileName } = planStartup({
       volume,
-      dynamicConfig: { ...noDynamicConfig, committed, files },
+      dynamicConfig: { ...noDynamicConfig, committed, committedPaths: files },
     });
     expect(dynamicFileName).toBe('zoo.cfg.dynamic.9');
     expect([...written.keys()]).toEqual(['membership/zoo.cfg', 'zk-bootstrap.json']);
@@ -132,7 +132,7 @@ describe('buildPlan with dynamic membership', () => {
     const dynamicConfig = {
       ...noDynamicConfig,
       committed,
-      files,
+      committedPaths: files,
       pendingListCopy: `${lines[0]}\nversion=a\n`,
     };
     const { written, removed, dynamicFileName } = planStartup({ volume: volumeWith({}), dynamicConfig });

@@ -203,7 +203,7 @@ describe('planVolumeFiles', () => {
       'writes the history and removes the marker when the volume is superseded',
       {},
       { ...data, marker: '' },
-      { kind: 'superseded', by: 2 },
+      { kind: 'superseded', peerId: 2 },
       { [markerFile]: false, [historyFile]: 'adopted' },
     ],
     [

@@ -47,7 +47,7 @@ it('removes earlier versions and leaves unknown files alone', () => {
     `${directory}/zoo.cfg.dynamic.11`,
     `${directory}/notes`,
   ];
-  expect(planFiles('keep', { files }).removed).toEqual(earlier);
+  expect(planFiles('keep', { committedPaths: files }).removed).toEqual(earlier);
 });
 
 // Columns: title, stored state, files written besides zoo.cfg, files removed.
