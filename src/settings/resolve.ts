@@ -143,3 +143,13 @@ export function variableFor({ origins, translatedNames }: Settings, name: Settin
 export function suggestSetting(settings: Settings, name: SettingName, text: string): string {
   return formatAssignment(variableFor(settings, name), text);
 }
+
+/** Replaces each variable in a fix that a flag on the command line would override with that flag. */
+export function preferFlags({ origins }: Settings, fix: string): string {
+  return fix.replace(/\bZK_\w+/g, (variable) => {
+    // A repeatable flag adds to its variable instead of overriding it.
+    const [name] = settingEntries.find(([, { env, lineFlag }]) => env === variable && !lineFlag) ?? [];
+    const origin = name && origins[name];
+    return origin?.source === 'flag' ? origin.displayName : variable;
+  });
+}

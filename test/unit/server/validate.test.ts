@@ -3,6 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { buildPlan, findVolumeErrors } from '../../../src/server/validate.ts';
 import { emptyVolume, type Volume } from '../../../src/volume/volume.ts';
+import { buildImageServer } from '../../support/process/dialects.ts';
 import {
   buildHost,
   buildServer,
@@ -253,4 +254,14 @@ describe('buildPlan with -Dzookeeper.snapshot.trust.empty=true', () => {
     expect(check(both, withSnapshots)).toEqual([]);
     expect(check(both, logsOnly)).toMatchObject([{ id: 'snapshots-missing' }]);
   });
+});
+
+it('proposes the flag in a fix if a flag would override the variable', () => {
+  const environment = { ZK_REPLICAS: '3', ZK_GROUPS: '1:2:3', ZK_MEMBERSHIP: 'dynamic' };
+  const fixWith = (flags: Record<string, string[]>) =>
+    buildPlan(buildImageServer(environment, { host: pod, flags })).problems.find(
+      ({ id }) => id === 'dynamic-with-groups',
+    )?.fix;
+  expect(fixWith({})).toBe('unset ZK_GROUPS, or set ZK_MEMBERSHIP=static');
+  expect(fixWith({ membership: ['dynamic'] })).toBe('unset ZK_GROUPS, or set --membership=static');
 });
