@@ -78,6 +78,7 @@ export const scenarios = {
   'late-names': 'Bootstrap with delayed DNS records',
   'old-address': 'Recreate a pod while its DNS record is stale',
   chart: 'Install the chart, run `helm test` and the commands in its notes',
+  restricted: 'With the `edit` role under a quota: install, back up, test, upgrade, roll back and uninstall',
   strict: 'With `strict=true`, a misspelled variable stops the rollout at the first pod',
   tls: 'Install the chart with TLS, run `helm test` and the commands in its notes',
   'other-chart': 'Migrate from the Bitnami chart',

@@ -189,7 +189,7 @@ const invalidValues: readonly (readonly [label: string, values: object, messages
   [
     'root as user',
     { security: { runAsUser: 0 } },
-    ['security.runAsUser: expected an integer of at least 1, got 0'],
+    ['security.runAsUser: expected an integer of at least 1, or default, got 0'],
   ],
   [
     'a misspelled value',

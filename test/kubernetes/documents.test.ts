@@ -3,8 +3,10 @@
 import { globSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
+import { parse } from 'yaml';
 import { type Block, readBlocks, readSectionCode } from '../support/documents/blocks.ts';
 import { extractCommands } from '../support/documents/examples.ts';
+import { helmTemplate } from '../support/kubernetes/manifests.ts';
 import { createOfflineShell } from '../support/kubernetes/offline-shell.ts';
 import { temporaryDirectory } from '../support/process/run.ts';
 
@@ -36,6 +38,12 @@ describe.each(pages)('$page', ({ blocks }) => {
     }
     expect(errors.filter(Boolean)).toEqual([]);
   });
+});
+
+it.each(['Render-only deployments', 'Flux'])('renders the values of the example in %s', async (heading) => {
+  const { spec } = parse(readSectionCode('docs/kubernetes.md', heading, 'yaml')[0] ?? '');
+  const { stdout } = await helmTemplate(spec.values ?? spec.source.helm.valuesObject);
+  expect(stdout).toContain('image: registry.example/zk-bootstrap:0.1.0');
 });
 
 it('the offline shell detects flags, values, files and commands that do not exist', async () => {

@@ -1,5 +1,7 @@
 // Tests the values for a namespace with a quota or admission policies, and for a deployer who may not create Roles.
 import { describe, expect, it } from 'vitest';
+import { parse } from 'yaml';
+import { readSectionCode } from '../support/documents/blocks.ts';
 import {
   findManifest,
   helmTemplate,
@@ -94,6 +96,28 @@ describe('the pods of the jobs', () => {
 describe('rbac.create: false', () => {
   const rbac = { create: false };
   const listKinds = (manifests: readonly Manifest[]) => manifests.map(({ kind }) => kind);
+
+  it("needs only the accounts of the manual's manifest, whose Roles cover the chart's", async () => {
+    const [manifest = '', text = ''] = readSectionCode('docs/kubernetes.md', 'Restricted namespaces', 'yaml');
+    const { items }: { items: readonly Manifest[] } = parse(manifest);
+    const base = { fullnameOverride: 'zk', backup };
+    const values = parse(text);
+    const manifests = await render({ ...base, ...values, backup: { ...backup, ...values.backup } });
+    expect(listKinds(manifests).filter((kind) => /Role|ServiceAccount/.test(kind))).toEqual([]);
+
+    const listGrants = (objects: readonly Manifest[], workloads: readonly Manifest[]) => {
+      const [backupPod, checkPod] = listJobPods(workloads);
+      return [findManifest(workloads, 'StatefulSet').spec.template, backupPod, checkPod].map(({ spec }) => {
+        const named = (kind: string, name: string) =>
+          objects.find((object) => object.kind === kind && object.metadata.name === name);
+        const account = named('ServiceAccount', spec.serviceAccountName).metadata.name;
+        const binding = objects.find(({ subjects }) => subjects?.[0].name === account);
+        return named('Role', binding.roleRef.name).rules;
+      });
+    };
+    const withRoles = await render(base);
+    expect(listGrants(items, manifests)).toEqual(listGrants(withRoles, withRoles));
+  });
 
   it('omits the rollout check without an account, and warns about it and about backups', async () => {
     const values = { rbac, membership: 'static', backup };

@@ -22,6 +22,7 @@ const chart = 'test/cluster/chart.scenarios.ts';
 const scaling = 'test/cluster/scaling.scenarios.ts';
 const lifecycle = 'test/cluster/release.ts';
 const backupJob = 'test/cluster/backup.scenarios.ts';
+const restricted = 'test/cluster/restricted.scenarios.ts';
 const otherChart = 'test/cluster/bitnami-migration.scenarios.ts';
 
 /** For each page and heading, lists one entry per `sh` or `console` block: its test, or the reason why it has none. */
@@ -62,8 +63,8 @@ export const exampleTests: Readonly<Record<string, Readonly<Record<string, reado
   'docs/kubernetes.md': {
     Install: [chart, plain],
     Verify: [containers, genConfig],
-    Update: [plain, lifecycle],
-    'The rollout check': ['test/cluster/lifecycle.scenarios.ts'],
+    Update: [restricted, plain, lifecycle],
+    'The rollout check': ['test/cluster/lifecycle.scenarios.ts', restricted],
     'Repair a pod before an update': [clientSide],
     'Roll back': [plain],
     'Expand the volumes': [clientSide, clientSide],

@@ -84,8 +84,9 @@ true
 {{- define "zk.describeSchema" -}}
 {{- if .enum -}}
 one of {{ without .enum "" | join ", " }}
-{{- else if eq (toString .pattern) "^default$" -}}
-{{- include "zk.describeSchema" (set (omit . "pattern") "type" (without .type "string")) -}}
+{{- else if regexMatch "^\\^[a-z]+\\$$" (toString .pattern) -}}
+{{- /* The only valid string is one word, such as all. */ -}}
+{{- include "zk.describeSchema" (set (omit . "pattern") "type" (without .type "string")) }}, or {{ trimAll "^$" .pattern -}}
 {{- else -}}
 {{- $nouns := dict "object" "a map" "array" "a list" "string" "a string" "boolean" "true or false" "integer" "an integer" "number" "a number" -}}
 {{- $alternatives := list -}}
