@@ -9,7 +9,7 @@ import type { Container } from './containers.ts';
 import { checkout } from './docker.ts';
 import { imageName } from './images.ts';
 
-/** A fake kubectl that maps pod zk-N to the Nth container. `get` supports only pod names and the TLS certificate. */
+/** A fake kubectl that maps pod zk-N to the Nth container. `get` supports only pod names. */
 const kubectl = `#!/bin/bash
 [[ $1 == -n ]] && shift 2
 verb=$1; shift
@@ -19,12 +19,7 @@ container=\${containers[\${1##*-}]}
 case $verb in
   exec) exec docker exec "$container" "\${@:3}" ;;
   logs) exec docker logs "$container" 2>&1 ;;
-  get)
-    case $1 in
-      pods) printf 'zk-%s\\n' "\${!containers[@]}" ;;
-      secret) docker exec "\${containers[0]}" base64 /etc/zookeeper/tls/tls.crt ;;
-    esac
-    ;;
+  get) [[ $1 != pods ]] || printf 'zk-%s\\n' "\${!containers[@]}" ;;
 esac
 `;
 
