@@ -15,7 +15,8 @@ describe.each(documents)('$file', ({ file, text }) => {
   const resolveLink = (link: string) => (link === '' ? join(root, file) : join(root, dirname(file), link));
 
   it('links to files that exist', () => {
-    const links = matches(text, /\]\((?!https?:|#)([^)#\s]+)/g);
+    // Matches inline links, and the definitions of reference links.
+    const links = matches(text, /(?:\]\(|^\[[\w-]+\]: )(?!https?:|#)([^)#\s]+)/gm);
     expect(links.filter((link) => !existsSync(resolveLink(link)))).toEqual([]);
   });
 
