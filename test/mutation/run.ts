@@ -1,7 +1,7 @@
 // Usage: npm run mutate [-- MODULE...]
 //
 // Mutation-tests the safety modules, prints the surviving mutants and each module's score, and fails if a score is too low.
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { type SafetyModule, safetyModules } from './modules.ts';
@@ -48,6 +48,7 @@ async function runStryker(name: string, { sources, tests }: SafetyModule): Promi
     jsonReporter: { fileName: reportFile },
   };
   mkdirSync(outputDirectory, { recursive: true });
+  rmSync(reportFile, { force: true });
   writeFileSync(configFile, JSON.stringify(config));
   await execa('stryker', ['run', configFile], { stdio: 'inherit', preferLocal: true });
   return JSON.parse(readFileSync(reportFile, 'utf8')) as Report;

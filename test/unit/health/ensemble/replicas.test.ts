@@ -74,6 +74,13 @@ describe('describeDifferences', () => {
   it.each([
     ['a server is in the middle of a transaction at each reading', '5/10 5/11', '7/12 7/13', '9/14 9/15'],
     ['a large transaction is still being applied', '5/10 5/20', '5/10 5/40', '5/10 5/60'],
+    [
+      'the counts differ at a zxid that the servers have only just reached',
+      '5/10 5/11',
+      '6/10 6/11',
+      '7/10 7/11',
+    ],
+    ['a server that was down at the first reading has mismatches', '5/10', '7/10 7/10/3', '7/10 7/10/3'],
     ['a server lags', '5/10 5/11', '7/12 6/11', '7/12 6/11'],
     ['later writes add no mismatch, which shows a repair', '5/10 5/10/3', '7/10 7/10/3', '7/10 7/10/3'],
   ])('reports nothing if %s', (_title, beforeWrite, afterWrite, latest) => {

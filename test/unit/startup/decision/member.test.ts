@@ -88,6 +88,18 @@ describe('a server whose ensemble keeps a stored list', () => {
 
 describe('a server with static membership', () => {
   testRule(decideAsMember, {}, [
+    [
+      'votes for a single server that has grown',
+      { id: 3, configuredList: list(2, 3) },
+      [waitingWithData({ membershipMode: 'static', lastServedList: list(2), configuredList: list(2, 3) })],
+      { kind: 'vote-for-peer', id: 2 },
+    ],
+    [
+      'reports a superseded peer as down',
+      {},
+      [waiting(), waitingWithData({ supersededByPeer: 2 })],
+      waitsFor('down', 3),
+    ],
     ['does not adopt the stored list of a serving peer', {}, [withList(9n, 2, 3, 4, 5, 6), absent], wait],
   ]);
 });

@@ -210,6 +210,12 @@ describe('findRecoveryBlockers', () => {
 describe('decideRecoveryElection', () => {
   testRule(decideRecoveryElection, { ...source, ...accepted }, [
     [
+      'authorizes one of two empty servers',
+      {},
+      [waiting(), waiting()],
+      { kind: 'authorize-voters', voters: [2] },
+    ],
+    [
       'starts once an authorized empty server is starting',
       { authorizedVoters: [2] },
       [waiting({ isStarting: true }), waiting()],
