@@ -43,7 +43,10 @@ function wrongPassphrase(path: string, passphrase: string | undefined): Problem 
     severity: 'error',
     subject: path,
     message: `${path} is encrypted, and ${env} ${passphrase === undefined ? 'is not set' : 'does not decrypt it'}`,
-    fix: `set ${env}_FILE to a file with its passphrase`,
+    fix:
+      passphrase === undefined
+        ? `set ${env}_FILE to a file with its passphrase`
+        : `correct ${env} or its file`,
   };
 }
 

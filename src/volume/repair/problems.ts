@@ -44,7 +44,7 @@ export function checkLogsForCorruption({ damage }: DataState, fix: string): read
 export function checkRecordSizes({ damage, largestRecordBytes }: DataState): Problem | undefined {
   const oversized = damage.find(({ kind }) => kind === 'oversized-record');
   if (!oversized) return undefined;
-  const fix = `on every server, add -Djute.maxbuffer=${largestRecordBytes} or more to ${settingsTable.jvmFlags.env}, or raise jute.maxbuffer where it is already set; the data is not corrupt`;
+  const fix = `add -Djute.maxbuffer=${largestRecordBytes} or more to ${settingsTable.jvmFlags.env} on every server, or raise it where it is already set; the data is not corrupt`;
   return buildLoadFailure(
     'record-exceeds-maxbuffer',
     oversized.file.path,
