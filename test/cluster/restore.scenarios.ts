@@ -52,18 +52,17 @@ scenario('restore-from', async () => {
     3,
   );
   let writesBeforeBackup = 0;
-  let jobLog = '';
   const measurements = await original.measureDuring(3, async () => {
     writesBeforeBackup = await countWrites(original, 'zk-0');
-    jobLog = await original.runShell(runJob);
+    await original.runShell(runJob);
   });
   await originalNamespace.kubectl('delete', 'namespace', originalNamespace.name);
 
   const restored = await Release.create('restored');
   await using restoredNamespace = restored.namespace;
   restoredNamespace.write('s3.env', variables);
-  const prefixPattern = /s3:\/\/backups\/zk\/\w+\//;
-  await restored.runAndSettle(reinstall.replace(prefixPattern, prefixPattern.exec(jobLog)?.[0] ?? ''), 3);
+  // The scenario has a namespace of its own.
+  await restored.runAndSettle(reinstall.replace(/^kubectl create namespace .*\n/, ''), 3);
   const restoredWrites = await countWrites(restored, 'zk-2');
   expect(writesBeforeBackup).toBeGreaterThan(0);
   expect(restoredWrites).toBeGreaterThanOrEqual(writesBeforeBackup);
