@@ -40,6 +40,18 @@ export async function run(
   return { status: exitCode, signal, stdout, stderr };
 }
 
+/** Runs a command, and also returns its peak resident memory. */
+export async function runWithPeakMemory(
+  name: string,
+  args: readonly string[],
+): Promise<RunResult & { readonly peakMebibytes: number }> {
+  // The process exits by execve, which skips the exit event.
+  const reportPeak = `data:text/javascript,const { execve } = process; process.execve = (...args) => {
+    process.getBuiltinModule('fs').writeSync(2, 'peak ' + process.resourceUsage().maxRSS); execve(...args); }`;
+  const result = await run(name, args, {}, withNodeFlags(name, '--import', reportPeak));
+  return { ...result, peakMebibytes: Number(/peak (\d+)$/.exec(result.stderr)?.[1]) / 1024 };
+}
+
 /** Creates a world-readable copy of bin and dist. The checkout may be in a private directory, such as /root. */
 export function copyToolkitForAllUsers(): ReturnType<typeof temporaryDirectory> {
   const copy = temporaryDirectory();

@@ -9,6 +9,8 @@ import { notEnoughMemory } from './problems.ts';
 /** Covers what this process and the server allocate between two checks. */
 const marginBytes = 16 * 1024 ** 2;
 const pollIntervalMs = 20;
+/** The parser of large log records copies a value this often. */
+const maxCopies = 3;
 
 /** V8 otherwise grows its space for short-lived objects to more than 64 MiB during a long scan. */
 export function keepHeapSmall(): void {
@@ -45,10 +47,16 @@ export class MemoryGuard {
     this.#nextPollMs = performance.now() + pollIntervalMs;
   };
 
-  /** Returns a scanner that polls before each chunk. */
-  watch<Result>(scanner: Scanner<Result>): Scanner<Result> {
+  /**
+   * Returns a scanner that checks before each chunk.
+   * @param isBuffering returns true while the scanner collects a znode's data, which it copies once it is complete
+   */
+  watch<Result>(scanner: Scanner<Result>, isBuffering = (): boolean => false): Scanner<Result> {
+    let bufferedBytes = 0;
     const write = (chunk: Buffer): boolean => {
-      this.poll();
+      bufferedBytes = isBuffering() ? bufferedBytes + chunk.length : 0;
+      if (maxCopies * bufferedBytes > marginBytes / 2) this.reserve(maxCopies * bufferedBytes);
+      else this.poll();
       return scanner.write(chunk);
     };
     return { write, end: () => scanner.end() };

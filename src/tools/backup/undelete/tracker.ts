@@ -81,19 +81,25 @@ export class ZnodeTracker implements Originals {
   applyLogs(logs: readonly DataFile[]): ReadonlyMap<DataFile, LogScan> {
     const { paths, lastDeleteZxid } = this.#deletes;
     const range = { first: this.#snapshotZxid + 1n, last: highestZxid };
-    const needsContent = (path: string): boolean => paths.find(path) !== undefined;
+    let isBuffering = false;
+    const needsContent = (path: string): boolean => {
+      isBuffering = paths.find(path) !== undefined;
+      return isBuffering;
+    };
     const scans = new Map<DataFile, LogScan>();
     let reachedZxid = this.#snapshotZxid;
     let isPastGap = false;
     for (const log of logsFrom(logs, this.#snapshotZxid)) {
       const visit: VisitTransaction = ({ zxid, operations }) => {
+        isBuffering = false;
         if (zxid <= reachedZxid) return;
         isPastGap ||= zxid > lastDeleteZxid && zxid > reachedZxid + 1n && counterOf(zxid) !== 1;
         if (isPastGap) return;
         reachedZxid = zxid;
         for (const operation of operations) this.#apply(operation, zxid, log);
       };
-      scans.set(log, scanFile(log.path, this.#memory.watch(logScanner(range, visit, needsContent))));
+      const scanner = this.#memory.watch(logScanner(range, visit, needsContent), () => isBuffering);
+      scans.set(log, scanFile(log.path, scanner));
     }
     return scans;
   }

@@ -141,6 +141,15 @@ it.each([
   expect(summarize({ ...before, 'log.3': log }, 3n)).toMatchObject({ '/app': expected });
 });
 
+it('reads values from a log record that is too large to buffer', () => {
+  const large = '0123456789'.repeat(500_000);
+  const log = logOf(
+    { zxid: 1n, ...multi(create('/other', large), create('/a', large), create('/b', 'small')) },
+    { zxid: 2n, ...multi(remove('/a'), remove('/b')) },
+  );
+  expect(summarize({ 'log.1': log }, 2n)).toEqual({ '/a': large, '/b': 'small' });
+});
+
 it('takes the highest counter since the first delete', () => {
   const log = logOf(
     { zxid: 1n, ...multi(create('/q'), create('/q/a', '', 90), remove('/q/a'), remove('/q')) },
