@@ -41,6 +41,7 @@ jobs:
       matrix:
         command:
           - .ci/bare npm test
+          - npm run site -- .cache/site
           - npm run test:kubernetes
           - npm run test:server -- --shard=1/4
           - npm run test:server -- --shard=2/4

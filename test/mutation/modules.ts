@@ -9,7 +9,7 @@ export interface SafetyModule {
 
 export const safetyModules: Readonly<Record<string, SafetyModule>> = {
   decision: {
-    // The excluded files only choose the text of a message.
+    // blocker.ts only chooses the text of a message.
     sources: ['src/startup/decision/*.ts', '!src/startup/decision/blocker.ts'],
     tests: ['test/unit/startup/decision/*.test.ts'],
   },
@@ -19,9 +19,19 @@ export const safetyModules: Readonly<Record<string, SafetyModule>> = {
     tests: ['test/unit/volume/expiry.test.ts'],
   },
 
-  data: {
-    sources: ['src/zookeeper/data/{files,log,snapshot,state,zxid}.ts'],
-    tests: ['test/unit/zookeeper/data/*.test.ts'],
+  gaps: {
+    sources: ['src/zookeeper/data/{files,state,zxid}.ts'],
+    tests: ['test/unit/zookeeper/data/{files,state,zxid}.test.ts'],
+  },
+
+  logs: {
+    sources: ['src/zookeeper/data/log.ts'],
+    tests: ['test/unit/zookeeper/data/{log,large-records}.test.ts'],
+  },
+
+  snapshots: {
+    sources: ['src/zookeeper/data/snapshot.ts'],
+    tests: ['test/unit/zookeeper/data/{snapshot,large-records}.test.ts'],
   },
 
   backups: {
