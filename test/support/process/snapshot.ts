@@ -12,10 +12,14 @@ export interface SnapshotParts {
 
 export interface Znode {
   readonly path: string;
-  readonly data?: string;
+  readonly data?: string | null;
   readonly czxid?: bigint;
   readonly mzxid?: bigint;
   readonly aclVersion?: number;
+  /** An index into `acls`. The default is the open ACL. */
+  readonly aclReference?: bigint;
+  readonly childVersion?: number;
+  readonly ephemeralOwner?: bigint;
 }
 
 /** Builds a snapshot with one znode that holds `content`, or of the empty tree if `content` is empty. */
@@ -51,12 +55,15 @@ export function snapshotWith({
   );
 }
 
-function encodeZnode({ path, data = '', czxid = 0n, mzxid = 0n, aclVersion = 0 }: Znode): Buffer {
+function encodeZnode(znode: Znode): Buffer {
+  const { path, data = '', czxid = 0n, mzxid = 0n, aclVersion = 0, aclReference = -1n } = znode;
   const stat = Buffer.alloc(60);
   stat.writeBigInt64BE(czxid, 0);
   stat.writeBigInt64BE(mzxid, 8);
+  stat.writeInt32BE(znode.childVersion ?? 0, 36);
   stat.writeInt32BE(aclVersion, 40);
-  return Buffer.concat([text(path), text(data), long(-1n), stat]);
+  stat.writeBigUint64BE(znode.ephemeralOwner ?? 0n, 44);
+  return Buffer.concat([text(path), data === null ? int(-1) : text(data), long(aclReference), stat]);
 }
 
 /** Appends the checksum and the end marker. */

@@ -1,10 +1,27 @@
-// Measures how many bytes startup reads from the data files, as counted by the kernel.
-import { existsSync, mkdirSync, readFileSync, truncateSync, writeFileSync } from 'node:fs';
+// Tests which data files are found, and how many bytes startup reads from them, as counted by the kernel.
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  symlinkSync,
+  truncateSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
 import { expect, it } from 'vitest';
 import { noDynamicConfig } from '../../../../src/volume/dynamic-config/directory.ts';
 import { reconcileWithLog } from '../../../../src/volume/dynamic-config/pending-list.ts';
 import { readLastWrite, readSaslUsers, readVolume } from '../../../../src/volume/read.ts';
+import {
+  type DataFile,
+  logsFrom,
+  openDataSet,
+  parseFileName,
+  readLog,
+} from '../../../../src/zookeeper/data/files.ts';
 import { parseMemberList } from '../../../../src/zookeeper/member-list.ts';
+import { flipped } from '../../../support/process/data-set.ts';
 import { temporaryDirectory } from '../../../support/process/run.ts';
 import { snapshotWith } from '../../../support/process/snapshot.ts';
 import { logOf, operations } from '../../../support/process/transaction-log.ts';
@@ -50,4 +67,61 @@ it('reads the newest snapshot and the later records only once, until a file chan
   expect([megabytesReadBy(start), megabytesReadBy(start)]).toEqual([2, 0]);
   writeFileSync(`${dataLogDir}/version-2/log.6`, logOf(6n, 7n));
   expect(readLastWrite(dataLogDir, 5n)?.zxid).toBe(7n);
+});
+
+function writeFiles(directory: string, names: readonly string[]): void {
+  mkdirSync(`${directory}/version-2`);
+  for (const name of names) writeFileSync(`${directory}/version-2/${name}`, logOf(1n, 2n));
+}
+const namesOf = (files: readonly DataFile[]) => files.map(({ name }) => name);
+
+it('lists only data files, in the order of their zxids rather than of their names', () => {
+  using directory = temporaryDirectory();
+  writeFiles(directory.path, [
+    'log.10',
+    'log.9',
+    'log.a',
+    'log.b.bak',
+    'old-log.c',
+    'snapshot.5.gz',
+    'snapshot.6.tmp',
+  ]);
+  const { logs, snapshots } = openDataSet(directory.path, directory.path);
+  expect([namesOf(logs), namesOf(snapshots)]).toEqual([['log.9', 'log.a', 'log.10'], ['snapshot.5.gz']]);
+  expect([9n, 10n].map((zxid) => namesOf(logsFrom(logs, zxid))[0])).toEqual(['log.9', 'log.a']);
+});
+
+it('treats a missing directory as empty, but not one that cannot be read', () => {
+  using directory = temporaryDirectory();
+  writeFileSync(`${directory.path}/file`, '');
+  expect(openDataSet(directory.path, `${directory.path}/file`)).toMatchObject({ snapshots: [], logs: [] });
+  symlinkSync('version-2', `${directory.path}/version-2`);
+  expect(() => openDataSet(directory.path, directory.path)).toThrow('ELOOP');
+});
+
+it('reuses a full scan for a quick scan, but not the reverse', () => {
+  using directory = temporaryDirectory();
+  const file = parseFileName(`${directory.path}/log.1`) as DataFile;
+  // Only a full scan validates the checksum of the second record.
+  writeFileSync(file.path, flipped(logOf(1n, 2n), logOf(1n).length + 7));
+  const readFully = () => openDataSet(directory.path, directory.path).readLog(file).fault;
+  expect([readLog(file, 'quick').fault, readFully(), readLog(file, 'quick').fault]).toEqual([
+    undefined,
+    'crc',
+    'crc',
+  ]);
+});
+
+it('reads a file again after a write that keeps its size, and closes it', () => {
+  using directory = temporaryDirectory();
+  const file = parseFileName(`${directory.path}/log.1`) as DataFile;
+  const firstZxids = [1, 2].map((zxid) => {
+    writeFileSync(file.path, logOf(BigInt(zxid)));
+    utimesSync(file.path, zxid, zxid);
+    const openFiles = readdirSync('/dev/fd').length;
+    const { runs } = readLog(file, 'full');
+    expect(readdirSync('/dev/fd').length).toBeLessThanOrEqual(openFiles);
+    return runs[0]?.first.zxid;
+  });
+  expect(firstZxids).toEqual([1n, 2n]);
 });

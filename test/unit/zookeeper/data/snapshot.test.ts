@@ -1,7 +1,11 @@
 // Tests the streaming snapshot parser against generated snapshots, both intact and damaged.
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
-import { type SnapshotScan, snapshotScanner } from '../../../../src/zookeeper/data/snapshot.ts';
+import {
+  type SnapshotScan,
+  type SnapshotZnode,
+  snapshotScanner,
+} from '../../../../src/zookeeper/data/snapshot.ts';
 import { flipped, scan } from '../../../support/process/data-set.ts';
 import {
   int,
@@ -104,6 +108,8 @@ it('detects a flipped bit in every byte', () => {
 
 it.each<[string, Buffer]>([
   ['other content', sealed(Buffer.from('ZKSN and more'))],
+  ['another magic number', sealed(flipped(snapshotWith({}).subarray(0, -13), 0))],
+  ['data after its end', sealed(Buffer.concat([snapshot, Buffer.alloc(4096 - 54 - 13)]))],
   ['more sessions than bytes', sealed(Buffer.concat([snapshot.subarray(0, 16), int(2 ** 31 - 1)]))],
   ['a znode without a parent', snapshotWith({ znodes: [{ path: '/ab' }, { path: '/a/b' }] })],
 ])('detects %s despite a valid checksum', (_, bytes) => {
@@ -117,4 +123,68 @@ it('detects a missing parent wherever its path differs from the previous one', (
   // Each of these paths has an X in place of one character of the parent.
   const others = [...parent.slice(1)].map((_, at) => `${parent.slice(0, at + 1)}X${parent.slice(at + 2)}`);
   expect([parent, ...others].filter(isValidAfter)).toEqual([parent]);
+});
+
+it('limits the number and the length of the SASL users that it reports', () => {
+  const users = [
+    'x'.repeat(1025),
+    'x'.repeat(1024),
+    ...Array.from({ length: 10_000 }, (_, index) => `user${index}`),
+  ];
+  const bytes = snapshotWith({ acls: [users.map((id) => ['sasl', id])] });
+  expect(scan(snapshotScanner('snapshot.1'), bytes, bytes.length)).toHaveProperty(
+    'saslUsers',
+    users.slice(1, -1),
+  );
+});
+
+describe('a visitor', () => {
+  function visit(parts: SnapshotParts): SnapshotZnode | undefined {
+    let visited: SnapshotZnode | undefined;
+    const visitor = {
+      selects: (path: string) => path === '/a',
+      visit: (znode: SnapshotZnode) => {
+        visited = { ...znode, data: znode.data && Buffer.from(znode.data) };
+      },
+    };
+    expect(scan(snapshotScanner('snapshot.1', visitor), snapshotWith(parts), 1).isValid).toBe(true);
+    return visited;
+  }
+
+  it('receives the data, the ACL and the stat of a selected znode', () => {
+    const znode = { path: '/a', data: 'x', czxid: 5n, aclVersion: 2, childVersion: 7, aclReference: 1n };
+    expect(visit({ acls: [[], [['sasl', 'app']]], znodes: [znode] })).toMatchObject({
+      data: Buffer.from('x'),
+      acl: [{ permissions: 31, scheme: 'sasl', id: 'app' }],
+      czxid: 5n,
+      aclVersion: 2,
+      sequenceCounter: 7,
+    });
+  });
+
+  it('distinguishes null from empty data, and receives the open ACL', () => {
+    expect(visit({ znodes: [{ path: '/a', data: null }] })).toMatchObject({
+      data: null,
+      acl: [{ id: 'anyone' }],
+    });
+  });
+
+  it.each([
+    [0n, { kind: 'persistent' }],
+    [0x100_0000_0000_0abcn, { kind: 'ephemeral' }],
+    [0x8000_0000_0000_0000n, { kind: 'container' }],
+    [0xff00_0000_0000_03e8n, { kind: 'ttl', ttlMs: 1000n }],
+  ])('receives the mode of a znode with the owner %s', (ephemeralOwner, mode) => {
+    expect(visit({ znodes: [{ path: '/a', ephemeralOwner }] })?.mode).toEqual(mode);
+  });
+
+  it('does not make the snapshot look corrupt by failing', () => {
+    const visitor = {
+      selects: () => true,
+      visit: () => {
+        throw new Error('disk full');
+      },
+    };
+    expect(() => scan(snapshotScanner('snapshot.1', visitor), snapshot)).toThrow('disk full');
+  });
 });

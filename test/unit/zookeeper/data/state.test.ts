@@ -242,7 +242,7 @@ describe('the tree digest after an epoch change', () => {
   itReports([
     [
       'is not compared if the transaction changes a znode',
-      [before, firstInEpoch2(6n, operations.multi(operations.create('/a')))],
+      [before, firstInEpoch2(6n, operations.closeSession('/ephemeral'))],
       [],
     ],
     ['is not compared if the later transaction has none', [before, log(epoch2)], []],

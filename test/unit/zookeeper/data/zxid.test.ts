@@ -3,7 +3,9 @@ import {
   compareZxids,
   counterOf,
   isNewer,
+  maxZxid,
   zxidFromHex,
+  zxidText,
   zxidToHex,
 } from '../../../../src/zookeeper/data/zxid.ts';
 
@@ -51,4 +53,8 @@ describe('compareZxids', () => {
   ])('compares %s and %s', (a, b, expected) => {
     expect(Math.sign(compareZxids(a, b))).toBe(expected);
   });
+});
+
+it('finds the highest zxid in any position, and prints it as ZooKeeper does', () => {
+  expect([maxZxid(), maxZxid(1n, 255n, 3n)].map(zxidText)).toEqual(['0x0', '0xff']);
 });
