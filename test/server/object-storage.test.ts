@@ -159,7 +159,7 @@ describe('retention', () => {
     const objectsBefore = objectsUnder('corrupt');
     await using proxy = await startProxy((chunk, server) => {
       // When zk-backup reads the new object back from the bucket `backups`, truncate it first.
-      const [, key] = /^GET \/backups\/(\S+\.tar)/.exec(chunk.toString('latin1')) ?? [];
+      const [, key] = /^GET \/backups\/([^\s?]+\.tar)/.exec(chunk.toString('latin1')) ?? [];
       if (key) truncateSync(join(s3.directory, key), 3000);
       server.write(chunk);
     });
