@@ -80,13 +80,14 @@ async function buildPods(state: State): Promise<readonly Manifest[]> {
 }
 
 async function startApiServer(state: State) {
+  const { spec } = await renderStatefulSet(state.values);
+  const selector = Object.entries(spec.selector.matchLabels).map((label) => label.join('='));
   const objects = new Map<string | undefined, Manifest>([
     [
-      '/api/v1/namespaces/default/pods?labelSelector=app%3Dzookeeper%2Crelease%3Dmyzk',
+      `/api/v1/namespaces/default/pods?labelSelector=${encodeURIComponent(selector.sort().join(','))}`,
       { items: await buildPods(state) },
     ],
   ]);
-  const { spec } = await renderStatefulSet(state.values);
   if (!state.isOrphaned)
     objects.set('/apis/apps/v1/namespaces/default/statefulsets/myzk-zookeeper', {
       spec: { ...spec, replicas: state.scaledTo ?? spec.replicas },
