@@ -1,6 +1,7 @@
 // Measures the rate of `zk-backup undelete` against a pipelined client that creates the same znodes, and advances
 // their sequence counters equally.
 import type zookeeper from 'node-zookeeper-client';
+import { counterZnodeName } from '../src/tools/backup/undelete/incidents.ts';
 import { reply } from '../src/zookeeper/client.ts';
 import { create, withSession } from '../test/support/client/clients.ts';
 import { deleteAll } from '../test/support/client/subtree.ts';
@@ -42,7 +43,7 @@ async function advanceCounters(client: zookeeper.Client, paths: readonly string[
   const advance = (parent: string): Promise<unknown> => {
     const transaction = client.transaction();
     for (let count = 0; count < incrementsPerParent; count += 1)
-      transaction.create(`${parent}/increment`).remove(`${parent}/increment`, -1);
+      transaction.create(`${parent}/${counterZnodeName}`).remove(`${parent}/${counterZnodeName}`, -1);
     return reply<unknown>((callback) => transaction.commit(callback));
   };
   await Promise.all(paths.filter((path) => /\/group-\d+$/.test(path)).map(advance));
