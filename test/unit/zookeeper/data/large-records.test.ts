@@ -71,6 +71,13 @@ describe('a transaction log', () => {
   const hole = { fault: 'hole', skipped: [{ zxid: 3n }, { zxid: 4n }] };
   const zeroed = (bytes: number): Buffer => Buffer.concat([log.subarray(0, -bytes), Buffer.alloc(5000)]);
 
+  it('validates a large record in a quick scan', () => {
+    expect(scan(logScanner('quick'), log, chunkBytes)).toMatchObject({
+      fault: undefined,
+      validBytes: log.length,
+    });
+  });
+
   it.each<[string, Buffer, object]>([
     ['a flipped bit', flipped(log, 1_000_000), { fault: 'crc' }],
     [

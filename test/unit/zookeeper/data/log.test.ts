@@ -1,7 +1,14 @@
 // Tests the streaming transaction log parser against generated logs. A log is a 16-byte header followed by records.
 import { describe, expect, it } from 'vitest';
-import { type Depth, type LogFault, logScanner } from '../../../../src/zookeeper/data/log.ts';
+import {
+  type Depth,
+  type LogFault,
+  logScanner,
+  renderNoOpLog,
+  type VisitTransaction,
+} from '../../../../src/zookeeper/data/log.ts';
 import { flipped, scan } from '../../../support/process/data-set.ts';
+import { int } from '../../../support/process/snapshot.ts';
 import { logOf, operations } from '../../../support/process/transaction-log.ts';
 
 const log = logOf(1n, 2n, 3n);
@@ -28,17 +35,29 @@ describe.each<Depth>(['quick', 'full'])('logScanner with depth %s', (depth) => {
     ['a corrupt zxid', flipped(log, log.length - 24), '1-2', 'crc'],
     ['a negative length', flipped(log, 24 + recordBytes, 7), '1-1', 'bad-length'],
     ['an unknown operation', logOf({ zxid: 1n, type: 99, fields: [] }), '', 'bad-record'],
+    [
+      'a record that is shorter than a header',
+      Buffer.concat([log, Buffer.alloc(8), int(1), Buffer.from('xB')]),
+      '1-3',
+      'crc',
+    ],
+    ['a corrupt time', flipped(log, log.length - 17), '1-2', 'crc'],
     ['missing fields', logOf({ zxid: 1n, type: 1, fields: [] }), '', 'bad-record'],
   ])('reports the runs and the fault for %s', (_, bytes, runs, fault) => {
     expect(summaryOf(bytes, depth)).toEqual([runs, fault]);
   });
 
   it('finds the end, the last time and the last reconfiguration', () => {
-    const bytes = logOf({ zxid: 1n, members: 'old' }, { zxid: 2n, members: 'new' }, 3n);
+    const bytes = logOf(
+      { zxid: 1n, members: 'old' },
+      { zxid: 2n, members: 'new' },
+      { zxid: 3n, timeMs: 1_800_000_000_003, ...operations.createSession() },
+    );
     expect(scan(logScanner(depth), padded(bytes))).toMatchObject({
       validBytes: bytes.length,
-      runs: [{ last: { timeMs: 1003 } }],
+      runs: [{ last: { timeMs: 1_800_000_000_003 } }],
       config: 'new',
+      skipped: [],
     });
   });
 });
@@ -57,6 +76,75 @@ it('reports records after zeros as a hole', () => {
   expect(summaryOf(Buffer.concat([padded(log), logOf(9n).subarray(16)]))).toEqual(['1-3', 'hole']);
 });
 
+it.each<[string, Buffer, LogFault | undefined]>([
+  ['the shortest valid record', renderNoOpLog(9n, 0).subarray(16), 'hole'],
+  ['a record with a wrong checksum', flipped(logOf(9n).subarray(16), 7), undefined],
+  ['a record without its end marker', logOf(9n).subarray(16, -1), undefined],
+  [
+    'a valid checksum of one byte',
+    Buffer.concat([int(0), int(0x10001), int(1), Buffer.from('\0B')]),
+    undefined,
+  ],
+])('decides whether %s after zeros shows a hole', (_, record, fault) => {
+  expect(summaryOf(padded(Buffer.concat([padded(log), record])))).toEqual(['1-3', fault]);
+});
+
+it('ends at a record of length 0, even if an end marker follows', () => {
+  expect(summaryOf(Buffer.concat([log, Buffer.alloc(12), Buffer.from('B')]))).toEqual(['1-3', undefined]);
+});
+
+describe('endsAtBlankSector', () => {
+  /** Returns a log of this size, whose last record is a large create. */
+  function logOfSize(bytes: number): Buffer {
+    const withData = (length: number) =>
+      logOf(1n, { zxid: 2n, ...operations.create('/a', 'x'.repeat(length)) });
+    return withData(bytes - withData(0).length);
+  }
+  const withByteAt = (offset: number, bytes: Buffer) => padded(bytes).fill(1, offset, offset + 1);
+
+  // Sectors start at multiples of 512.
+  it.each<[string, Buffer, boolean]>([
+    ['zeros from the last record to the end of its sector', withByteAt(1024, logOfSize(1012)), true],
+    ['a byte at the end of that sector', withByteAt(1023, logOfSize(600)), false],
+    [
+      'a byte in the checksum of an empty record that spans two sectors',
+      withByteAt(1023, logOfSize(1020)),
+      false,
+    ],
+    ['an end marker that starts a blank sector', padded(logOfSize(1025).subarray(0, -1)), true],
+    ['a missing end marker that ends a written sector', padded(logOfSize(1024).subarray(0, -1)), false],
+    ['a negative length', flipped(log, 24, 7), false],
+  ])('evaluates %s', (_, bytes, expected) => {
+    expect(scan(logScanner('full'), bytes, 37).endsAtBlankSector).toBe(expected);
+  });
+});
+
+it('renders a log that only advances the zxid', () => {
+  expect(scan(logScanner('full'), renderNoOpLog(7n, 1234))).toMatchObject({
+    fault: undefined,
+    runs: [{ first: { zxid: 7n, timeMs: 1234, operations: [{ name: 'closeSession' }] } }],
+  });
+});
+
+it('reports the file offsets of the data and the end of a record', () => {
+  const bytes = logOf(1n, { zxid: 2n, ...operations.create('/a', 'content') });
+  const offsets: unknown[] = [];
+  const visit: VisitTransaction = ({ operations: [first] }, end) => offsets.push([first?.dataOffset, end]);
+  scan(
+    logScanner('full', visit, () => true),
+    bytes,
+  );
+  expect(offsets.at(-1)).toEqual([bytes.indexOf('content'), bytes.length]);
+});
+
+it('does not blame the log for an error in the path filter', () => {
+  const failingFilter = () => {
+    throw new Error('bug');
+  };
+  const bytes = logOf({ zxid: 1n, ...operations.create('/a') });
+  expect(() => scan(logScanner('full', undefined, failingFilter), bytes)).toThrow('bug');
+});
+
 it('parses a range of transactions, and searches for a hole only if the range is incomplete', () => {
   const withHole = Buffer.concat([padded(logOf(1n, 2n, 3n, 4n)), logOf(5n).subarray(16)]);
   const visited: bigint[] = [];
@@ -64,6 +152,7 @@ it('parses a range of transactions, and searches for a hole only if the range is
   expect(scan(scanner, withHole)).toMatchObject({ runs: [{ last: { zxid: 4n } }], fault: undefined });
   // The first transaction of a run is always parsed.
   expect(visited).toEqual([1n, 3n]);
+  expect(scan(logScanner({ first: 3n, last: 4n }), withHole).fault).toBeUndefined();
   expect(scan(logScanner({ first: 3n, last: 5n }), withHole).fault).toBe('hole');
 });
 
