@@ -144,7 +144,9 @@ function makeLinksAbsolute(text: string, plan: Plan, path: string): string {
 
 /** Replaces the mentions of manual pages in messages, comments and runbook URLs. */
 function linkToManual(text: string, plan: Plan): string {
-  return text.replace(/(?<![\w/])docs\/[\w/-]+\.md\b/g, (file) => pageUrl(plan, file));
+  return text
+    .replace(/^# Each runbook_url is relative.*\n/m, '')
+    .replace(/(?<![\w/])docs\/[\w/-]+\.md\b/g, (file) => pageUrl(plan, file));
 }
 
 function pageUrl({ siteUrl }: Plan, file: string): string {

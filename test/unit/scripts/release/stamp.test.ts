@@ -42,7 +42,7 @@ describe('the released files', () => {
       .filter((path) => /^deploy\/(?:helm\/|monitoring\/.*yaml)/.test(path))
       .map(stamped)
       .join('\n');
-    expect(texts.match(/(?<![\w/])docs\/\S+/g)).toBeNull();
+    expect(texts.match(/(?<![\w/])docs\/\S+|runbook_url is relative/g)).toBeNull();
     const pages = [...texts.matchAll(/acme\.example\/manual\/([\w/-]+)\.html/g)].map(
       ([, page]) => `docs/${page}.md`,
     );
