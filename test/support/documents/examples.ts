@@ -60,6 +60,7 @@ export const exampleTests: Readonly<Record<string, Readonly<Record<string, reado
     'Three servers with Compose': [compose, compose],
     'Restricted containers': [containers, containers],
   },
+  'docs/releasing.md': { Rehearse: ['builds images and starts the release services'] },
   'docs/kubernetes.md': {
     Install: [chart, plain],
     Verify: [containers, genConfig],
