@@ -200,6 +200,9 @@ export function listUses(settings: readonly SettingDefinition[]): Readonly<Recor
   const explain = (environment: Use['environment'], flags: readonly string[] = []) =>
     generate(environment, '--explain', '--json', ...flags);
   const flags = examples(flagNames).map(([name, text]) => `--${name}=${text}`);
+  // Each half names both data directories, whose defaults depend on the mounts of the machine.
+  const half = (parity: number) =>
+    flags.filter((flag, index) => index % 2 === parity || /^--data(?:-log)?-dir=/.test(flag));
   return {
     ...helpUses,
     ...fixedUses,
@@ -207,13 +210,7 @@ export function listUses(settings: readonly SettingDefinition[]): Readonly<Recor
     'every other name of a variable': explain(
       Object.fromEntries(examples((setting) => variableNames(setting).slice(1))),
     ),
-    'every flag': explain(
-      {},
-      flags.filter((_, index) => index % 2 === 0),
-    ),
-    'every other flag': explain(
-      {},
-      flags.filter((_, index) => index % 2 === 1),
-    ),
+    'every flag': explain({}, half(0)),
+    'every other flag': explain({}, half(1)),
   };
 }
