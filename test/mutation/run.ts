@@ -24,12 +24,11 @@ interface Report {
   readonly files: Readonly<Record<string, { readonly source: string; readonly mutants: readonly Mutant[] }>>;
 }
 
-async function runStryker(name: string, { sources, tests }: SafetyModule): Promise<Report> {
+async function runStryker(name: string, { sources }: SafetyModule): Promise<Report> {
   const configFile = join(outputDirectory, `${name}.config.json`);
   const reportFile = join(outputDirectory, `${name}.json`);
   const config = {
     mutate: sources,
-    testFiles: tests,
     testRunner: 'vitest',
     // Some tests change the umask, which worker threads cannot do.
     vitest: { configFile: 'test/mutation/vitest.config.ts', pool: 'forks', related: false },
@@ -50,7 +49,11 @@ async function runStryker(name: string, { sources, tests }: SafetyModule): Promi
   mkdirSync(outputDirectory, { recursive: true });
   rmSync(reportFile, { force: true });
   writeFileSync(configFile, JSON.stringify(config));
-  await execa('stryker', ['run', configFile], { stdio: 'inherit', preferLocal: true });
+  await execa('stryker', ['run', configFile], {
+    stdio: 'inherit',
+    preferLocal: true,
+    env: { ZK_TEST_MUTATED_MODULE: name },
+  });
   return JSON.parse(readFileSync(reportFile, 'utf8')) as Report;
 }
 
