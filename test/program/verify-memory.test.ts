@@ -47,8 +47,9 @@ const huge = int(0x0f00_0010);
 const snapshotStart = [Buffer.from('ZKSN'), int(2), long(-1n), int(0)];
 const aclStart = [...snapshotStart, int(1), long(1n)];
 const aclEntry = Buffer.concat([int(31), text('sasl'), text('u'.repeat(240))]);
-// A log header, and the checksum, length and header of a transaction that creates a znode.
-const createStart = [Buffer.from('ZKLG'), int(2), long(0n), long(0n), huge, Buffer.alloc(28), int(1)];
+// A log header, and the checksum of the first record.
+const logStart = [Buffer.from('ZKLG'), int(2), long(0n), long(0n)];
+const createStart = [...logStart, huge, Buffer.alloc(28), int(1)];
 
 it.each<[string, string, readonly Buffer[], Buffer | string]>([
   ['the length of a path', 'snapshot.1', [...snapshotStart, int(0), huge], 'a'],
@@ -57,6 +58,23 @@ it.each<[string, string, readonly Buffer[], Buffer | string]>([
   ['the lengths of a record and its path', 'log.1', [...createStart, huge], 'a'],
 ])('is not misled by %s', async (_, path, start, filler) => {
   expect(await verify(largeArchive(path, start, filler))).toEqual(['backup-without-manifest']);
+});
+
+it.each([
+  ['a multi', 14, Buffer.concat([int(2), int(12), text('/deleted')])],
+  ['the end of a session', -11, text('/ephemeral')],
+])('does not keep the million operations of %s', async (_, type, operation) => {
+  const count = 1_000_000;
+  const body = Buffer.concat([
+    Buffer.alloc(28),
+    int(type),
+    int(count),
+    Buffer.alloc(count * operation.length, operation),
+  ]);
+  const log = Buffer.concat([...logStart, int(body.length), body]);
+  const header = renderHeader({ path: 'log.1', bytes: log.length, modifiedMs: 0 });
+  const archive = Buffer.concat([header, log, paddingFor(log.length), endOfArchive]);
+  expect(await verify(archive)).toEqual(['backup-without-manifest']);
 });
 
 /** Builds a tar entry of any type. Byte 156 is the type, and bytes 148 to 155 are the checksum. */

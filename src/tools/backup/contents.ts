@@ -33,10 +33,10 @@ export class ContentCounter {
 
   visit({ zxid, operations }: Transaction): void {
     let change = 0;
-    for (const { name, path } of operations) {
+    for (const { name, path, count = 1 } of operations) {
       if (path === undefined) continue;
-      if (name.startsWith('create')) change += 1;
-      else if (name.startsWith('delete')) change -= 1;
+      if (name.startsWith('create')) change += count;
+      else if (name.startsWith('delete')) change -= count;
     }
     if (change === 0) return;
     const index = zxid % BigInt(blockLength);

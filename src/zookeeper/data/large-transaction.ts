@@ -26,11 +26,17 @@ export interface LargeTransaction {
 const maxTailBytes = 64;
 const emptyList = Buffer.alloc(4);
 
-interface RecordOptions {
+export interface Detail {
+  /** Selects the paths whose operations include their data and ACL. */
+  readonly needsContent?: PathFilter | undefined;
+  /** A summary keeps only the first operation of each name, with a count. */
+  readonly isSummary?: boolean;
+}
+
+interface RecordOptions extends Detail {
   readonly length: number;
   /** The position of the transaction in the log file. */
   readonly fileOffset: number;
-  readonly needsContent: PathFilter | undefined;
 }
 
 /** @param input has only the bytes of the transaction */
@@ -57,13 +63,13 @@ function* decode(input: Input, record: RecordOptions): Parser<Transaction> {
   };
   if (type !== opCodes.multi && type !== opCodes.closeSession)
     return parse(yield* condenseOperation(input, type, length, needsContent));
-  const operations = yield* type === opCodes.multi ? parseMulti(input, record) : parseCloseSession(input);
+  const operations = yield* (type === opCodes.multi ? parseMulti : parseCloseSession)(input, record);
   return { ...parse(emptyList, yield* takeTail(input, length)), operations };
 }
 
 function* parseMulti(
   input: Input,
-  { fileOffset, needsContent }: RecordOptions,
+  { fileOffset, needsContent, isSummary }: RecordOptions,
 ): Parser<readonly Operation[]> {
   const parts: Operation[] = [];
   for (let count = yield* parseLength(input); count > 0; count -= 1) {
@@ -72,22 +78,28 @@ function* parseMulti(
     const length = yield* parseLength(input);
     const start = input.offset;
     const bytes = yield* condenseOperation(input, type, start + length, needsContent);
-    parts.push(
-      parseOperation(type, new FieldReader(bytes, 0, bytes.length, fileOffset + start), needsContent),
-    );
+    const body = new FieldReader(bytes, 0, bytes.length, fileOffset + start);
+    addOperation(parts, parseOperation(type, body, needsContent), isSummary);
   }
   return effectOfMulti(parts);
 }
 
-function* parseCloseSession(input: Input): Parser<readonly Operation[]> {
+function* parseCloseSession(input: Input, { isSummary }: RecordOptions): Parser<readonly Operation[]> {
   const operations: Operation[] = [{ name: 'closeSession' }];
   for (let count = yield* parseLength(input); count > 0; count -= 1) {
     const path = yield* parseString(input);
     // Without this check, a region of zeros would pass for millions of paths.
     if (path === '') throw new FormatError('a path is empty');
-    operations.push({ name: 'deleteEphemeral', path });
+    addOperation(operations, { name: 'deleteEphemeral', path }, isSummary);
   }
   return operations;
+}
+
+function addOperation(operations: Operation[], operation: Operation, isSummary = false): void {
+  const index = isSummary ? operations.findIndex(({ name }) => name === operation.name) : -1;
+  const first = operations[index];
+  if (first) operations[index] = { ...first, count: (first.count ?? 1) + 1 };
+  else operations.push(operation);
 }
 
 /**

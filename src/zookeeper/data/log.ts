@@ -2,7 +2,7 @@
 // A log is a file header, then one record per transaction, then preallocated zeros. The parser is a generator that
 // yields whenever it needs more input.
 import { adler32, initialChecksum } from './adler32.ts';
-import { parseLargeTransaction } from './large-transaction.ts';
+import { type Detail, parseLargeTransaction } from './large-transaction.ts';
 import {
   FormatError,
   type Input,
@@ -11,7 +11,7 @@ import {
   type Scanner,
   scannerOf,
 } from './scanner.ts';
-import { opCodes, type PathFilter, parseTransaction, type Transaction, txnHeader } from './transaction.ts';
+import { opCodes, parseTransaction, type Transaction, txnHeader } from './transaction.ts';
 import type { ZxidRange } from './zxid.ts';
 
 /** Transactions with consecutive zxids. An election or a snapshot sync starts a new run in the same file. */
@@ -80,14 +80,14 @@ const maxPartialRecordBytes = 256 * 1024 ** 2;
  * @param depth `quick`, `full`, or a range of zxids. With a range, the scan is quick except for those transactions. It
  * searches the space after the last record only if the records stop before the end of the range.
  * @param visit receives every transaction that is validated
- * @param needsContent selects the paths whose operations include their data and ACL
+ * @param detail how much of each transaction to decode. Without a visitor, the default is a summary.
  */
 export function logScanner(
   depth: Depth | ZxidRange,
   visit?: VisitTransaction,
-  needsContent?: PathFilter,
+  detail: Detail = { isSummary: !visit },
 ): Scanner<LogScan> {
-  return scannerOf((input) => new LogParser(input, depth, visit, needsContent).parse());
+  return scannerOf((input) => new LogParser(input, depth, visit, detail).parse());
 }
 
 /** A log whose only transaction closes session 0, which never exists. Replaying it only advances the zxid. */
@@ -107,7 +107,7 @@ class LogParser {
   readonly #input: Input;
   readonly #depth: Depth | ZxidRange;
   readonly #visit: VisitTransaction | undefined;
-  readonly #needsContent: PathFilter | undefined;
+  readonly #detail: Detail;
   readonly #runs: Run[] = [];
   readonly #sizes = { validBytes: 0, largestRecordBytes: 0, partialRecordBytes: 0 };
   #skipped: LogScan['skipped'] = [];
@@ -116,11 +116,11 @@ class LogParser {
   #config: string | undefined;
   #endsAtBlankSector = false;
 
-  constructor(input: Input, depth: Depth | ZxidRange, visit?: VisitTransaction, needsContent?: PathFilter) {
+  constructor(input: Input, depth: Depth | ZxidRange, visit: VisitTransaction | undefined, detail: Detail) {
     this.#input = input;
     this.#depth = depth;
     this.#visit = visit;
-    this.#needsContent = needsContent;
+    this.#detail = detail;
   }
 
   *parse(): Parser<LogScan> {
@@ -175,7 +175,7 @@ class LogParser {
     const endOffset = input.offset + recordSize(length);
     const storedChecksum = input.view.getBigInt64(input.at);
     const search = this.#needsSearch() ? scannerOf(findValidRecords) : undefined;
-    const record = { length, fileOffset: input.offset + prefixBytes, needsContent: this.#needsContent };
+    const record = { ...this.#detail, length, fileOffset: input.offset + prefixBytes };
     const body = scannerOf((bytes) => parseLargeTransaction(bytes, record));
     const prefix = input.take(prefixBytes);
     search?.write(prefix);
@@ -214,7 +214,7 @@ class LogParser {
     let transaction: Transaction;
     try {
       const start = at + prefixBytes;
-      transaction = parseTransaction(bytes, start, start + length, this.#needsContent, offset - at);
+      transaction = parseTransaction(bytes, start, start + length, this.#detail.needsContent, offset - at);
     } catch (error) {
       if (error instanceof FormatError) return 'bad-record';
       throw error;

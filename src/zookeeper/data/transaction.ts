@@ -24,6 +24,8 @@ export interface Operation {
   /** The position of the data in the log file. */
   readonly dataOffset?: number;
   readonly acl?: Acl;
+  /** In the summary of a large transaction, the number of operations with this name. */
+  readonly count?: number;
 }
 
 export type PathFilter = (path: string) => boolean;

@@ -4,7 +4,7 @@
 import { dirname } from 'node:path';
 import { exitCodes, OperationalError } from '../../../base/problem.ts';
 import { type DataFile, type DataSet, sortedByZxid } from '../../../zookeeper/data/files.ts';
-import { type LogScan, logScanner } from '../../../zookeeper/data/log.ts';
+import { type LogScan, logScanner, type VisitTransaction } from '../../../zookeeper/data/log.ts';
 import { type SnapshotScan, snapshotScanner, type ValidSnapshot } from '../../../zookeeper/data/snapshot.ts';
 import { maxZxid, zxidToHex } from '../../../zookeeper/data/zxid.ts';
 import { ContentCounter } from '../contents.ts';
@@ -37,12 +37,13 @@ export class DataFileCollector {
   }
 
   async addLog(entry: DataFile, content: AsyncIterable<Buffer>): Promise<void> {
-    const scanner = logScanner('full', (transaction) => {
+    const visit: VisitTransaction = (transaction) => {
       const { zxid, timeMs } = transaction;
       this.contents.visit(transaction);
       // A log can have millions of transactions, so only the times that `addSnapshot` has requested are kept.
       if (this.restorePointTimesMs.has(zxid)) this.restorePointTimesMs.set(zxid, timeMs);
-    });
+    };
+    const scanner = logScanner('full', visit, { isSummary: true });
     const file = await this.#consume(entry, tap(content, scanner.write));
     this.#logs.set(file.path, scanner.end());
     this.#files.set(file.path, file);

@@ -98,7 +98,7 @@ export class ZnodeTracker implements Originals {
         reachedZxid = zxid;
         for (const operation of operations) this.#apply(operation, zxid, log);
       };
-      const scanner = this.#memory.watch(logScanner(range, visit, needsContent), () => isBuffering);
+      const scanner = this.#memory.watch(logScanner(range, visit, { needsContent }), () => isBuffering);
       scans.set(log, scanFile(log.path, scanner));
     }
     return scans;

@@ -51,3 +51,22 @@ it.each<[string, Files, bigint, string]>([
   const state = { ...loadState(dataSetOf({ ...snapshots, 'log.1': log })), last: { zxid, timeMs: 0 } };
   expect(formatContents(state, counter.count(state))).toBe(expected);
 });
+
+it('counts every operation of a summarized transaction', () => {
+  const counter = new ContentCounter();
+  const summary = [
+    { name: 'create', path: '/a', count: 500 },
+    { name: 'delete', path: '/a', count: 200 },
+  ];
+  counter.visit({
+    zxid: 1n,
+    timeMs: 0,
+    session: 1n,
+    cxid: 1,
+    isMulti: true,
+    operations: summary,
+    treeDigest: undefined,
+  });
+  const state = loadState(dataSetOf({ ...initial, 'log.1': logOf(1n) }));
+  expect(counter.count(state)).toMatchObject({ minZnodes: 304, maxZnodes: 304 });
+});

@@ -38,7 +38,12 @@ describe('a transaction log', () => {
   });
 
   it('decodes the end of a session with many ephemeral znodes', () => {
-    const { runs } = scanLog(logOf({ zxid: 1n, treeDigest: 7n, ...operations.closeSession(...manyPaths) }));
+    const bytes = logOf({ zxid: 1n, treeDigest: 7n, ...operations.closeSession(...manyPaths) });
+    const { runs } = scan(
+      logScanner('full', () => {}),
+      bytes,
+      chunkBytes,
+    );
     expect(runs[0]?.first.operations.map(({ path }) => path?.length)).toEqual([
       undefined,
       ...manyPaths.map(({ length }) => length),
@@ -47,12 +52,24 @@ describe('a transaction log', () => {
   });
 
   it.each([
+    ['the end of a session', operations.closeSession(...manyPaths), ['closeSession 1', 'deleteEphemeral 5']],
+    [
+      'a multi',
+      operations.multi(...manyPaths.map((path) => operations.delete(path)), operations.create('/a')),
+      ['delete 5', 'create 1'],
+    ],
+  ])('summarizes %s if no visitor needs its paths', (_, body, expected) => {
+    const { runs } = scanLog(logOf({ zxid: 1n, ...body }));
+    expect(runs[0]?.first.operations.map(({ name, count = 1 }) => `${name} ${count}`)).toEqual(expected);
+  });
+
+  it.each([
     ['alone', operations.create('/a', `start${large}`)],
     ['in a multi', operations.multi(operations.delete('/b'), operations.create('/a', `start${large}`))],
   ])('provides the data, its offset and the ACL of a selected path %s', (_, body) => {
     const bytes = logOf({ zxid: 1n, ...body });
     const { runs } = scan(
-      logScanner('full', undefined, (path) => path === '/a'),
+      logScanner('full', undefined, { needsContent: (path) => path === '/a' }),
       bytes,
       chunkBytes,
     );

@@ -130,10 +130,7 @@ it('reports the file offsets of the data and the end of a record', () => {
   const bytes = logOf(1n, { zxid: 2n, ...operations.create('/a', 'content') });
   const offsets: unknown[] = [];
   const visit: VisitTransaction = ({ operations: [first] }, end) => offsets.push([first?.dataOffset, end]);
-  scan(
-    logScanner('full', visit, () => true),
-    bytes,
-  );
+  scan(logScanner('full', visit, { needsContent: () => true }), bytes);
   expect(offsets.at(-1)).toEqual([bytes.indexOf('content'), bytes.length]);
 });
 
@@ -142,7 +139,7 @@ it('does not blame the log for an error in the path filter', () => {
     throw new Error('bug');
   };
   const bytes = logOf({ zxid: 1n, ...operations.create('/a') });
-  expect(() => scan(logScanner('full', undefined, failingFilter), bytes)).toThrow('bug');
+  expect(() => scan(logScanner('full', undefined, { needsContent: failingFilter }), bytes)).toThrow('bug');
 });
 
 it('parses a range of transactions, and searches for a hole only if the range is incomplete', () => {
