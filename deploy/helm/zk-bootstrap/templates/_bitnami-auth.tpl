@@ -32,7 +32,7 @@ These templates return any problems, and set in .resolved:
 {{- end -}}
 {{- end -}}
 
-{{/* Non-empty if the StatefulSet is still that of Bitnami's chart, and has client authentication. */}}
+{{/* Non-empty if the StatefulSet still comes from Bitnami's chart, and has client authentication. */}}
 {{- define "zk.bitnami.runsWithAuth" -}}
 {{- $env := dict -}}
 {{- range lookup "apps/v1" "StatefulSet" .Release.Namespace (include "zk.fullname" .) | dig "spec" "template" "spec" "containers" list -}}

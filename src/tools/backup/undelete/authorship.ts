@@ -1,5 +1,5 @@
-// Tells the znodes that an undelete created from those of an application. Their content cannot: an application may recreate
-// a subtree with the same data, even in one transaction.
+// Distinguishes the znodes that an undelete created from an application's znodes. Their content cannot: an application may
+// recreate a subtree with the same data, even in one transaction.
 //
 // A client chooses the ID of each request, and the server logs it with the transaction. Client libraries count up from 1.
 // An undelete sends every create with one fixed ID, which needs no permission and leaves nothing in the tree.

@@ -99,7 +99,7 @@ describe('a destination', () => {
       'b@3 via a b',
     ],
     [
-      'a replaced ensemble beside the source of the restore',
+      'a replaced ensemble alongside the source of the restore',
       [
         stored('a', 1),
         stored('b', 3, { beganHour: 2 }),
@@ -197,7 +197,7 @@ describe('a target time', () => {
     ['a later backup has more writes up to the time', 2, stored('a', 5, { lastWriteHour: 3 }), 'a@5'],
     ['a later backup has only later writes', 2, stored('a', 5, { lastWriteHour: 4 }), 'a@4'],
     ['it has a write after the time', 4, stored('a', 2, { zxid: 5n }), 'a@4'],
-  ])('judges whether the first backup after it is stale if %s', (_, lastWriteHour, other, expected) => {
+  ])('decides whether the first backup after it is stale if %s', (_, lastWriteHour, other, expected) => {
     expect(select('a/', [stored('a', 4, { lastWriteHour }), other, stored('a', 6)], at(3))).toBe(expected);
   });
 });
