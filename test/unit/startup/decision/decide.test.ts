@@ -8,7 +8,7 @@
 // up to zxid 0x200000005, which is also the last write of `intactMember`. `unrelatedIdentity` was bootstrapped after both.
 // A volume is superseded if the ensemble has continued without it. A rename means that all member addresses have changed.
 
-import { describe, expect, it } from 'vitest';
+import { describe } from 'vitest';
 import { decide } from '../../../../src/startup/decision/decide.ts';
 import type { PeerState } from '../../../../src/startup/decision/peer-state.ts';
 import type { LocalState } from '../../../../src/startup/decision/state.ts';
@@ -19,27 +19,19 @@ import {
   intactMember,
   leader,
   list,
-  localState,
   originalIdentity,
   prepared,
   recoveredIdentity,
   runningMember,
   start,
-  toPeerStates,
   unrelatedIdentity,
   wait,
   waiting,
   waitingWithData,
   writeAt,
 } from '../../../support/process/peer-states.ts';
+import { dynamic, storedList, testRule, waitsFor } from '../../../support/process/rule-cases.ts';
 
-const dynamic = { membershipMode: 'dynamic' } as const;
-const storedList = { ...dynamic, hasStoredList: true, memberStatus: 'in-stored-list' } as const;
-
-const waitsFor = (cause: string, ...ids: number[]) => ({
-  ...wait,
-  waitingFor: ids.map((id) => ({ id, cause })),
-});
 const join = { kind: 'join' };
 const accept = { kind: 'accept-recovery' };
 // A volume is rejected if the peers serve another ensemble. It is also marked as superseded if that ensemble is newer.
@@ -52,20 +44,6 @@ const supersededByStandalonePeer = { kind: 'superseded' };
 function withoutHistory(offsetMs: number): Partial<LocalState> {
   const time = new Date(originalIdentity.createdMs + offsetMs).toISOString();
   return { identity: undefined, lastWrite: { zxid: 0x900000001n, time } };
-}
-
-type Case = readonly [
-  title: string,
-  self: Partial<LocalState>,
-  peers: readonly PeerState[],
-  expected: object,
-];
-
-/** Defines one test for each case, in which `self` overrides the state in `base`. */
-function itDecides(base: Partial<LocalState>, cases: readonly Case[]) {
-  it.each(cases)('%s', (_title, self, peers, expected) => {
-    expect(decide(localState({ ...base, ...self }), toPeerStates(peers))).toMatchObject(expected);
-  });
 }
 
 describe.each([
@@ -85,7 +63,7 @@ describe.each([
     const member = waitingWithData(intact);
     const ofFive = { configuredList: fiveVoters, lastServedList: fiveVoters };
     const tlsFailed: PeerState = { kind: 'absent', cause: 'tls-failed', reason: 'TLS failed' };
-    itDecides(intact, [
+    testRule(decide, intact, [
       ['waits while its peers are down', {}, [absent, absent], waitsFor('too-few-members', 2, 3)],
       [
         'starts while its peers are down if the wait is disabled',
@@ -279,7 +257,7 @@ describe.each([
       lastServedList: fiveVoters,
       lastWrite: writeAt(0x300000001n),
     });
-    itDecides({ ...intact, isRecoverySource: true }, [
+    testRule(decide, { ...intact, isRecoverySource: true }, [
       ['is accepted when the other volumes are empty', {}, [waiting(), waiting()], accept],
       ['waits for absent members', {}, [absent, absent], waitsFor('not-declared-lost', 2, 3)],
       [
@@ -325,7 +303,7 @@ describe.each([
 
   describe('a restored backup', () => {
     const oldMember = waitingWithData(intact);
-    itDecides({ ...intact, ...backup, lastServedList: list(1), memberStatus: 'in-configured-list' }, [
+    testRule(decide, { ...intact, ...backup, lastServedList: list(1), memberStatus: 'in-configured-list' }, [
       ['is accepted when the other volumes are empty', {}, [waiting(), waiting()], accept],
       [
         'waits while an ensemble is serving',
@@ -365,29 +343,38 @@ describe.each([
     const overdue = { isRestoreOverdue: true };
     const memberIn = (epoch: number) => waitingWithData({ ...intact, epoch });
     const undo = { kind: 'undo-restore' };
-    itDecides({ ...intact, ...accepted, lastServedList: list(1), memberStatus: 'in-configured-list' }, [
+    testRule(
+      decide,
+      { ...intact, ...accepted, lastServedList: list(1), memberStatus: 'in-configured-list' },
       [
-        'outlasts its deadline while no member has left that epoch',
-        overdue,
-        [memberIn(7), memberIn(6)],
-        wait,
+        [
+          'outlasts its deadline while no member has left that epoch',
+          overdue,
+          [memberIn(7), memberIn(6)],
+          wait,
+        ],
+        [
+          'is undone after its deadline if a member is in a later epoch',
+          overdue,
+          [memberIn(8), absent],
+          undo,
+        ],
+        [
+          'is undone after its deadline if the old ensemble serves',
+          overdue,
+          [leader(originalIdentity), absent],
+          undo,
+        ],
+        [
+          'is accepted again before its deadline when all members are waiting in a later epoch',
+          {},
+          [memberIn(8), memberIn(9)],
+          { ...accept, replacedEpoch: 9 },
+        ],
+        ['is not accepted again while a member is absent', {}, [memberIn(8), absent], wait],
       ],
-      ['is undone after its deadline if a member is in a later epoch', overdue, [memberIn(8), absent], undo],
-      [
-        'is undone after its deadline if the old ensemble serves',
-        overdue,
-        [leader(originalIdentity), absent],
-        undo,
-      ],
-      [
-        'is accepted again before its deadline when all members are waiting in a later epoch',
-        {},
-        [memberIn(8), memberIn(9)],
-        { ...accept, replacedEpoch: 9 },
-      ],
-      ['is not accepted again while a member is absent', {}, [memberIn(8), absent], wait],
-    ]);
-    itDecides(intact, [
+    );
+    testRule(decide, intact, [
       [
         'discards the data of that epoch',
         { epoch: 7 },
@@ -414,7 +401,7 @@ describe('a static server during a scale-up, recovery or rename', () => {
   const recovering = runningMember(recoveredIdentity, { membershipMode: 'static' });
   // The recovery after a rename gave this volume its new identity, but the request file was not removed.
   const leftoverRequest = { isRecoverySource: true, hasNewAddresses: true, identity: recoveredIdentity };
-  itDecides(intactMember, [
+  testRule(decide, intactMember, [
     [
       'starts again to vote for a formerly standalone peer if it restarted before it synced with that peer',
       { ...blank, isVotingForPeer: true },
@@ -458,7 +445,7 @@ describe('a static server during a scale-up, recovery or rename', () => {
 
 describe('the only voter of a stored member list', () => {
   const laterMember = waitingWithData({ ...storedList, identity: unrelatedIdentity, epoch: 1 });
-  itDecides({ ...intactMember, ...storedList, lastServedList: list(1) }, [
+  testRule(decide, { ...intactMember, ...storedList, lastServedList: list(1) }, [
     ['starts while no peer replies', {}, [absent, absent], start],
     [
       'waits if a later ensemble has it as a voter',
@@ -483,7 +470,7 @@ describe('the only voter of a stored member list', () => {
 });
 
 describe('a dynamic server with data', () => {
-  itDecides({ ...intactMember, ...storedList }, [
+  testRule(decide, { ...intactMember, ...storedList }, [
     [
       'waits after its removal while the members are down',
       { memberStatus: 'outside-stored-list' },
@@ -536,7 +523,7 @@ describe('a dynamic server with data', () => {
 });
 
 describe('an empty volume with a bootstrap size of 1', () => {
-  itDecides({ ...dynamic, configuredList: list(1), queriedIds: [2, 3], requiredIds: [] }, [
+  testRule(decide, { ...dynamic, configuredList: list(1), queriedIds: [2, 3], requiredIds: [] }, [
     ['bootstraps when the next ordinals do not exist', {}, [absent, absent], { kind: 'prepare-bootstrap' }],
     ['joins an ensemble that is serving on the next ordinals', {}, [absent, leader(originalIdentity)], join],
     ['does not bootstrap if a later ordinal is running', {}, [absent, runningMember()], wait],
@@ -566,7 +553,7 @@ describe('an empty volume with a bootstrap size of 1', () => {
 describe('alignMembershipMode', () => {
   const auto = { withUnversionedPeers: 'static', withVersionedPeers: 'dynamic' } as const;
   const switchesTo = (mode: string) => ({ kind: 'switch-mode', mode });
-  itDecides({}, [
+  testRule(decide, {}, [
     [
       'switches from auto to dynamic if the peers have a versioned list',
       { ...intactMember, modes: { ...auto, initial: 'static' } },
@@ -590,7 +577,7 @@ describe('alignMembershipMode', () => {
 
 // The cause selects the fix that the operator sees in the log; see src/startup/peers/problems.ts.
 describe('the cause that a waiting dynamic server reports', () => {
-  itDecides({ ...dynamic, queriedIds: [2], requiredIds: [2] }, [
+  testRule(decide, { ...dynamic, queriedIds: [2], requiredIds: [2] }, [
     [
       'is different-last-config for a removed member, so that the fix does not suggest setting data aside',
       { ...intactMember, ...storedList, memberStatus: 'outside-stored-list', lastServedList: list(3) },
@@ -614,7 +601,7 @@ describe('the cause that a waiting server reports', () => {
     holdsRestoredBackup: true,
     identity: undefined,
   };
-  itDecides({}, [
+  testRule(decide, {}, [
     [
       'is also-waiting for a recovered dynamic ensemble that is still starting',
       { ...intactMember, ...storedList },
