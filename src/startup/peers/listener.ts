@@ -184,13 +184,15 @@ function cannotListen(port: number, address: string | undefined, error: Error): 
     severity: 'error',
     subject,
     message: `${subject} cannot be opened (${code}); peers could not query this server's volume state`,
-    fix: fixes[code] ?? `set ${settingsTable.clientPort.env} to a port that this process can open`,
+    fix: fixes[code] ?? `set ${portSetting} to a port that this process can open`,
   } as const;
   return new OperationalError(exitCodes.unavailable, problem, { cause: error });
 }
 
+/** The variables have no effect on a user-supplied zoo.cfg, so each fix names the key too. */
+const portSetting = `${settingsTable.clientPort.env} (clientPort in a custom zoo.cfg)`;
 const fixes: Readonly<Record<string, string>> = {
-  EADDRINUSE: `stop the process that listens there, or set ${settingsTable.clientPort.env} to another port on every server`,
-  EADDRNOTAVAIL: `set ${settingsTable.clientPortAddress.env} to an address of this host, or unset it to listen on all addresses`,
-  EACCES: `set ${settingsTable.clientPort.env} to a port above 1023, or run the container with NET_BIND_SERVICE`,
+  EADDRINUSE: `stop the process that listens there, or set ${portSetting} to another port on every server`,
+  EADDRNOTAVAIL: `set ${settingsTable.clientPortAddress.env} (clientPortAddress in a custom zoo.cfg) to an address of this host, or unset it to listen on all addresses`,
+  EACCES: `set ${portSetting} to a port above 1023, or run the container with NET_BIND_SERVICE`,
 };

@@ -114,12 +114,15 @@ export const backupProblems: readonly ProblemCase[] = [
   },
   { id: 'backup-ensemble-unconfirmed', problems: () => [ensembleUnconfirmed(ensembleId)] },
   { id: 'backup-limit-exceeded', problems: () => [limitExceeded(file, 'it has more than 100000 files')] },
-  ...[{ AWS_CA_BUNDLE: '/nonexistent/ca.crt' }, { HTTPS_PROXY: 'socks5://proxy:1080' }].map(
-    (environment) => ({
-      id: 'invalid-value' as const,
-      problems: () => problemsThrown(() => readS3Options(environment)),
-    }),
-  ),
+  ...[
+    { AWS_CA_BUNDLE: '/nonexistent/ca.crt' },
+    { HTTPS_PROXY: 'socks5://proxy:1080' },
+    { AWS_MAX_ATTEMPTS: '1e+02' },
+    { AWS_MAX_ATTEMPTS: 'many' },
+  ].map((environment) => ({
+    id: 'invalid-value' as const,
+    problems: () => problemsThrown(() => readS3Options(environment)),
+  })),
   { id: 'backup-pod-skipped', problems: () => [podSkipped('zk-0', 'the connection timed out')] },
   { id: 'backup-pods-unavailable', problems: () => [noPodBackedUp(['zk-0', 'zk-1']), noApiAccess()] },
   errorCase('backup-without-data', {}),

@@ -105,6 +105,5 @@ function parseLostIds(text: string | undefined, peerIds: readonly number[]): rea
   if (text === undefined) return undefined;
   const ids = parseServerIds(text);
   if (ids?.every((id) => peerIds.length === 0 || peerIds.includes(id))) return ids;
-  const example = String(peerIds[0] ?? 2);
-  throw invalidFlag('--lost', 'server IDs of other members, separated by commas', text, example);
+  throw invalidFlag('--lost', 'server IDs of other members, separated by commas', text, 'ID,ID');
 }

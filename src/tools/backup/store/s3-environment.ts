@@ -1,5 +1,6 @@
 // Reads the variables that the AWS CLI honors and the AWS SDK does not, or reads more strictly.
 import { readText } from '../../../base/files.ts';
+import { findIntendedValue } from '../../../base/intended-value.ts';
 import { boolean, invalidValue, type Parser, wholeNumber } from '../../../base/parsers.ts';
 import { errorCode, exitCodes, OperationalError, type Problem } from '../../../base/problem.ts';
 import type { Environment } from '../../../settings/sources.ts';
@@ -27,20 +28,23 @@ export function normalizeVariables(environment: Environment): Environment {
 /** @throws {OperationalError} if a variable is invalid */
 export function readS3Options(environment: Environment): S3Options {
   const { AWS_ENDPOINT_URL, AWS_ENDPOINT_URL_S3, AWS_DEFAULT_REGION, AWS_CA_BUNDLE } = environment;
-  const parse = <Value>(name: string, parser: Parser<Value>, example: string): Value | undefined => {
+  const parse = <Value>(name: string, parser: Parser<Value>): Value | undefined => {
     const text = environment[name];
     if (!text) return undefined;
     const result = parser.parse(text);
     if (result.ok) return result.value;
-    throw invalid(invalidValue(name, result.expected, text, `${name}=${example}`));
+    const intended = findIntendedValue(text, parser);
+    const fix =
+      intended === undefined ? `correct ${name}, or unset it for the default` : `${name}=${intended}`;
+    throw invalid(invalidValue(name, result.expected, text, fix));
   };
   return {
     // Most S3-compatible servers have no DNS name for each bucket.
     forcePathStyle:
-      parse('AWS_S3_FORCE_PATH_STYLE', boolean, 'true') ?? Boolean(AWS_ENDPOINT_URL_S3 || AWS_ENDPOINT_URL),
+      parse('AWS_S3_FORCE_PATH_STYLE', boolean) ?? Boolean(AWS_ENDPOINT_URL_S3 || AWS_ENDPOINT_URL),
     // The SDK requires a region, but many S3-compatible servers have none, and AWS redirects to the bucket's region.
     defaultRegion: AWS_DEFAULT_REGION || 'us-east-1',
-    maxAttempts: parse('AWS_MAX_ATTEMPTS', wholeNumber(1, 1_000_000), '3'),
+    maxAttempts: parse('AWS_MAX_ATTEMPTS', wholeNumber(1, 1_000_000)),
     ca: AWS_CA_BUNDLE ? readCaBundle(AWS_CA_BUNDLE) : undefined,
     proxyEnv: {
       HTTPS_PROXY: readProxy(environment, 'HTTPS_PROXY'),

@@ -48,8 +48,10 @@ it('tells the operator to resync members on hold before the restart', () => {
   expect(formatNextSteps({ replaces: identity.id }, peers)).not.toContain('resync');
 });
 
-it('rejects --lost for a server that is not a peer', () => {
-  expect(() => confirmRestore(flags({ lost: '1' }), undefined, peers)).toThrow('--lost');
+it('rejects --lost for a server that is not a peer, and proposes no other server', () => {
+  expect(() => confirmRestore(flags({ lost: '1' }), undefined, peers)).toThrow(
+    expect.objectContaining({ problems: [expect.objectContaining({ fix: '--lost=ID,ID' })] }),
+  );
 });
 
 it('takes the epoch of a serving peer from its zxid', () => {
