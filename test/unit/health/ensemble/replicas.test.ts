@@ -38,6 +38,17 @@ it.each(['zk_digest_mismatches_count', 'zk_digest_mismatches_count_total'])(
   },
 );
 
+it('omits a server that has answered only one of the two queries', () => {
+  const [leader] = memberStates('leader@0x100000007');
+  const [down] = memberStates('-');
+  if (!leader || !down) throw new Error('expected two members');
+  const halfAnswered = [
+    { ...leader, counters: undefined },
+    { ...leader, ready: down.ready },
+  ];
+  expect(readReplicas(halfAnswered)).toEqual([]);
+});
+
 describe('mayDiffer', () => {
   it.each([
     ['equal counts', '5/10 5/10', false],
