@@ -79,6 +79,8 @@ async function startPrivateEngine(log: (text: string) => void): Promise<() => Pr
     log('installing the Docker engine');
     await installPackages(['docker.io']);
   }
+  // A leftover network namespace would keep its address on the default bridge, and receive a new container's traffic.
+  await unmountAll();
   rmSync(runDirectory, { recursive: true, force: true });
   mkdirSync(runDirectory, { recursive: true });
   mkdirSync(cached('engine'), { recursive: true });
