@@ -86,7 +86,10 @@ describe('a transaction log', () => {
     return bytes;
   };
   const hole = { fault: 'hole', skipped: [{ zxid: 3n }, { zxid: 4n }] };
-  const zeroed = (bytes: number): Buffer => Buffer.concat([log.subarray(0, -bytes), Buffer.alloc(5000)]);
+  const zeroed = (bytes: number, whole = log): Buffer =>
+    Buffer.concat([whole.subarray(0, -bytes), Buffer.alloc(5000)]);
+  const padding = 'x'.repeat(512 - (log.length % 512));
+  const endsWithSector = logOf(1n, { zxid: 2n, ...operations.create('/a', large + padding) });
 
   it('validates a large record in a quick scan', () => {
     expect(scan(logScanner('quick'), log, chunkBytes)).toMatchObject({
@@ -114,6 +117,11 @@ describe('a transaction log', () => {
     ],
     ['a record that ends in a blank sector', zeroed(2000), { fault: undefined, endsAtBlankSector: true }],
     ['a record without its end marker', zeroed(1), { fault: undefined, endsAtBlankSector: false }],
+    [
+      'a missing end marker just before a blank sector',
+      zeroed(1, endsWithSector),
+      { endsAtBlankSector: false },
+    ],
     ['a corrupt length within the file', withLength(4_500_000), hole],
     ['a corrupt length beyond the file', withLength(200_000_000), hole],
     ['a length that no crash explains', withLength(2 ** 30), { fault: 'bad-length' }],

@@ -15,6 +15,13 @@ const log = logOf(1n, 2n, 3n);
 const recordBytes = (log.length - 16) / 3;
 const padded = (bytes: Buffer): Buffer => Buffer.concat([bytes, Buffer.alloc(100_000)]);
 
+function withShortSecondRecord(): Buffer {
+  const bytes = Buffer.from(log);
+  // The length field, the first byte of the transaction, and the end marker.
+  Buffer.concat([int(1), Buffer.from('xB')]).copy(bytes, 16 + recordBytes + 8);
+  return bytes;
+}
+
 /** Returns the runs of consecutive zxids, such as `1-1,3-4`, and the fault that stopped the scan, if any. */
 function summaryOf(bytes: Buffer, depth: Depth = 'full'): readonly [string, LogFault | undefined] {
   const { runs, fault } = scan(logScanner(depth), bytes, 37);
@@ -41,6 +48,7 @@ describe.each<Depth>(['quick', 'full'])('logScanner with depth %s', (depth) => {
       '1-3',
       'crc',
     ],
+    ['a corrupt length that ends within a valid header', withShortSecondRecord(), '1-1', 'crc'],
     ['a corrupt time', flipped(log, log.length - 17), '1-2', 'crc'],
     ['missing fields', logOf({ zxid: 1n, type: 1, fields: [] }), '', 'bad-record'],
   ])('reports the runs and the fault for %s', (_, bytes, runs, fault) => {
