@@ -8,6 +8,7 @@ import { type LocalMember, withSyncedSession } from '../local-member.ts';
 import { findMissingMembers } from '../plan.ts';
 import { queryLocalConfiguration, queryReports } from '../query.ts';
 import { throwUnlessRetryable } from '../retry.ts';
+import type { ServerReport } from '../server-report.ts';
 import { type CutOver, checkCutOver, checkTrial, cutOverRefused, listServers } from './check.ts';
 
 const intervalMs = 250;
@@ -83,11 +84,17 @@ export async function waitForAdoption(
   let remaining = listVoters(servers);
   const haveAllAdopted = async (): Promise<boolean> => {
     const reports = await queryReports(local, remaining);
-    remaining = remaining.filter(({ id }) => !hasMembers(reports.get(id)?.list, target));
+    remaining = remaining.filter(({ id }) => !hasAdopted(id, reports.get(id), target));
     return remaining.length === 0;
   };
   await poll(haveAllAdopted, { deadlineMs, intervalMs });
   return remaining.map(({ id }) => id);
+}
+
+/** A leader that has lost its vote reports the target members before it steps down, so its election is still to come. */
+export function hasAdopted(id: number, report: ServerReport | undefined, target: Servers): boolean {
+  if (report?.mode === undefined || !hasMembers(report.list, target)) return false;
+  return report.mode !== 'leader' || target.get(id)?.role === 'participant';
 }
 
 export function hasMembers(list: MemberList | undefined, servers: Servers): boolean {

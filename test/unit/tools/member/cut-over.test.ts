@@ -1,5 +1,6 @@
 // Tests the checks of a cut-over from voter 1 and observer 2 to voter 11 and observer 12.
 import { expect, it } from 'vitest';
+import { hasAdopted } from '../../../../src/tools/member/cut-over/apply.ts';
 import { type CutOver, checkCutOver, checkTrial } from '../../../../src/tools/member/cut-over/check.ts';
 import type { ServerReport } from '../../../../src/tools/member/server-report.ts';
 import { parseMemberList } from '../../../../src/zookeeper/member-list.ts';
@@ -52,4 +53,15 @@ it.each([1, 11])('fails the trial if voter %i keeps its version', (id) => {
   const cutOver = withReport(id, { list: { ...current, version: 5n } });
   expect(checkCutOver(cutOver)).toEqual([]);
   expect(checkTrial(cutOver)).toMatchObject([{ id: 'cut-over-refused' }]);
+});
+
+it.each([
+  ['the new leader', true, 11, 'leader', next],
+  ['a retired server that follows the new leader', true, 1, 'follower', next],
+  ['a retired leader that has not stepped down', false, 1, 'leader', next],
+  ['a demoted leader that has not stepped down', false, 12, 'leader', next],
+  ['a server that has begun an election', false, 1, undefined, next],
+  ['a server with the previous members', false, 11, 'follower', current],
+])('counts the change as complete on %s: %s', (_server, isComplete, id, mode, list) => {
+  expect(hasAdopted(id, { mode, list, startup: 'plain' }, next.servers)).toBe(isComplete);
 });
