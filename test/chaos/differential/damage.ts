@@ -58,15 +58,16 @@ export function tornFlush(lost: 'one block' | 'the last blocks', target: 'a foll
     description: `flush without ${lost} on ${target}`,
     async run(deployment) {
       const victims = await select(deployment, target);
+      const zxidBefore = lastZxid(first(victims));
       const names = await deployment.workload.write(first(victims), 16, 1000);
       await end(victims, 'kill');
       if (target === 'all') for (const name of names) deployment.workload.acknowledged.delete(name);
-      for (const { logs, disk } of victims) {
+      for (const { logs, snapshots, disk } of victims) {
         for (const { path } of logs.slice(-1)) {
           const bytes = readFileSync(path);
           const flushStart = bytes.indexOf(first(names));
-          // The log has rolled over, so these writes were not one flush.
-          if (flushStart < 0) continue;
+          // A new log or a snapshot shows that these writes were not one flush, and that some of them were synced.
+          if (flushStart < 0 || snapshots.some(({ zxid }) => zxid > zxidBefore)) continue;
           const block = (Math.floor(flushStart / blockBytes) + 1) * blockBytes;
           writeFileSync(path, bytes.fill(0, block, lost === 'one block' ? block + blockBytes : bytes.length));
         }
