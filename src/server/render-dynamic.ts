@@ -62,6 +62,16 @@ export function renderDynamicVolume(
   }
 }
 
+/** Returns the version of the list with which a server in `kept` mode starts. */
+export function findKeptVersion(
+  server: MemberServer,
+  outcome: StartupOutcome = { kind: 'joined' },
+): bigint | undefined {
+  if (server.mode !== 'kept') return undefined;
+  const committed = isStoredListValid(server, outcome) ? server.dynamicConfig.committed : undefined;
+  return chooseList(server, committed, outcome).configuration.version;
+}
+
 /** True if the volume has everything that the server needs to rejoin its ensemble. */
 function isRestart({ volumeState, dynamicConfig }: MemberServer): boolean {
   if (volumeState.hasStoredList) return dynamicConfig.committed !== undefined;

@@ -29,6 +29,7 @@ import { startedAs } from '../volume/state.ts';
 import { configuredQuorum } from '../zookeeper/quorum.ts';
 import { publishedPath, type StartupOutcome } from '../zookeeper/startup-state.ts';
 import { recoveryFlags } from './recovery-flags.ts';
+import { findKeptVersion } from './render-dynamic.ts';
 import type { MemberServer } from './server.ts';
 
 export interface LaunchPlan {
@@ -137,14 +138,16 @@ function listJvmFlags(server: MemberServer, configuration: ValidConfiguration): 
  * read the entry with the `envi` command, which prints the class path.
  */
 function buildStateClassPathEntry(
-  { ensemble, volumeState, mode }: MemberServer,
+  server: MemberServer,
   outcome: StartupOutcome | undefined,
 ): string | undefined {
+  const { ensemble, volumeState, mode } = server;
   const { voters } = configuredQuorum(ensemble);
   return publishedPath({
     voters,
     startedAs: startedAs(volumeState, voters),
     membershipMode: mode,
     identity: identityAfter(volumeState, outcome),
+    keptVersion: findKeptVersion(server, outcome),
   });
 }

@@ -189,6 +189,7 @@ function describeMemberLists(server: MemberServer, { lastServed, committed, pend
   return {
     configuredList: toQuorumConfig(toMemberList(ensemble), ensemble.myId),
     lastServedList: quorumOf(lastServed),
+    keptVersion: server.mode === 'kept' ? committed?.version : undefined,
     pendingList: quorumOf(pending),
     memberStatus: findMemberStatus(server, quorumOf(committed), quorumOf(pending)),
   } satisfies Partial<LocalState>;

@@ -2,6 +2,7 @@
 // Startup encodes this as a class path entry. The JVM ignores an entry that does not exist, but the `envi` command prints
 // it, even when the server has no quorum. Servers of other toolkit releases read these values, so their spelling is fixed.
 
+import { zxidFromHex, zxidToHex } from './data/zxid.ts';
 import { type EnsembleIdentity, parseIdentity, renderIdentity } from './ensemble-id.ts';
 import type { MemberList } from './member-list.ts';
 
@@ -31,6 +32,8 @@ export interface PublishedState {
   readonly identity?: EnsembleIdentity | undefined;
   /** Set for a dynamic server whose zk-member leaves another deployment's members alone. Earlier releases remove them. */
   readonly keepsForeignMembers?: true;
+  /** The version of the member list in `kept` mode, where it cannot change while the server runs. */
+  readonly keptVersion?: bigint | undefined;
 }
 
 const pathPrefix = '/zk-bootstrap/voters/';
@@ -43,7 +46,7 @@ const movableSegment = 'movable';
  * identity omits them too.
  */
 export function publishedPath(state: PublishedState): string | undefined {
-  const { voters, startedAs, membershipMode = 'static', identity } = state;
+  const { voters, startedAs, membershipMode = 'static', identity, keptVersion } = state;
   const hasMode = membershipMode !== 'static' || identity !== undefined;
   if (voters.length < 2 && !hasMode) return undefined;
   const segments = [
@@ -52,6 +55,7 @@ export function publishedPath(state: PublishedState): string | undefined {
     hasMode && membershipMode,
     identity && renderIdentity(identity),
     membershipMode === 'dynamic' && movableSegment,
+    keptVersion && `version=${zxidToHex(keptVersion)}`,
   ];
   return pathPrefix + segments.filter(Boolean).join('/');
 }
@@ -81,12 +85,14 @@ export function parsePublishedState(text: string): PublishedState | undefined {
   const path = new RegExp(`${pathPrefix}(\\d[^:\\s]*)`).exec(text)?.[1];
   if (path === undefined) return undefined;
   const [ids = '', startedAs, mode, identity] = path.split('/');
+  const keptVersion = /\/version=([0-9a-f]{1,16})$/.exec(path)?.[1];
   return {
     voters: ids.split(',').map(Number),
     startedAs: startedAsValues.find((value) => value === startedAs),
     membershipMode: membershipModes.find((value) => value === mode),
     identity: parseIdentity(identity),
     ...(path.endsWith(`/${movableSegment}`) && { keepsForeignMembers: true }),
+    ...(keptVersion && { keptVersion: zxidFromHex(keptVersion) }),
   };
 }
 
@@ -111,4 +117,6 @@ export interface StartupOutcome {
   /** The largest initLimit among the serving peers, for a server that is about to receive their data. */
   readonly initLimit?: number;
   readonly configuration?: ReportedConfiguration | undefined;
+  /** The version under which the peers keep the configured members, for a server that has no stored list yet. */
+  readonly keptVersion?: bigint;
 }

@@ -4,9 +4,11 @@
 // Invariant: a server starts with the same kind of list as its peers. A server with an unversioned list restarts its
 // election forever when its peers have a versioned list, and a dynamic server cannot be added to a static ensemble.
 
-import type { MembershipMode } from '../../zookeeper/startup-state.ts';
+import { maxZxid } from '../../zookeeper/data/zxid.ts';
+import { distance } from '../../zookeeper/quorum.ts';
+import type { MembershipMode, StartupOutcome } from '../../zookeeper/startup-state.ts';
 import type { Decision } from './decision.ts';
-import type { PeerState, PeerStates } from './peer-state.ts';
+import { type PeerState, type PeerStates, reportedVoterIds } from './peer-state.ts';
 import { hasAcceptedRecovery, type LocalState, wasStandalone } from './state.ts';
 
 type ListFormat = 'unversioned' | 'versioned';
@@ -49,4 +51,22 @@ function detectListFormat(self: LocalState, state: PeerState): ListFormat | unde
     case 'absent':
       return undefined;
   }
+}
+
+/**
+ * A leader rejects a follower whose list has a later version, and in `kept` mode no server ever updates its version. A server
+ * that enters this mode while no peer is serving therefore takes the version from the peers that keep the same voters.
+ */
+export function inheritKeptVersion(self: LocalState, peers: PeerStates): Pick<StartupOutcome, 'keptVersion'> {
+  if (self.membershipMode !== 'kept' || self.hasStoredList) return {};
+  const areOwnVoters = (voters: readonly number[] = []): boolean =>
+    distance(voters, self.configuredList.voters) === 0;
+  const versions = [...peers.values()].flatMap((state) => {
+    if (state.kind === 'waiting' && areOwnVoters(state.peer.configuredList.voters))
+      return state.peer.keptVersion ?? [];
+    if (state.kind === 'running-without-quorum' && areOwnVoters(reportedVoterIds(state)))
+      return state.keptVersion ?? [];
+    return [];
+  });
+  return { keptVersion: maxZxid(0n, ...versions) };
 }

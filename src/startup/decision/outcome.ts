@@ -13,6 +13,7 @@ import type { StartupOutcome } from '../../zookeeper/startup-state.ts';
 import type { StartDecision } from './decision.ts';
 import { hideIgnoredPeers } from './ignored-peers.ts';
 import { findServingEnsemble, hasInheritedAllWrites } from './lineage.ts';
+import { inheritKeptVersion } from './membership-mode.ts';
 import { identityOf, type PeerStates, runsZooKeeper } from './peer-state.ts';
 import { hasWrites, type LocalState } from './state.ts';
 
@@ -37,7 +38,7 @@ export function buildOutcome(
     case 'start':
       // An ordinary restart in the existing ensemble also counts as `joined`.
       return self.content === 'data'
-        ? { kind: 'joined', identity: inheritIdentity(self, peers) }
+        ? { kind: 'joined', identity: inheritIdentity(self, peers), ...inheritKeptVersion(self, peers) }
         : { kind: 'bootstrapped', identity: chooseBootstrapIdentity(self, peers) };
   }
 }

@@ -18,6 +18,7 @@ export type PeerState =
 interface RunningPeer extends StartedPeer {
   readonly kind: 'running-without-quorum';
   readonly startedAs?: StartedAs | undefined;
+  readonly keptVersion?: bigint | undefined;
   /** Set if the peer is up, but does not answer the query. It may then even be serving, in any ensemble. */
   readonly queryFailure?: string;
 }

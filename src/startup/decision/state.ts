@@ -33,6 +33,8 @@ interface MemberLists {
   readonly lastServedList: QuorumConfig | undefined;
   /** True if ZooKeeper maintains a member list on the volume, as with dynamic membership. That list is `lastServedList`. */
   readonly hasStoredList?: boolean | undefined;
+  /** The version of the stored list in `kept` mode. */
+  readonly keptVersion?: bigint | undefined;
 }
 
 /** See bootstrap.ts. */

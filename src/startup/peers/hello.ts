@@ -32,6 +32,7 @@ export interface Hello {
   readonly membershipMode?: MembershipMode | undefined;
   readonly epoch?: number | undefined;
   readonly hasStoredList?: boolean | undefined;
+  readonly keptVersion?: string | undefined;
   readonly isRestored?: boolean | undefined;
   readonly discardsNewer?: boolean | undefined;
   readonly lost?: readonly number[] | undefined;
@@ -70,6 +71,7 @@ export function buildHello(lists: MemberLists, self: WaitingPeer): EveryField<He
     membershipMode: self.membershipMode,
     epoch: self.epoch,
     hasStoredList: optionalFlag(self.hasStoredList),
+    keptVersion: self.keptVersion ? zxidToHex(self.keptVersion) : undefined,
     isRestored: optionalFlag(self.holdsRestoredBackup),
     discardsNewer: optionalFlag(self.discardsNewer),
     lost: self.declaredLostIds,
@@ -96,6 +98,7 @@ export function toWaitingPeer(hello: Hello): EveryField<Omit<WaitingPeer, 'start
     membershipMode: hello.membershipMode,
     epoch: hello.epoch,
     hasStoredList: hello.hasStoredList,
+    keptVersion: hello.keptVersion ? zxidFromHex(hello.keptVersion) : undefined,
     holdsRestoredBackup: hello.isRestored,
     discardsNewer: hello.discardsNewer,
     declaredLostIds: hello.lost,
@@ -134,6 +137,7 @@ export function decodeHello(line: string): EveryField<Hello> | undefined {
       membershipMode: membershipModes.find((mode) => mode === json.membershipMode),
       epoch: optionalNumber(json.epoch),
       hasStoredList: optionalFlag(json.hasStoredList),
+      keptVersion: isHexZxid(json.keptVersion) ? json.keptVersion : undefined,
       isRestored: optionalFlag(json.isRestored),
       discardsNewer: optionalFlag(json.discardsNewer),
       lost: optionalIds(json.lost),
@@ -154,9 +158,13 @@ const optionalNumber = (value: unknown) => (typeof value === 'number' ? value : 
 const optionalIds = (value: unknown) => (Array.isArray(value) ? value.map(Number) : undefined);
 const optionalLines = (value: unknown) => (Array.isArray(value) ? value.map(String) : undefined);
 
+function isHexZxid(value: unknown): value is string {
+  return typeof value === 'string' && /^[0-9a-f]{1,16}$/.test(value);
+}
+
 function optionalLastWrite(value: unknown): Hello['lastWrite'] {
   if (typeof value !== 'object' || value === null) return undefined;
   const { zxid, time }: Partial<Record<string, unknown>> = { ...value };
-  if (typeof zxid !== 'string' || !/^[0-9a-f]{1,16}$/.test(zxid)) return undefined;
+  if (!isHexZxid(zxid)) return undefined;
   return { zxid, time: optionalString(time) ?? null };
 }

@@ -74,11 +74,17 @@ async function queryZooKeeper(send: Send, id: number): Promise<Attempt> {
   // Without the reply to `envi`, the peer would look like a server that has no identity.
   const envi = await send('envi');
   if (envi.kind !== 'answer') return envi.kind === 'closed' ? incomplete : describeFailure(envi);
-  const { voters, startedAs, identity, membershipMode } = parsePublishedState(envi.text) ?? {};
+  const { voters, startedAs, identity, membershipMode, keptVersion } = parsePublishedState(envi.text) ?? {};
   const published = { identity, membershipMode };
   // Without a quorum, a server answers neither conf nor mntr.
   if (mode === undefined || mode === 'read-only')
-    return { kind: 'running-without-quorum', reportedVoters: voters && { voters }, startedAs, ...published };
+    return {
+      kind: 'running-without-quorum',
+      reportedVoters: voters && { voters },
+      startedAs,
+      keptVersion,
+      ...published,
+    };
   return addMemberList(send, id, { kind: 'serving', mode, ...data, ...published });
 }
 

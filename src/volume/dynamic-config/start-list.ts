@@ -32,8 +32,8 @@ export function chooseStartList(inputs: StartInputs): StartList {
   const { myServer, bootstrap, outcome } = inputs;
   if (outcome.kind === 'recovered') return listForRecovery(inputs);
   const newest = findNewestList(inputs);
-  // The first leader replaces version 0 with a real version.
-  if (newest === undefined) return newList(bootstrap.values(), 0n);
+  // With dynamic membership, the first leader replaces version 0 with a real version.
+  if (newest === undefined) return newList(bootstrap.values(), outcome.keptVersion ?? 0n);
   return newest.configuration.servers.has(myServer.id)
     ? newest
     : addAsObserver(myServer, newest.configuration);

@@ -1,7 +1,7 @@
 // Tests which membership mode a server adopts from its peers. Each kind of peer leads to a different mode here.
 
 import { describe } from 'vitest';
-import { alignMembershipMode } from '../../../../src/startup/decision/membership-mode.ts';
+import { alignMembershipMode, inheritKeptVersion } from '../../../../src/startup/decision/membership-mode.ts';
 import type { PeerStates } from '../../../../src/startup/decision/peer-state.ts';
 import type { LocalState } from '../../../../src/startup/decision/state.ts';
 import {
@@ -60,6 +60,43 @@ describe('alignMembershipMode', () => {
       { isRecoverySource: true, proposedIdentity: recoveredIdentity },
       [leader()],
       'dynamic',
+    ],
+  ]);
+});
+
+describe('inheritKeptVersion', () => {
+  const inherit = (self: LocalState, peers: PeerStates) => inheritKeptVersion(self, peers).keptVersion ?? 0n;
+  const kept = { keptVersion: 9n };
+  const fourVoters = [1, 2, 3, 4];
+  testRule(inherit, { ...intactMember, membershipMode: 'kept', hasStoredList: false }, [
+    ['takes the version of a waiting peer', {}, [waitingWithData(kept)], 9n],
+    [
+      'takes the latest version',
+      {},
+      [
+        waitingWithData({ keptVersion: 5n }),
+        runningMember(undefined, { ...kept, reportedVoters: { voters: [1, 2, 3] } }),
+      ],
+      9n,
+    ],
+    [
+      'ignores a waiting peer with other voters',
+      {},
+      [waitingWithData({ ...kept, configuredList: list(...fourVoters) })],
+      0n,
+    ],
+    [
+      'ignores a running peer with other voters',
+      {},
+      [runningMember(undefined, { ...kept, reportedVoters: { voters: fourVoters } })],
+      0n,
+    ],
+    ['leaves a stored list alone', { hasStoredList: true }, [waitingWithData(kept)], 0n],
+    [
+      'leaves the version to ZooKeeper in dynamic mode',
+      { membershipMode: 'dynamic' },
+      [waitingWithData(kept)],
+      0n,
     ],
   ]);
 });
