@@ -6,6 +6,9 @@ import { closedPort, fakeServer } from '../support/fakes/fake-server.ts';
 import { holdsThroughout } from '../support/process/poll.ts';
 import { launcherPath } from '../support/process/run.ts';
 
+const serving = 'Zookeeper version: 3.9.4\n';
+const electing = 'This ZooKeeper instance is not currently serving requests\n';
+
 const afterLoad = (port: number) =>
   execa(launcherPath('internal/after-load'), ['127.0.0.1', String(port), 'echo', 'executed']);
 
@@ -23,8 +26,17 @@ it('holds the command back until the server replies', async () => {
     () => 'the command to wait',
     300,
   );
-  socket.end('imok');
+  socket.end(serving);
   expect(await child).toMatchObject({ stdout: 'executed', stderr: '' });
+});
+
+it('holds the command back during the election', async () => {
+  const replies = [electing, electing, serving, 'unused'];
+  await using server = await fakeServer((socket) =>
+    socket.once('data', () => socket.end(replies.shift() ?? '')),
+  );
+  expect(await afterLoad(server.port)).toMatchObject({ stdout: 'executed', stderr: '' });
+  expect(replies).toEqual(['unused']);
 });
 
 it('exits without the command if the server exits first', async () => {
