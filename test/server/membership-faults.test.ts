@@ -46,8 +46,10 @@ async function startConverged(replicas: number, maxReplicas: number): Promise<St
   const set = await StatefulSet.create({ release: current, maxReplicas, replicas, environment });
   set.startAll();
   await set.untilConverged();
-  // Wait for reconciliation to finish, so that no background join changes the members during the test.
-  for (const pod of set.pods) await set.runMember(pod, ['settle']);
+  // A background join would hold the reconfiguration lock, or change the members during the test.
+  await until('every zk-member join to exit', () =>
+    set.pods.every((pod) => pod.findProcesses('zk-member').length === 0),
+  );
   return set;
 }
 

@@ -164,10 +164,18 @@ export class NamespacedServer extends ServerProcess {
 
   /** Kills the processes in the namespace whose command line contains the text, and returns their number. */
   killMatching(text: string): number {
-    const pids = execFileSync('ip', ['netns', 'pids', this.#namespace], { encoding: 'utf8' });
-    const matching = pids.split('\n').filter((pid) => pid !== '' && readCommandLine(pid).includes(text));
-    for (const pid of matching) killIfRunning(Number(pid));
+    const matching = this.findProcesses(text);
+    for (const pid of matching) killIfRunning(pid);
     return matching.length;
+  }
+
+  /** Returns the PIDs of this server's processes whose command line contains `text`. */
+  findProcesses(text: string): readonly number[] {
+    const pids = execFileSync('ip', ['netns', 'pids', this.#namespace], { encoding: 'utf8' });
+    return pids
+      .split('\n')
+      .filter((pid) => pid !== '' && readCommandLine(pid).includes(text))
+      .map(Number);
   }
 
   async isReady(): Promise<boolean> {
