@@ -1,6 +1,5 @@
 // Tests the liveness checks of a real server before its JVM starts, at its connection limit, and frozen.
 
-import { once } from 'node:events';
 import { connect } from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
 import { loopback } from '../../src/tools/local/servers/ports.ts';
@@ -51,7 +50,8 @@ it('is alive at its connection limit, but not once it is frozen', async () => {
   await until('the connection limit', async () => {
     const socket = connect(pod.ports.client, loopback).on('error', () => {});
     onTestFinished(() => void socket.destroy());
-    await once(socket, 'connect');
+    // At the limit, the server's reset can arrive before Node reports the connection.
+    await new Promise((resolve) => socket.once('connect', resolve).once('close', resolve));
     return (await pod.query('ruok')) === undefined && /^ok: .*ZK_MAX_CNXNS/.test(await probe());
   });
   pod.signal('SIGSTOP');
