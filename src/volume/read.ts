@@ -17,6 +17,7 @@ import {
   sortedByZxid,
   validSnapshots,
 } from '../zookeeper/data/files.ts';
+import type { LogScan } from '../zookeeper/data/log.ts';
 import { logScanner } from '../zookeeper/data/log.ts';
 import { loadState } from '../zookeeper/data/state.ts';
 import { isNewer, type LastWrite } from '../zookeeper/data/zxid.ts';
@@ -75,7 +76,8 @@ export function readVolume(
     wasFileDeleted:
       (data.logs.length === 0 && data.snapshots.length > 0 && wasFileDeleted(dataDir)) || undefined,
     hasTransactionLogs: data.logs.length > 0,
-    isReplayComplete: inspection === 'contents' && mustReplayLogs ? replaysWithoutLoss(data) : undefined,
+    isReplayComplete:
+      inspection === 'contents' && mustReplayLogs ? replaysWithoutLoss(data, snapshots) : undefined,
     epochFilesAtMinusOne: findEpochFilesAtMinusOne(reader, dataDir),
     logVolumeId: dataDir === dataLogDir ? undefined : reader.text(logVolumeIdPath(dataLogDir))?.trim(),
     fingerprint: readFingerprint(reader, dirs, data.logs.at(-1), newestValid),
@@ -197,8 +199,18 @@ function wasFileDeleted(dataDir: string): boolean | undefined {
   });
 }
 
-function replaysWithoutLoss(data: DataSet): boolean {
-  return !loadState(data).damage.some(({ losesData }) => losesData);
+/**
+ * ZooKeeper creates the next log before it syncs the previous one, so after a power cut, empty logs at the end can be named
+ * after writes that were never acknowledged. They count only without a valid snapshot, when they may be the last trace of one.
+ */
+function replaysWithoutLoss(data: DataSet, { newestValid }: Snapshots): boolean {
+  const lastUsedLog = data.logs.findLastIndex((file) => !isUnusedLog(data.readLog(file)));
+  const logs = newestValid ? data.logs.slice(0, lastUsedLog + 1) : data.logs;
+  return !loadState({ ...data, logs }).damage.some(({ losesData }) => losesData);
+}
+
+function isUnusedLog({ runs, fault }: LogScan): boolean {
+  return runs.length === 0 && (fault === undefined || fault === 'truncated-header');
 }
 
 /** The earliest toolkit releases wrote `founding` where later ones write `bootstrap`. */

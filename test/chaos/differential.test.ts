@@ -5,6 +5,7 @@ import { execa } from 'execa';
 import { expect, it } from 'vitest';
 import { temporaryDirectory } from '../support/process/run.ts';
 import { acceptedRefusals } from './differential/accepted.ts';
+import { fixedHistories } from './differential/fixed-histories.ts';
 import type { Result } from './differential/run.ts';
 
 async function runHistory(name: string): Promise<Result> {
@@ -18,8 +19,10 @@ async function runHistory(name: string): Promise<Result> {
   return JSON.parse(readFileSync(join(output.path, `${name}.json`), 'utf8'));
 }
 
-it.each(['1', '14', '23', '32'])('recovers from the history of seed %s with every write', async (seed) => {
-  expect(await runHistory(seed)).toEqual({ outcome: 'recovered' });
+const histories = ['1', '14', '23', '32', ...Object.keys(fixedHistories)];
+
+it.each(histories)('recovers from history %s with every write', async (name) => {
+  expect(await runHistory(name)).toEqual({ outcome: 'recovered' });
 });
 
 it.each(Object.keys(acceptedRefusals))('prevents a real loss with the refusal %s', async (name) => {

@@ -9,6 +9,7 @@ import { StatefulSet } from '../support/server/stateful-set.ts';
 import { current } from '../support/server/zookeeper-jars.ts';
 import { acceptedRefusals } from './differential/accepted.ts';
 import { Disk } from './differential/disk.ts';
+import { fixedHistories } from './differential/fixed-histories.ts';
 import { generateHistory } from './differential/generate.ts';
 import { describeHistory, type History } from './differential/history.ts';
 import { install } from './differential/installation.ts';
@@ -16,7 +17,9 @@ import { failingOutcomes, passingOutcomes, type Result, runHistory } from './dif
 
 const usage = `Usage: node test/chaos/differential.ts [OPTION...] HISTORY...
 
-A HISTORY is a seed, a range such as 1-200, or a twin: ${Object.keys(acceptedRefusals).join(', ')}.
+A HISTORY is a seed, a range such as 1-200, or a name.
+Twins: ${Object.keys(acceptedRefusals).join(', ')}
+Fixed histories: ${Object.keys(fixedHistories).join(', ')}
 
   --output DIRECTORY    Record the results and keep the volumes of refusals. Skips the histories that it already has
   --checkout DIRECTORY  Test another built checkout
@@ -43,11 +46,11 @@ function failUsage(message: string): never {
 }
 
 function parseHistories(argument: string): readonly (readonly [string, History])[] {
-  const twin = acceptedRefusals[argument]?.twin;
-  if (twin) return [[argument, twin]];
+  const named = fixedHistories[argument] ?? acceptedRefusals[argument]?.twin;
+  if (named) return [[argument, named]];
   const [, from, to = from] = /^(\d+)(?:-(\d+))?$/.exec(argument) ?? [];
   const length = Number(to) - Number(from) + 1;
-  if (!(length > 0)) failUsage(`"${argument}" is not a seed, a range or a twin`);
+  if (!(length > 0)) failUsage(`"${argument}" is not a seed, a range or the name of a history`);
   const seeds = Array.from({ length }, (_, index) => Number(from) + index);
   return seeds.map((seed) => [String(seed), generateHistory(seed)]);
 }

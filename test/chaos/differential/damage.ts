@@ -49,6 +49,14 @@ export const leftovers = {
   }),
 } as const;
 
+/** A power cut during a rollover leaves the new snapshot and log empty, and drops the unsynced end of the previous log. */
+export const tornRollover = damage('torn log rollover', (member) => {
+  const zxid = lastZxid(member);
+  const unsyncedWrites = 8n;
+  writeFileSync(`${member.dataDir}/version-2/snapshot.${zxid.toString(16)}`, '');
+  writeFileSync(`${member.dataLogDir}/version-2/log.${(zxid + unsyncedWrites + 1n).toString(16)}`, '');
+});
+
 /**
  * A power cut persists only some blocks of the last flush. A loop device does not reorder writes, so the flush completes and
  * is torn afterwards. If that happens on every server, no client would have had a reply, so the writes are not required.

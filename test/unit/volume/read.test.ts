@@ -103,6 +103,22 @@ describe('readVolume', () => {
     });
   });
 
+  it.each([
+    ['no header', { 'log.c': '' }, true],
+    ['only a header', { 'log.c': Buffer.concat([logOf()], 4096) }, true],
+    ['an empty successor', { 'log.c': '', 'log.f': '' }, true],
+    ['a successor with records', { 'log.c': logOf(), 'log.200000001': logOf(0x200000001n) }, false],
+    ['a zero-filled header', { 'log.c': Buffer.alloc(99) }, false],
+    ['a torn snapshot in the gap before it', { 'log.c': '', 'snapshot.b': '' }, false],
+    ['no valid snapshot', { 'log.c': '', 'snapshot.1': null }, false],
+  ])('checks whether the logs cover a torn snapshot, given an empty log with %s', (_, files, isComplete) => {
+    using root = temporaryDirectory();
+    const [dataDir, dataLogDir] = createVolume(root.path, {});
+    const covered = { 'snapshot.1': snapshotOf(), 'snapshot.2': '', 'log.1': logOf(1n, 2n, 3n) };
+    for (const change of [covered, files]) withFiles(change)({ dataDir, dataLogDir });
+    expect(readWithoutErrors(dataDir, dataLogDir).isReplayComplete).toBe(isComplete);
+  });
+
   it('ignores the temporary snapshot of an interrupted sync', () => {
     using root = temporaryDirectory();
     const dirs = createVolume(root.path, {});
