@@ -17,8 +17,7 @@ import {
   sortedByZxid,
   validSnapshots,
 } from '../zookeeper/data/files.ts';
-import type { LogScan } from '../zookeeper/data/log.ts';
-import { logScanner } from '../zookeeper/data/log.ts';
+import { type LogScan, logScanner } from '../zookeeper/data/log.ts';
 import { loadState } from '../zookeeper/data/state.ts';
 import { isNewer, type LastWrite } from '../zookeeper/data/zxid.ts';
 import { parseMemberList } from '../zookeeper/member-list.ts';
