@@ -1,6 +1,7 @@
 // Defines the fields of a setting, derives its variable names and flag names, and formats it for messages.
 
 import type { Parser } from '../base/parsers.ts';
+import { quoteForShell } from '../base/shell.ts';
 
 /** One entry of the settings table. Entries list their fields in this order. */
 export interface SettingDefinition<T = unknown> {
@@ -117,8 +118,7 @@ export function formatSetting(displayName: string, text: string): string {
 
 /** Like `formatSetting`, but quotes the value for a shell if necessary. */
 export function formatAssignment(displayName: string, text: string): string {
-  const isPlain = /^[\w.,:/%@+=-]+$/.test(text);
-  return formatSetting(displayName, isPlain ? text : `'${text.replaceAll("'", "'\\''")}'`);
+  return formatSetting(displayName, quoteForShell(text));
 }
 
 /** Returns the instruction that unsets a setting, or removes its entry from the enclosing variable or file. */

@@ -38,7 +38,7 @@ settings    * !cli/dispatch
 
 zookeeper   address class-archive data/zxid ensemble-id guard key-values known-keys list-change member member-list quorum server-line startup-state status version znode zoo-cfg
 
-base        format intended-value mounts parsers problem problem-ids suggest time
+base        format intended-value mounts parsers problem problem-ids shell suggest time
 `;
 
 interface Layer {

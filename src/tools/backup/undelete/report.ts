@@ -1,5 +1,6 @@
 // Formats the output of `zk-backup deletes` and `zk-backup undelete`. It never includes znode data.
 import { formatColumns, formatSize } from '../../../base/format.ts';
+import { quoteForShell, shell } from '../../../base/shell.ts';
 import { escapeControls, formatJsonLine, formatPath, formatSession } from '../format.ts';
 import { type ReadonlyRowSet, type Row, RowSet } from './columns.ts';
 import { formatRanges, type Incident, type IncidentGroup, type Selection } from './incidents.ts';
@@ -53,19 +54,7 @@ export function formatUndeleteCommand(selection: Selection, sourceArgs: readonly
 }
 
 function formatSelection({ ranges, path }: Selection): string {
-  return `--incident=${formatRanges(ranges)} --path=${quoteForShell(path)}`;
-}
-
-/** A character that could control the terminal is printed as octal escapes for printf, which every POSIX shell has. */
-function quoteForShell(text: string): string {
-  if (/^[\w/.:@=-]+$/.test(text)) return text;
-  const quoted = Array.from(text, (character) => {
-    if (character === "'") return "'\\''";
-    if (escapeControls(character) === character) return character;
-    const bytes = Array.from(Buffer.from(character), (byte) => `\\${byte.toString(8).padStart(3, '0')}`);
-    return `'"$(printf '${bytes.join('')}')"'`;
-  });
-  return `'${quoted.join('')}'`;
+  return shell`--incident=${formatRanges(ranges)} --path=${path}`;
 }
 
 /** Yields the output in pieces, because it can list every path. */
