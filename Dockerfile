@@ -176,7 +176,7 @@ RUN install -d -o zookeeper -g 0 -m 775 /data /datalog /logs /bitnami/zookeeper/
  && ln -s $bin/zk-gen-config /etc/confluent/docker/configure \
  && ln -s $bin/zk-ok $scripts/healthcheck.sh
 COPY --chmod=755 docker/compat/ /usr/local/bin/
-# Custom startup scripts read these variables. src/compat/official-directories.ts recognizes these defaults.
+# Custom startup scripts read these variables. src/compat/images/official-directories.ts recognizes these defaults.
 ENV ZOO_CONF_DIR=/conf \
     ZOO_DATA_DIR=/data \
     ZOO_DATA_LOG_DIR=/datalog \

@@ -2,7 +2,7 @@
 // With --check, only verifies that the files are up to date.
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { imageProfiles } from '../src/compat/images.ts';
+import { imageProfiles } from '../src/compat/images/known-variables.ts';
 import { findTargetSetting } from '../src/compat/setting-keys.ts';
 import { describeDefault } from '../src/settings/defaults.ts';
 import {

@@ -1,10 +1,10 @@
 // Generates the variable tables in docs/migrating.md from the image profiles.
 // With --check, only verifies that the file is up to date.
 import { readFileSync, writeFileSync } from 'node:fs';
-import type { ImageProfile } from '../src/compat/image-profile.ts';
-import { imageProfiles } from '../src/compat/images.ts';
+import type { ImageProfile } from '../src/compat/images/dialects/dialect.ts';
+import type { VariableDefinition } from '../src/compat/images/dialects/treatments.ts';
+import { imageProfiles } from '../src/compat/images/known-variables.ts';
 import { findTargetSetting } from '../src/compat/setting-keys.ts';
-import type { VariableDefinition } from '../src/compat/treatments.ts';
 import { settingsTable } from '../src/settings/table.ts';
 
 import { formatTable } from './document.ts';

@@ -19,7 +19,7 @@ import { suggestSetting } from './settings/resolve.ts';
 import type { SettingValues } from './settings/table.ts';
 import { isFixableVolumeError } from './startup/hold.ts';
 import { prepareServer } from './startup/pipeline.ts';
-import type { PreparedServer } from './startup/write.ts';
+import type { PreparedServer } from './startup/write-outcome.ts';
 import { zooCfgPath } from './volume/dynamic-config/directory.ts';
 import { hostInAddress } from './zookeeper/address.ts';
 

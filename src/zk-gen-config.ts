@@ -7,7 +7,7 @@ import { invalidValue, wholeNumber } from './base/parsers.ts';
 import { exitCodes, OperationalError, type Problem } from './base/problem.ts';
 import { writeStdout } from './base/streams.ts';
 import { closestMatch } from './base/suggest.ts';
-import { flagsNotPassed } from './compat/custom-config-checks.ts';
+import { flagsNotPassed } from './compat/custom-config/checks.ts';
 import { formatAssignment } from './config/rules/rule.ts';
 import { checkDirectStart } from './config/user-files.ts';
 import { loadServer } from './server/load.ts';

@@ -1,8 +1,8 @@
 // Finds the zk-bootstrap setting that corresponds to a zoo.cfg key, or to a variable of another ZooKeeper image.
 
 import { type SettingName, settingEntries } from '../settings/table.ts';
-import type { ImageProfile } from './image-profile.ts';
-import type { VariableDefinition } from './treatments.ts';
+import type { ImageProfile } from './images/dialects/dialect.ts';
+import type { VariableDefinition } from './images/dialects/treatments.ts';
 
 const settingByValueKey = new Map<string, SettingName>();
 const settingBySwitchKey = new Map<string, SettingName>();

@@ -3,13 +3,13 @@
 // later stages need not know where it came from. read-variables.ts has already detected the image.
 
 import { isProblem, type Problem } from '../base/problem.ts';
-import { type ClientAuth, clientAuthWithZooCfg } from './bitnami-auth.ts';
-import { type CustomZooCfg, translateZooCfg } from './custom-config.ts';
-import { findVariablesWithoutProfile } from './ineffective-variables.ts';
+import { type CustomZooCfg, translateZooCfg } from './custom-config/translate-zoo-cfg.ts';
+import { type ClientAuth, clientAuthWithZooCfg } from './images/bitnami-auth.ts';
+import { findVariablesWithoutProfile } from './images/ineffective-variables.ts';
+import { variablesNotRead } from './images/problems.ts';
+import type { ImageVariables } from './images/read-variables.ts';
+import { translateVariables } from './images/translate-variables.ts';
 import type { Machine } from './machine.ts';
-import { variablesNotRead } from './problems.ts';
-import type { ImageVariables } from './read-variables.ts';
-import { translateVariables } from './translate-variables.ts';
 import type { Translation } from './translation.ts';
 
 export function translate(

@@ -2,7 +2,7 @@
 
 import type { Problem } from '../base/problem.ts';
 import type { TranslatedSettings } from '../settings/sources.ts';
-import type { ProfileName } from './image-profile.ts';
+import type { ProfileName } from './images/dialects/dialect.ts';
 
 export interface Translation extends TranslatedSettings {
   /** The profile that translated the variables, if any. */

@@ -3,12 +3,12 @@
 
 import type { Host } from '../base/host.ts';
 import type { Problem } from '../base/problem.ts';
-import type { CustomConfig } from '../compat/custom-config-checks.ts';
-import { withPodList } from '../compat/k8szk.ts';
-import { emptyStorage, type Storage } from '../compat/layout.ts';
-import { checkLayout } from '../compat/layout-checks.ts';
+import type { CustomConfig } from '../compat/custom-config/checks.ts';
+import { withPodList } from '../compat/images/k8szk.ts';
+import { emptyStorage, type Storage } from '../compat/images/layout.ts';
+import { checkLayout } from '../compat/images/layout-checks.ts';
+import { type ImageVariables, readVariables } from '../compat/images/read-variables.ts';
 import { type Machine, unknownMachine } from '../compat/machine.ts';
-import { type ImageVariables, readVariables } from '../compat/read-variables.ts';
 import { translate } from '../compat/translate.ts';
 import type { Translation } from '../compat/translation.ts';
 import { fullNameOf, resolveHostname, withSingleServer } from '../settings/hostname.ts';

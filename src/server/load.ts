@@ -8,7 +8,7 @@ import { isExecutable } from '../base/exec.ts';
 import { ignoreErrors, readText } from '../base/files.ts';
 import { randomId, readContainerMounts, readHost } from '../base/host.ts';
 import { readMemoryCeiling, readMemoryLimit } from '../base/memory-limit.ts';
-import { unknownVariables } from '../compat/images.ts';
+import { unknownVariables } from '../compat/images/known-variables.ts';
 import { findLoginModules, isKafkaModule } from '../config/jaas.ts';
 import { findScript } from '../config/jvm/scripts.ts';
 import { findMetricsProvider } from '../config/rules/platform.ts';

@@ -2,10 +2,10 @@
 
 import { join } from 'node:path';
 import { byteOrderMark, readBytes } from '../base/files.ts';
-import type { CustomZooCfg } from '../compat/custom-config.ts';
-import type { CustomConfig } from '../compat/custom-config-checks.ts';
+import type { CustomConfig } from '../compat/custom-config/checks.ts';
+import type { CustomZooCfg } from '../compat/custom-config/translate-zoo-cfg.ts';
+import type { ImageVariables } from '../compat/images/read-variables.ts';
 import { unknownMachine } from '../compat/machine.ts';
-import type { ImageVariables } from '../compat/read-variables.ts';
 import { translate } from '../compat/translate.ts';
 import { isEdited } from '../config/conf-files.ts';
 import { isLinkToVolume } from '../volume/dynamic-config/files.ts';

@@ -2,7 +2,7 @@
 
 import { readText } from '../base/files.ts';
 import { errorCode } from '../base/problem.ts';
-import { imageProfiles } from '../compat/images.ts';
+import { imageProfiles } from '../compat/images/known-variables.ts';
 import { variableNames } from '../settings/definition.ts';
 import type { Environment, FileText } from '../settings/sources.ts';
 import { settingEntries } from '../settings/table.ts';

@@ -19,7 +19,7 @@ import {
   planVolumeFiles,
   type WaitProgress,
 } from '../volume/next-state.ts';
-import { renderMyId } from '../volume/rules/my-id.ts';
+import { renderMyId } from '../volume/rules/myid-file.ts';
 import { canReplayWithoutSnapshot } from '../volume/state.ts';
 import type { StartupOutcome } from '../zookeeper/startup-state.ts';
 import type { ConfigEntry } from '../zookeeper/zoo-cfg.ts';

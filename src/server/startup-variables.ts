@@ -3,7 +3,7 @@
 
 import { makeDirectory } from '../base/directories.ts';
 import { ignoreErrors, readText, writeFile } from '../base/files.ts';
-import { imageProfiles } from '../compat/images.ts';
+import { imageProfiles } from '../compat/images/known-variables.ts';
 import { mapSettingsToVariables } from '../compat/setting-keys.ts';
 import type { Settings } from '../settings/resolve.ts';
 import { type SettingName, settingsTable } from '../settings/table.ts';

@@ -7,12 +7,12 @@ import { reloadServer } from '../server/load.ts';
 import type { MemberServer, Server } from '../server/server.ts';
 import { setDataAside } from '../volume/set-aside.ts';
 import type { StartupOutcome } from '../zookeeper/startup-state.ts';
+import { applyPendingRestore } from './apply-pending-restore.ts';
 import type { RerunPipelineDecision } from './decision/decision.ts';
 import type { PeerStates } from './decision/peer-state.ts';
 import { VolumeErrorHold } from './hold.ts';
+import { ignoreOldCopies } from './ignore-old-copies.ts';
 import { chooseNextStep } from './next-step.ts';
-import { ignoreOldCopies } from './old-copies.ts';
-import { applyPendingRestore } from './pending-restore.ts';
 import { acceptRecovery, dropExpiredRecoveryFlags, giveUpRestore, writeProgress } from './progress.ts';
 import { repairVolume } from './repair.ts';
 import { rejectUnprotectedEmptyStart } from './root-acl.ts';
@@ -28,7 +28,7 @@ import { StartupProcess } from './startup-process.ts';
 import { queryPeers } from './survey.ts';
 import { buildSurveyInput } from './survey-input.ts';
 import { type InputChanged, waitForPeers } from './wait-for-peers.ts';
-import { type PreparedServer, writeOutcome } from './write.ts';
+import { type PreparedServer, writeOutcome } from './write-outcome.ts';
 
 /** The state that all passes share. */
 interface Pipeline {

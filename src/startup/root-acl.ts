@@ -1,5 +1,5 @@
 // Keeps a new ensemble from serving unprotected when Bitnami's ZOO_ENABLE_AUTH is set. That image restricts the root znode
-// to its users when it creates an ensemble (compat/bitnami-auth.ts). zk-bootstrap sets no ACL, so it creates an ensemble
+// to its users when it creates an ensemble (compat/images/bitnami-auth.ts). zk-bootstrap sets no ACL, so it creates an ensemble
 // only if anonymous clients cannot open a session. An empty server may always join, because it copies the ACL with the data.
 
 import { exitCodes, OperationalError } from '../base/problem.ts';

@@ -43,8 +43,8 @@ export const safetyModules: Readonly<Record<string, SafetyModule>> = {
   },
 
   undelete: {
-    sources: ['src/tools/backup/undelete/{origin,plan}.ts'],
-    tests: ['test/unit/tools/backup/undelete/{origin,plan}.test.ts'],
+    sources: ['src/tools/backup/undelete/{plan,provenance}.ts'],
+    tests: ['test/unit/tools/backup/undelete/{plan,provenance}.test.ts'],
   },
 
   replicas: {

@@ -3,9 +3,9 @@
 
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { imageProfiles } from '../../src/compat/images.ts';
-import type { VariableDefinition } from '../../src/compat/treatments.ts';
-import { isSetByUser } from '../../src/compat/variables.ts';
+import type { VariableDefinition } from '../../src/compat/images/dialects/treatments.ts';
+import { imageProfiles } from '../../src/compat/images/known-variables.ts';
+import { isSetByUser } from '../../src/compat/images/variables.ts';
 import { resolveServer } from '../../src/server/server.ts';
 import { buildPlan } from '../../src/server/validate.ts';
 import { emptyVolume } from '../../src/volume/volume.ts';

@@ -29,7 +29,7 @@ const forbidden = [
   ['src/server/render.ts', "export { readFileSync } from 'node:fs';"],
   ['src/health/query.ts', "export { decide } from '../startup/decision/decide.ts';"],
   ['src/base/parsers.ts', "export { table } from '../settings/table.ts';"],
-  ['src/compat/images.ts', "export type { Server } from '../server/server.ts';"],
+  ['src/compat/translate.ts', "export type { Server } from '../server/server.ts';"],
   ['src/tools/local/process.ts', "export const load = () => import('../backup/verify.ts');"],
   ['src/zk-entrypoint.ts', "export { join } from './tools/member/join.ts';"],
   ['src/config/heap-size.ts', 'export const later = setTimeout;'],

@@ -17,7 +17,7 @@ import {
 import { checkDowngrade, checkHistory, checkOlderLogs, checkVolumeId } from './history.ts';
 import { checkChangedHosts, checkIncompleteBootstrap, checkMembershipChange } from './members.ts';
 import { checkLogDirectory } from './missing-logs.ts';
-import { checkMyId } from './my-id.ts';
+import { checkMyId } from './myid-file.ts';
 import { checkOtherEnsemble, checkSuperseded } from './other-ensemble.ts';
 import type { VolumeRule, VolumeRuleInput } from './rule.ts';
 import { checkUnusedSource } from './source.ts';

@@ -1,7 +1,7 @@
 // Cases that trigger the problems of src/config. The rule cases are shared with the unit tests.
 
 import type { ProblemId } from '../../../src/base/problem-ids.ts';
-import { unknownVariables } from '../../../src/compat/images.ts';
+import { unknownVariables } from '../../../src/compat/images/known-variables.ts';
 import { classifyExtraKeys } from '../../../src/config/extra-keys.ts';
 import { commandLineJvmFlags } from '../../../src/config/jvm/flags.ts';
 import { resolveHeap } from '../../../src/config/jvm/heap.ts';

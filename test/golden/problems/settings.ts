@@ -1,6 +1,6 @@
 // Cases that trigger the problems of src/settings.
 
-import { unknownVariables } from '../../../src/compat/images.ts';
+import { unknownVariables } from '../../../src/compat/images/known-variables.ts';
 import { resolveSettings } from '../../../src/settings/resolve.ts';
 import type { FileText, SettingSources } from '../../../src/settings/sources.ts';
 import type { ProblemCase } from './case.ts';

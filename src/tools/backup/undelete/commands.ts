@@ -17,7 +17,6 @@ import { findServer, findServerOrigin, readCredentials, readLocalOrigin } from '
 import { findIncidents, groupIncidents, type IncidentGroup } from './incidents.ts';
 import { keepHeapSmall, MemoryGuard } from './memory.ts';
 import { deletesSpec, undeleteSpec } from './options.ts';
-import { checkOrigin, sameEnsemble } from './origin.ts';
 import { isIncomplete } from './plan.ts';
 import {
   commitUnconfirmed,
@@ -29,6 +28,7 @@ import {
   versionsLowered,
   znodesWithheld,
 } from './problems.ts';
+import { checkOrigin, sameEnsemble } from './provenance.ts';
 import { type Reconstruction, reconstruct } from './reconstruct.ts';
 import { formatIncidents, formatIncidentsAsJson, formatOutcome, formatUndeleteCommand } from './report.ts';
 import { type Outcome, runUndelete } from './run.ts';

@@ -20,8 +20,8 @@ import { resolveDataDirs } from '../directories.ts';
 import { invalidFlag } from '../options.ts';
 import { attemptRead } from '../problems.ts';
 import type { UndeleteOptions } from './options.ts';
-import { type EnsembleOrigin, unknownOrigin } from './origin.ts';
 import { credentialsInvalid, serverUnavailable } from './problems.ts';
+import { type EnsembleOrigin, unknownOrigin } from './provenance.ts';
 
 const standardInput = 0;
 

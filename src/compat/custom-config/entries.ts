@@ -1,0 +1,150 @@
+// Checks the entries of a user-supplied zoo.cfg while it is translated into settings: that the required keys are present,
+// and that each key with a zk-bootstrap setting has a valid value. custom-config-checks.ts checks the other keys later,
+// once the ZooKeeper version is known.
+
+import { findIntendedValue } from '../../base/intended-value.ts';
+import { invalidValue, type Parser } from '../../base/parsers.ts';
+import type { Problem } from '../../base/problem.ts';
+import type { SettingDefinition } from '../../settings/definition.ts';
+import { type SettingName, settingsTable } from '../../settings/table.ts';
+import { checkValue } from '../../zookeeper/key-values.ts';
+import { memberList } from '../../zookeeper/member.ts';
+import type { ConfigEntry } from '../../zookeeper/zoo-cfg.ts';
+import type { Origins } from '../origins.ts';
+import { findOwningSetting } from '../setting-keys.ts';
+import type { EffectiveZooCfg } from './settings.ts';
+
+/**
+ * Reports missing keys, an unreadable dynamic configuration file, and a line that disables data loss protection.
+ * @param settings the settings that were read from the file
+ */
+export function checkEntries(zooCfg: EffectiveZooCfg, settings: Origins): readonly Problem[] {
+  const { path, entries, unreadableDynamicFile } = zooCfg;
+  const missing = findMissingKeys(zooCfg, settings);
+  const problems: Problem[] = [];
+  if (missing.length > 0) problems.push(keysMissing(path, missing));
+  if (unreadableDynamicFile) problems.push(dynamicConfigUnreadable(path, unreadableDynamicFile));
+  if (new Map(entries).get('db.autocreate')?.toLowerCase() === 'true') problems.push(autocreateEnabled(path));
+  return problems;
+}
+
+/** Lists the absent keys without which the server exits or has no client port. */
+function findMissingKeys(
+  { entries, unreadableDynamicFile }: EffectiveZooCfg,
+  settings: Origins,
+): readonly string[] {
+  const values = new Map(entries);
+  const memberCount = [...values.keys()].filter((key) => /^server\.\d+$/.test(key)).length;
+  const isStandalone = memberCount < 2 && values.get('standaloneEnabled')?.toLowerCase() !== 'false';
+  const required = isStandalone ? ['dataDir'] : ['dataDir', 'initLimit', 'syncLimit'];
+  const missing = required.filter((key) => !values.has(key));
+  if (!isStandalone && memberCount === 0 && !unreadableDynamicFile) missing.push('server.1');
+  // The port may also come from a server.N line.
+  if (!settings.has('clientPort')) missing.push('clientPort');
+  return missing;
+}
+
+function keysMissing(path: string, missing: readonly string[]): Problem {
+  return {
+    id: 'zoo-cfg-incomplete',
+    severity: 'error',
+    subject: path,
+    message: `${path} has no ${missing.join(' and no ')}; the server would not start or would not accept clients`,
+    fix: `add ${missing.map((key) => `${key}=${exampleByKey[key]}`).join(', ')} to ${path}`,
+  };
+}
+
+const exampleByKey: Readonly<Record<string, string>> = {
+  dataDir: '/data',
+  initLimit: '10',
+  syncLimit: '5',
+  clientPort: '2181',
+  'server.1': 'localhost:2888:3888',
+};
+
+function dynamicConfigUnreadable(
+  subject: string,
+  { path, code }: { readonly path: string; readonly code: string },
+): Problem {
+  return {
+    id: 'file-unreadable',
+    severity: 'error',
+    subject,
+    message: `${subject} names the file ${path} in dynamicConfigFile, which cannot be read: ${code}`,
+    fix: `mount ${path}, or correct dynamicConfigFile`,
+  };
+}
+
+function autocreateEnabled(path: string): Problem {
+  return {
+    id: 'zoo-cfg-unprotected',
+    severity: 'error',
+    subject: path,
+    message: `${path} has db.autocreate=true, which disables data loss protection; a server that lost its volume could outvote those that have the data`,
+    fix: `remove db.autocreate from ${path}`,
+  };
+}
+
+/**
+ * Reports invalid values, such as tickTime=fast. The caller stores each error of `errorBySetting` in place of the setting's
+ * value, so that the value is not parsed and reported again. That leaves room for one error per setting. If server.1 and
+ * server.2 are both invalid, the setting `members` gets the last error, and the first is returned in `otherErrors`.
+ */
+export function checkValues({ path, entries }: EffectiveZooCfg) {
+  // The Map keeps the last line of a repeated key, as ZooKeeper does.
+  const errors = [...new Map(entries)].flatMap(([key, text]) => {
+    const setting = key.startsWith('server.') ? 'members' : findOwningSetting(key);
+    const error = setting && checkSettingLine([key, text], setting, path);
+    return error ? [[setting, error] as const] : [];
+  });
+  const errorBySetting = new Map(errors);
+  const otherErrors = errors.flatMap(([setting, error]) =>
+    errorBySetting.get(setting) === error ? [] : [error],
+  );
+  return { errorBySetting, otherErrors };
+}
+
+function checkSettingLine([key, text]: ConfigEntry, setting: SettingName, path: string): Problem | undefined {
+  const parser = findLineParser(key, setting);
+  if (parser === undefined) return undefined;
+  if (!parser.parse(text).ok) return invalidLine(key, text, parser, setting, path);
+  // ZooKeeper accepts fewer spellings of true and false than the setting's parser does.
+  const problem = checkValue(`${key} in ${path}`, [key, text], undefined);
+  return problem?.severity === 'error' ? problem : undefined;
+}
+
+/**
+ * Returns the setting's parser if the key holds the setting's value. For example, `adminPort` writes two keys. Its port
+ * parser fits admin.serverPort, but not admin.enableServer.
+ */
+function findLineParser(key: string, name: SettingName): Parser<unknown> | undefined {
+  if (name === 'members') return memberLine;
+  const { writtenTo, parser }: SettingDefinition = settingsTable[name];
+  const holdsValue = writtenTo && 'key' in writtenTo && writtenTo.key === key;
+  return holdsValue ? parser : undefined;
+}
+
+/** Parses the value of a server.N line: HOST:SERVER_PORT:ELECTION_PORT[:participant|:observer][;CLIENT_PORT[;SECURE_PORT]]. */
+const memberLine: Parser<unknown> = {
+  expected:
+    'HOST:SERVER_PORT:ELECTION_PORT, then :participant or :observer and ;CLIENT_PORT or ;CLIENT_PORT;SECURE_PORT if needed',
+  parse(text) {
+    // ZK_SERVERS also accepts several members and a ::ID suffix, but a server.N line does not.
+    const usesListSyntax = /[\s,]|::\d+$/.test(text);
+    const result = usesListSyntax ? undefined : memberList.parse(text);
+    return result?.ok && result.value.length === 1 ? result : { ok: false, expected: memberLine.expected };
+  },
+};
+
+function invalidLine(
+  key: string,
+  text: string,
+  parser: Parser<unknown>,
+  name: SettingName,
+  path: string,
+): Problem {
+  const { unit }: SettingDefinition = settingsTable[name];
+  const intended = findIntendedValue(text, parser, unit);
+  const fix = intended === undefined ? `correct ${key} in ${path}` : `write ${key}=${intended} in ${path}`;
+  return invalidValue(`${key} in ${path}`, parser.expected, text, fix);
+}

@@ -1,0 +1,130 @@
+// Reads zk-bootstrap's settings from a user-supplied zoo.cfg, with ZooKeeper's defaults for the keys that the file omits.
+// Each setting is an `Origin`: its unparsed text, and a name for messages such as "tickTime in /conf/zoo.cfg".
+
+import type { Problem } from '../../base/problem.ts';
+import type { Origin } from '../../settings/sources.ts';
+import { type SettingName, settingEntries } from '../../settings/table.ts';
+import type { ConfigEntry } from '../../zookeeper/zoo-cfg.ts';
+import type { ImageVariables } from '../images/read-variables.ts';
+import { type ConfigLine, linesFromJvmFlags, toLines } from '../images/reconstruct-zoo-cfg.ts';
+import { identifyServer } from '../lines/members.ts';
+import { linesToSettings } from '../lines/to-settings.ts';
+import { deriveLogDirectory, type Machine } from '../machine.ts';
+import { defaultOrigin, type Origins } from '../origins.ts';
+import { findOwningSetting } from '../setting-keys.ts';
+
+/** A user-supplied zoo.cfg as ZooKeeper sees it: trimmed, and with the members from its dynamicConfigFile, if it has one. */
+export interface EffectiveZooCfg {
+  readonly path: string;
+  readonly entries: readonly ConfigEntry[];
+  readonly unreadableDynamicFile?: { readonly path: string; readonly code: string };
+}
+
+/** @param fromVariables the settings outside zoo.cfg that another image's variables supply, such as the server ID */
+export function readFileSettings(
+  zooCfg: EffectiveZooCfg,
+  image: ImageVariables,
+  fromVariables: Origins,
+  machine: Machine,
+): { readonly settings: Origins; readonly problems: readonly Problem[] } {
+  const imageTitle = image.profile?.title;
+  const { settings, members } = linesToSettings(collectLines(zooCfg, image));
+  const fromLines = withZooKeeperDefaults(settings);
+  const identity = identifyServer(
+    { members, listName: zooCfg.path, imageTitle },
+    new Map([...fromVariables, ...fromLines]),
+    machine,
+    image.sources,
+  );
+  const origins = [...fromLines, ...deriveLogDirectory(machine, fromLines, imageTitle), ...identity.settings];
+  return {
+    settings: new Map(origins.map(([name, origin]) => [name, attributeToFile(name, origin, zooCfg.path)])),
+    problems: identity.problems,
+  };
+}
+
+/**
+ * The values for keys that the file omits. Without them, validation would see zk-bootstrap's defaults, which apply only to
+ * a generated file. They are ZooKeeper's defaults, except for initLimit and syncLimit, which have none. Those two are
+ * placeholders: a standalone server does not use them, and an ensemble without them is rejected.
+ */
+const defaultEntries: readonly ConfigEntry[] = [
+  ['tickTime', '3000'],
+  ['initLimit', '10'],
+  ['syncLimit', '5'],
+  ['maxClientCnxns', '60'],
+  ['autopurge.snapRetainCount', '3'],
+  ['autopurge.purgeInterval', '0'],
+  ['admin.enableServer', 'true'],
+];
+
+/** Returns the defaults, the JVM flags that stand for keys, and the entries of the file. The last line of a key wins. */
+function collectLines(
+  { path, entries }: EffectiveZooCfg,
+  { profile, sources }: ImageVariables,
+): readonly ConfigLine[] {
+  const jvmVariables = profile?.jvmVariables ?? ['SERVER_JVMFLAGS', 'JVMFLAGS'];
+  return [
+    ...toLines(defaultEntries),
+    ...linesFromJvmFlags(jvmVariables, sources.environment),
+    ...entries.filter(canBecomeSetting).flatMap((entry) => toLines([entry], entryDisplayName(entry, path))),
+  ];
+}
+
+/**
+ * True if the entry can become a setting. Three kinds of entries cannot:
+ * - An entry with unusual characters. Keys without a dedicated setting go into ZK_EXTRA_CONFIG, which would reject it.
+ * - db.autocreate, which is passed as a JVM flag.
+ * - `version`, which ZooKeeper writes to number a dynamic configuration.
+ */
+function canBecomeSetting([key, text]: ConfigEntry): boolean {
+  const isRepresentable = /^[A-Za-z0-9][\w.-]{0,199}$/.test(key) && /^(?:\t|\P{Cc})*$/u.test(text);
+  return isRepresentable && key !== 'db.autocreate' && key !== 'version';
+}
+
+/** Members and extra keys are merged into multi-line settings, so their display name is just the path. */
+function entryDisplayName(entry: ConfigEntry, path: string): string {
+  const [key] = entry;
+  const isMerged = isMembershipEntry(entry) || findOwningSetting(key) === undefined;
+  return isMerged ? path : `${key} in ${path}`;
+}
+
+export function isMembershipEntry([key]: ConfigEntry): boolean {
+  return /^(?:server\.|group|weight)/.test(key);
+}
+
+/** Adds the defaults that are not a constant line of zoo.cfg. */
+function withZooKeeperDefaults(origins: Origins): Origins {
+  const completed = new Map(origins);
+  const setDefault = (name: SettingName, text: string | undefined) => {
+    if (text !== undefined && !completed.has(name)) completed.set(name, defaultOrigin(name, text));
+  };
+  setDefault('dataLogDir', origins.get('dataDir')?.text);
+  // zk-bootstrap normally tunes DNS caching and election retries. `off` leaves both to the JVM and ZooKeeper.
+  setDefault('negativeNameTtl', 'off');
+  setDefault('maxNotificationInterval', 'off');
+  return completed;
+}
+
+/**
+ * Makes messages point at the file. The conversion is shared with environment variables, so a line of the file arrives with
+ * the source `variable`, and an omitted tickTime with the name ZK_TICK_TIME instead of "tickTime in /conf/zoo.cfg".
+ */
+function attributeToFile(name: SettingName, origin: Origin, path: string): Origin {
+  if (origin.source === 'default')
+    return { ...origin, displayName: displayNamesInFile(path)[name] ?? origin.displayName };
+  // `entryDisplayName` names a line "KEY in PATH" or "PATH". The other origins are variables and the myid file.
+  const isLineOfFile = origin.displayName.endsWith(path);
+  return isLineOfFile ? { ...origin, source: 'file' } : origin;
+}
+
+/** Maps each setting to its name in the file, such as `tickTime in /conf/zoo.cfg`. */
+export function displayNamesInFile(path: string): Readonly<Partial<Record<SettingName, string>>> {
+  return Object.fromEntries(
+    settingEntries.flatMap(([name, { writtenTo }]) => {
+      // ZK_ENSEMBLE_STATE is listed with the key db.autocreate, but is never read from that line, so it keeps its name.
+      if (writtenTo?.file !== 'zoo.cfg' || name === 'ensembleState') return [];
+      return [[name, 'key' in writtenTo ? `${writtenTo.key} in ${path}` : path]];
+    }),
+  );
+}

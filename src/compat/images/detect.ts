@@ -1,0 +1,241 @@
+// Detects which ZooKeeper image a container was configured for: the official, Bitnami or Confluent image. Only that image's
+// variables are then read, as described by its profile. There are two kinds of evidence:
+//
+// - A variable that only the users of one image would set, such as ZOO_MY_ID. It makes that image a candidate.
+// - The layout, which is where an image keeps its data, such as /bitnami/zookeeper/data. A volume that is mounted there
+//   is enough even without data, so that the first startup and later restarts reach the same result.
+
+import type { Host } from '../../base/host.ts';
+import { isProblem, type Problem } from '../../base/problem.ts';
+import type { SettingDefinition } from '../../settings/definition.ts';
+import {
+  type Environment,
+  findNativeOrigin,
+  isSetNatively,
+  type SettingSources,
+} from '../../settings/sources.ts';
+import { ensembleAndIdentitySettings, type SettingName, settingsTable } from '../../settings/table.ts';
+import { findTargetSetting } from '../setting-keys.ts';
+import type { ImageProfile } from './dialects/dialect.ts';
+import { official } from './dialects/official.ts';
+import { imageProfiles } from './known-variables.ts';
+import {
+  type DetectedLayout,
+  defaultLayout,
+  detectLayout,
+  type Layout,
+  layouts,
+  type Storage,
+} from './layout.ts';
+import { hasOfficialDirectories } from './official-directories.ts';
+import {
+  type ConfiguredVariable,
+  findDefinition,
+  hasValue,
+  isSetByUser,
+  readConfiguredVariables,
+  stripFileSuffix,
+} from './variables.ts';
+
+export interface ImageDetection {
+  readonly profile: ImageProfile | undefined;
+  /** What identifies the image in messages, such as ZOO_MY_ID or "the data in /data". Empty if ZK_DIALECT names the image. */
+  readonly evidence: readonly string[];
+  /** True if the image was inferred from its layout or defaults, because no variable identifies it. */
+  readonly isInferred?: true;
+  /** Where data or a volume was found. Undefined if neither was found, or if ZK_ settings made the search unnecessary. */
+  readonly detectedLayout?: Layout | undefined;
+  /** The error if the variables belong to several images, and none can be chosen. */
+  readonly problem?: Problem;
+}
+
+interface Candidate extends ImageDetection {
+  readonly profile: ImageProfile;
+}
+
+const noImage: ImageDetection = { profile: undefined, evidence: [] };
+
+/** An operator who sets ZK_REPLICAS, ZK_SERVERS or ZK_MY_ID is not relying on another image's variables. */
+const settingsThatDisableDetection: readonly SettingName[] = ['replicas', 'members', 'myId'];
+
+export function detectProfile(sources: SettingSources, host: Host, storage: Storage): ImageDetection {
+  // ZK_DIALECT names the profile. An invalid value is reported when the setting is parsed.
+  const dialect = findNativeOrigin('dialect', sources);
+  if (dialect && isProblem(dialect)) return noImage;
+  if (dialect)
+    return { profile: imageProfiles.find(({ name }) => name === dialect.text.toLowerCase()), evidence: [] };
+  if (settingsThatDisableDetection.some((name) => isSetNatively(name, sources))) return noImage;
+
+  const candidates = findCandidates(sources.environment);
+  const hasCandidates = candidates.length > 0;
+  const suggestedLayouts = hasCandidates
+    ? candidates.map(({ profile }) => layouts[profile.name])
+    : [defaultLayout];
+  const detected = isSetNatively('dataDir', sources) ? undefined : detectLayout(storage, suggestedLayouts);
+  const detection = hasCandidates
+    ? chooseImage(candidates, detected, sources)
+    : inferImage(detected, sources, host);
+  return { ...detection, detectedLayout: detected?.layout };
+}
+
+function findCandidates(environment: Environment): readonly Candidate[] {
+  return imageProfiles.flatMap((profile) => {
+    const evidence = Object.keys(environment).filter((name) =>
+      identifiesImage(profile, name, environment[name]),
+    );
+    return evidence.length > 0 ? [{ profile, evidence }] : [];
+  });
+}
+
+function identifiesImage(profile: ImageProfile, name: string, text = ''): boolean {
+  // Only Bitnami supports NAME_FILE, so that form identifies the image whatever NAME is.
+  const isFileForm = stripFileSuffix(profile, name) !== undefined;
+  if (isFileForm) return hasValue(text);
+  const definition = findDefinition(profile, name);
+  return (
+    definition !== undefined && isSetByUser(definition, text) && profile.isIdentifiedBy(name, text.trim())
+  );
+}
+
+/**
+ * Operators copy variables between images, so the evidence can conflict. Choosing one image discards the variables of the
+ * others. That is acceptable for a stray variable, but could silently misconfigure the server otherwise.
+ */
+function chooseImage(
+  candidates: readonly Candidate[],
+  detected: DetectedLayout | undefined,
+  sources: SettingSources,
+): ImageDetection {
+  // A variable and the layout agree, as with ZOO_MY_ID and data in /data. Only another image's member list outweighs that.
+  const confirmed = candidates.find(({ profile }) => layouts[profile.name] === detected?.layout);
+  if (confirmed && !losesMemberList(confirmed, candidates)) return confirmed;
+
+  // The layout can overrule variables that change nothing. Data in /bitnami beats ZOO_MY_ID=1, the default, but not =2.
+  const imageByLayout = findImageByLayout(detected);
+  if (imageByLayout && losesNothing(imageByLayout, candidates, sources)) return imageByLayout;
+
+  const [onlyCandidate, ...others] = candidates;
+  if (onlyCandidate && others.length === 0) return onlyCandidate;
+
+  // The layout did not decide. With ZOO_MY_ID=2 and a stray ALLOW_ANONYMOUS_LOGIN=yes, choosing `official` loses nothing.
+  // Only the official image and zk-bootstrap's drop-in replacement make that guess. Elsewhere, the operator must choose.
+  const lossless = candidates.find((candidate) => losesNothing(candidate, candidates, sources));
+  if (lossless && hasOfficialDirectories(sources.environment)) return lossless;
+  return { ...noImage, problem: ambiguousVariables(candidates) };
+}
+
+/** Ignoring another image's member list would turn an ensemble into standalone servers. */
+function losesMemberList(chosen: Candidate, candidates: readonly Candidate[]): boolean {
+  return candidates.some(
+    (other) => other !== chosen && other.evidence.includes(other.profile.membersVariable),
+  );
+}
+
+/** True if choosing this image discards no variable that would change the configuration. */
+function losesNothing(
+  { profile: chosen }: Candidate,
+  candidates: readonly Candidate[],
+  sources: SettingSources,
+): boolean {
+  return candidates
+    .filter(({ profile }) => profile !== chosen)
+    .every(({ profile: other }) =>
+      readConfiguredVariables(other, sources).every((variable) => isSafeToIgnore(variable, other, chosen)),
+    );
+}
+
+/** True if a variable of the `other` image has no effect, is also read by the `chosen` image, or repeats a default. */
+function isSafeToIgnore(
+  { name, displayName, text, definition }: ConfiguredVariable,
+  other: ImageProfile,
+  chosen: ImageProfile,
+): boolean {
+  // The official and Bitnami images both read ZOO_SERVERS, each in its own syntax. The list is kept if it is not in the
+  // syntax of `other`, as when a stray variable makes Bitnami a candidate, but the list starts with server.1=.
+  if (name === other.membersVariable) {
+    const isWrittenForOther = other.isIdentifiedBy(name, text);
+    return name === chosen.membersVariable && !isWrittenForOther;
+  }
+  // A request for security is applied or stops the startup whichever image is chosen, so it is never silently lost.
+  const { treatedAs } = definition;
+  if (treatedAs === 'ignored' || treatedAs === 'security switch' || treatedAs === 'client authentication')
+    return true;
+  // Look up the name as the operator wrote it: two images read ZOO_TICK_TIME, but only Bitnami reads ZOO_TICK_TIME_FILE.
+  const isSharedWithChosen = chosen.variables[displayName]?.treatedAs === treatedAs;
+  return isSharedWithChosen || text === defaultOf(findTargetSetting(other, name, definition));
+}
+
+function defaultOf(setting: SettingName): SettingDefinition['default'] {
+  const definition: SettingDefinition = settingsTable[setting];
+  // myId has no default in the settings table, but a standalone server gets the ID 1.
+  return setting === 'myId' ? '1' : definition.default;
+}
+
+/** Infers the image if there is no candidate. The official image, for example, runs without any variable. */
+function inferImage(
+  detected: DetectedLayout | undefined,
+  sources: SettingSources,
+  host: Host,
+): ImageDetection {
+  // Without a member list, a profile starts a standalone server. That must not happen to a member of an ensemble.
+  if (mayHavePeers(sources, host)) return noImage;
+  const imageByLayout = findImageByLayout(detected);
+  if (imageByLayout) return imageByLayout;
+  const isOfficial =
+    hasOfficialDirectories(sources.environment) && canAssumeOfficialImage(detected, sources, host);
+  return isOfficial ? { profile: official, evidence: ['the image defaults'], isInferred: true } : noImage;
+}
+
+function mayHavePeers(sources: SettingSources, host: Host): boolean {
+  // Pod 1 implies that pod 0 exists. Pod 0 proves nothing, because a standalone server's StatefulSet has it too.
+  const isLaterPod = host.isPod && (findOrdinal(host) ?? 0) > 0;
+  return isLaterPod || ensembleAndIdentitySettings.some((name) => isSetNatively(name, sources));
+}
+
+/** Accepts at most four digits, so that the random five-character suffix of a Deployment's pod never matches. */
+function findOrdinal(host: Host): number | undefined {
+  const digits = /-(\d{1,4})(?:\.|$)/.exec(host.name)?.[1];
+  return digits === undefined ? undefined : Number(digits);
+}
+
+/**
+ * Nothing identifies an image, so this server may have run before on zk-bootstrap's own defaults, in /var/lib/zookeeper.
+ * Assuming the official image would switch it to /data and leave its data behind. True in three cases without that risk.
+ */
+function canAssumeOfficialImage(
+  detected: DetectedLayout | undefined,
+  sources: SettingSources,
+  host: Host,
+): boolean {
+  const hasDataDir = isSetNatively('dataDir', sources);
+  const hasDataLogDir = isSetNatively('dataLogDir', sources);
+  // 1. There is no data, volume or configured directory to leave behind.
+  if (!detected && !hasDataDir && !hasDataLogDir) return true;
+  // 2. It cannot have run on those defaults: they reject a pod that has neither a StatefulSet ordinal nor ZK_REPLICAS.
+  if (host.isPod && findOrdinal(host) === undefined) return true;
+  // 3. ZK_ settings pin both directories. Assuming the image is then useful only to apply a variable such as ZOO_TICK_TIME.
+  const hasZooCfgVariable = readConfiguredVariables(official, sources).some(
+    ({ definition }) => definition.treatedAs === 'zoo.cfg value',
+  );
+  return hasDataDir && hasDataLogDir && hasZooCfgVariable;
+}
+
+/** Returns the image that uses the layout. The default layout identifies none: zk-bootstrap shares it with Confluent. */
+function findImageByLayout(detected: DetectedLayout | undefined): Candidate | undefined {
+  if (detected === undefined || detected.layout === defaultLayout) return undefined;
+  const profile = imageProfiles.find(({ name }) => layouts[name] === detected.layout);
+  return profile && { profile, evidence: [detected.reason], isInferred: true };
+}
+
+function ambiguousVariables(candidates: readonly Candidate[]): Problem {
+  const [subject = ''] = candidates.map(({ evidence }) => evidence.join(', '));
+  const descriptions = candidates.map(({ profile, evidence }) => `${evidence.join(', ')} (${profile.title})`);
+  const assignments = candidates.map(({ profile }) => `${settingsTable.dialect.env}=${profile.name}`);
+  return {
+    id: 'dialect-ambiguous',
+    severity: 'error',
+    subject,
+    message: `the variables belong to different images: ${descriptions.join(' and ')}`,
+    fix: `set ${assignments.join(' or ')} to match the previous image, or remove the other image's variables`,
+  };
+}

@@ -1,0 +1,87 @@
+// zk-bootstrap can replace the official, Bitnami or Confluent ZooKeeper image, and then reads that image's environment
+// variables. Each function here finds the variables that are set but have no effect for one reason, so that startup can
+// report them.
+//
+// A profile describes the variables of one image. At most one profile is active. "Native" settings are zk-bootstrap's own
+// flags and ZK_ variables.
+
+import type { SettingDefinition } from '../../settings/definition.ts';
+import { isSetNatively, type SettingSources } from '../../settings/sources.ts';
+import { type SettingName, settingsTable } from '../../settings/table.ts';
+import type { Origins } from '../origins.ts';
+import { findTargetSetting } from '../setting-keys.ts';
+import type { ImageProfile } from './dialects/dialect.ts';
+import { type VariableDefinition, zkServerVariables } from './dialects/treatments.ts';
+import { findImageVariables, findInAllProfiles } from './known-variables.ts';
+import type { ConfiguredVariable } from './variables.ts';
+
+/**
+ * Lists the image variables that have no effect because no profile is active. Call it only in that case.
+ *
+ * A variable is left out if its native equivalent is set too, such as ZK_TICK_TIME for ZOO_TICK_TIME. It is also left out if
+ * ZooKeeper's own start script reads it, such as JVMFLAGS, because that works without a profile.
+ */
+export function findVariablesWithoutProfile(sources: SettingSources): readonly string[] {
+  const isReadByStartScript = (name: string) => Object.hasOwn(zkServerVariables, name);
+  return findImageVariables(sources.environment).filter(
+    (name) => !isReadByStartScript(name) && !isNativeEquivalentSet(name, sources),
+  );
+}
+
+function isNativeEquivalentSet(name: string, sources: SettingSources): boolean {
+  return findInAllProfiles(name).some(
+    ({ profile, definition }) =>
+      translatesToSetting(definition) && isSetNatively(findTargetSetting(profile, name, definition), sources),
+  );
+}
+
+/** True if the variable becomes a native setting, either directly or by way of one or several zoo.cfg lines. */
+function translatesToSetting({ treatedAs }: VariableDefinition): boolean {
+  return treatedAs === 'setting' || treatedAs === 'zoo.cfg value' || treatedAs === 'zoo.cfg lines';
+}
+
+/** Lists the variables that belong only to images other than the active one. */
+export function findOtherImagesVariables(
+  activeProfile: ImageProfile,
+  sources: SettingSources,
+): readonly string[] {
+  return findImageVariables(sources.environment).filter((name) =>
+    findInAllProfiles(name).every(({ profile }) => profile !== activeProfile),
+  );
+}
+
+/**
+ * Lists the active image's variables that zk-bootstrap never applies. A security switch or a file name can also cause an
+ * error, depending on its value. The variables of client authentication reach this function only if they have no effect.
+ */
+export function findUntranslatedVariables(variables: readonly ConfiguredVariable[]): readonly string[] {
+  const untranslated: readonly VariableDefinition['treatedAs'][] = [
+    'ignored',
+    'security switch',
+    'client authentication',
+    'config file name',
+  ];
+  return variables
+    .filter(({ definition }) => untranslated.includes(definition.treatedAs))
+    .map(({ displayName }) => displayName);
+}
+
+/**
+ * Lists the active image's variables over which a native setting takes precedence.
+ * @param originsBySetting for each setting that the image configures, the variable or default that supplies the value
+ */
+export function findOverriddenVariables(
+  originsBySetting: Origins,
+  sources: SettingSources,
+): readonly string[] {
+  return [...originsBySetting]
+    .filter(([, origin]) => origin.source === 'variable')
+    .filter(([setting]) => isSetNatively(setting, sources) && !appendsNativeValue(setting))
+    .map(([, origin]) => origin.displayName);
+}
+
+/** True for a list, such as the JVM flags. Its native value is appended to the image's value, so both take effect. */
+function appendsNativeValue(setting: SettingName): boolean {
+  const definition: SettingDefinition = settingsTable[setting];
+  return definition.separator !== undefined;
+}

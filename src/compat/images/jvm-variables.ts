@@ -1,0 +1,79 @@
+// Translates the JVM and JMX variables of another ZooKeeper image. Confluent's KAFKA_OPTS and similar variables become the
+// settings for the heap size and the JVM flags. Variables that zkServer.sh reads itself, such as JVMFLAGS, stay in its
+// environment, adjusted so that they have the same effect as in that image.
+
+import { heap } from '../../base/parsers.ts';
+import type { Origin } from '../../settings/sources.ts';
+import type { SettingName } from '../../settings/table.ts';
+import { derivedOrigin, type Origins, variableOrigin } from '../origins.ts';
+import type { ImageProfile } from './dialects/dialect.ts';
+import type { ConfiguredVariable } from './variables.ts';
+
+interface JvmFlag {
+  readonly text: string;
+  /** The variable that contains the flag. */
+  readonly from: string;
+}
+
+const isMaxHeapFlag = (text: string) => /^-Xmx./.test(text);
+const isInitialHeapFlag = (text: string) => /^-Xms./.test(text);
+const sizeOf = (heapFlag: string) => heapFlag.slice('-Xmx'.length);
+
+/** Splits the flags into the settings `heapSize` and `jvmFlags`. */
+export function jvmFlagsToSettings(variables: readonly ConfiguredVariable[], imageTitle: string): Origins {
+  const flags = variables
+    .filter(({ definition }) => definition.treatedAs === 'jvm flags')
+    .flatMap(({ text, displayName }) => text.split(/\s+/).map((flag) => ({ text: flag, from: displayName })));
+  const heapSize = findHeapSize(flags, imageTitle);
+  const otherFlags = heapSize
+    ? flags.filter(({ text }) => !isReplacedByHeapSize(text, heapSize.text))
+    : flags;
+
+  const settings = new Map<SettingName, Origin>();
+  if (heapSize) settings.set('heapSize', heapSize);
+  if (otherFlags.length > 0) {
+    const joined = otherFlags.map(({ text }) => text).join(' ');
+    settings.set('jvmFlags', derivedOrigin('jvmFlags', joined, otherFlags, imageTitle));
+  }
+  return settings;
+}
+
+/** Returns the size in the last -Xmx flag, if it is valid. The setting also accepts a percentage, but the JVM does not. */
+function findHeapSize(flags: readonly JvmFlag[], imageTitle: string): Origin | undefined {
+  const flag = flags.findLast(({ text }) => isMaxHeapFlag(text));
+  if (flag === undefined) return undefined;
+  const size = sizeOf(flag.text);
+  const isValid = heap.parse(size).ok && !size.includes('%');
+  return isValid ? variableOrigin(`-Xmx in ${flag.from}`, size, imageTitle) : undefined;
+}
+
+/** The setting generates both -Xmx and -Xms, so only an -Xms of a different size must be kept. */
+function isReplacedByHeapSize(flag: string, size: string): boolean {
+  return (
+    isMaxHeapFlag(flag) || (isInitialHeapFlag(flag) && sizeOf(flag).toLowerCase() === size.toLowerCase())
+  );
+}
+
+/** Returns the changes to the environment of zkServer.sh. An undefined value unsets the variable. */
+export function buildServerEnvironment(
+  profile: ImageProfile,
+  variables: readonly ConfiguredVariable[],
+): Readonly<Record<string, string | undefined>> {
+  const changes: Record<string, string | undefined> = {};
+  // zkServer.sh would apply JVMFLAGS, although it had no effect in the image.
+  if (profile.variables.JVMFLAGS?.treatedAs === 'ignored') changes.JVMFLAGS = undefined;
+  for (const { definition, text } of variables) {
+    if (definition.treatedAs === 'zkServer.sh variable' && definition.passedAs)
+      changes[definition.passedAs] = text;
+  }
+  return { ...changes, ...dropOverriddenHeapFlags(variables) };
+}
+
+/** Bitnami's scripts let ZOO_HEAP_SIZE override the heap flags in JVMFLAGS, unless JVMFLAGS has both -Xmx and -Xms. */
+function dropOverriddenHeapFlags(variables: readonly ConfiguredVariable[]): Readonly<Record<string, string>> {
+  const flags = variables.find(({ name }) => name === 'JVMFLAGS')?.text.split(/\s+/) ?? [];
+  const hasHeapVariable = variables.some(({ name }) => name === 'ZOO_HEAP_SIZE');
+  const hasOnlyOneOfTheTwo = flags.some(isMaxHeapFlag) !== flags.some(isInitialHeapFlag);
+  if (!hasHeapVariable || !hasOnlyOneOfTheTwo) return {};
+  return { JVMFLAGS: flags.filter((flag) => !isMaxHeapFlag(flag) && !isInitialHeapFlag(flag)).join(' ') };
+}

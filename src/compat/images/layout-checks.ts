@@ -1,0 +1,99 @@
+// If the operator sets no data directory, zk-bootstrap uses its own default or the default of the image that it replaces.
+// This file checks that choice against the data and volumes elsewhere in the container, so that the server does not
+// silently start from a stale copy or outside its volume. A layout is a data directory and a transaction log directory.
+
+import type { Problem } from '../../base/problem.ts';
+import { settingsTable } from '../../settings/table.ts';
+import type { ImageDetection } from './detect.ts';
+import { defaultVolume, directoryWithData, type Layout, layouts, type Storage } from './layout.ts';
+
+const directorySettings = `${settingsTable.dataDir.env} and ${settingsTable.dataLogDir.env}`;
+
+/** Reports the first sign that the chosen directories are the wrong ones. */
+export function checkLayout(chosen: Layout, detection: ImageDetection, inspect: Storage): readonly Problem[] {
+  const problem =
+    checkSecondCopy(chosen, detection, inspect) ??
+    checkUnusedVolume(chosen, inspect) ??
+    checkConfluentVolumes(chosen, detection, inspect);
+  return problem ? [problem] : [];
+}
+
+/**
+ * Reports ZooKeeper data in a second place, such as /data when the server uses /bitnami/zookeeper/data. One of the two
+ * copies is stale, so this is an error if zk-bootstrap had to guess which one to use, and a warning otherwise.
+ */
+function checkSecondCopy(
+  chosen: Layout,
+  { detectedLayout }: ImageDetection,
+  inspect: Storage,
+): Problem | undefined {
+  const chosenCopy = directoryWithData(chosen, inspect);
+  const otherCopies = Object.values(layouts)
+    .flatMap((other) => directoryWithData(other, inspect) ?? [])
+    .filter((path) => path !== chosen.dataDir && path !== chosen.dataLogDir)
+    .join(' and ');
+  if (chosenCopy === undefined || otherCopies === '') return undefined;
+  const fix = `set ${directorySettings} to the directories with the current data, or unmount the other volume`;
+  // There is no detected layout if the operator's own settings, such as ZK_REPLICAS, determined the directories.
+  // A detected layout is only a guess, unless zk-bootstrap has already run a server on it (`isManaged`).
+  const isChoiceCertain = detectedLayout === undefined || inspect(chosen.dataDir).isManaged;
+  return isChoiceCertain
+    ? {
+        id: 'unused-data-directory',
+        severity: 'warning',
+        subject: chosenCopy,
+        message: `the server uses ${chosenCopy} and ignores the ZooKeeper data in ${otherCopies}`,
+        fix,
+      }
+    : {
+        id: 'data-directory-ambiguous',
+        severity: 'error',
+        subject: chosenCopy,
+        message: `found ZooKeeper data in ${chosenCopy} and in ${otherCopies}; starting from the wrong directory would serve stale data`,
+        fix,
+      };
+}
+
+/**
+ * Warns if the operator mounted a volume (an `explicit` mount) where another image keeps its data, but none for the data
+ * directory. A volume with unrelated files is ignored, because it probably serves another purpose.
+ */
+function checkUnusedVolume({ dataDir, dataLogDir }: Layout, inspect: Storage): Problem | undefined {
+  if (inspect(dataDir).mount.kind === 'explicit') return undefined;
+  const unusedDirectory = [...Object.values(layouts).map((layout) => layout.dataDir), defaultVolume]
+    .filter((path) => path !== dataLogDir)
+    .map(inspect)
+    .find(({ mount, hasOtherFiles }) => mount.kind === 'explicit' && !hasOtherFiles);
+  return (
+    unusedDirectory && {
+      id: 'data-not-on-volume',
+      severity: 'warning',
+      subject: dataDir,
+      message: `${dataDir} is not on the volume mounted at ${unusedDirectory.mount.path}; the data is lost when the container is removed`,
+      fix: `save any data with zk-backup, mount volumes at ${[...new Set([dataDir, dataLogDir])].join(' and ')}, then run zk-restore`,
+    }
+  );
+}
+
+/**
+ * Warns that the Confluent image's data may have been left behind. That image declares two volumes, data and log, under
+ * /var/lib/zookeeper, whereas this image declares /var/lib/zookeeper itself. Docker Compose reattaches an anonymous
+ * volume only at exactly the same path, so after the switch the server would see a new, empty volume.
+ * The target `confluent` of this project's Dockerfile builds an image for that migration.
+ */
+function checkConfluentVolumes(
+  chosen: Layout,
+  { profile }: ImageDetection,
+  inspect: Storage,
+): Problem | undefined {
+  const { kind, path } = inspect(chosen.dataDir).mount;
+  const usesParentVolume = profile?.name === 'confluent' && kind !== 'none' && path === defaultVolume;
+  if (!usesParentVolume || directoryWithData(chosen, inspect) !== undefined) return undefined;
+  return {
+    id: 'confluent-volumes-not-attached',
+    severity: 'warning',
+    subject: chosen.dataDir,
+    message: `${chosen.dataDir} is empty; if this container replaces the Confluent image, the data is in anonymous volumes that this image does not attach`,
+    fix: `find them with "docker volume ls --filter dangling=true" and mount them at ${chosen.dataDir} and ${chosen.dataLogDir}; migrate other servers with the build target confluent`,
+  };
+}

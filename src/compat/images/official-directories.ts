@@ -1,0 +1,41 @@
+// The official ZooKeeper image sets four directory variables in its Dockerfile, such as ZOO_DATA_DIR=/data. So does
+// zk-bootstrap's drop-in replacement for that image. This file recognizes those inherited values, so that they are not
+// mistaken for the operator's choice.
+
+import type { Environment } from '../../settings/sources.ts';
+import { official } from './dialects/official.ts';
+import { layouts, type Storage } from './layout.ts';
+
+const directoryVariables = ['ZOO_CONF_DIR', 'ZOO_LOG_DIR', 'ZOO_DATA_DIR', 'ZOO_DATA_LOG_DIR'];
+
+/**
+ * True if the container appears to run the official image or its drop-in replacement. An operator could set all four
+ * variables in another image too, but would probably choose other paths, so at least one must have its Dockerfile value.
+ */
+export function hasOfficialDirectories(environment: Environment): boolean {
+  const areAllSet = directoryVariables.every((name) => environment[name]);
+  return areAllSet && directoryVariables.some((name) => hasDockerfileValue(name, environment));
+}
+
+/**
+ * The drop-in image can also run with Bitnami's variables, which include the same four names. The inherited
+ * ZOO_DATA_LOG_DIR=/datalog would then move the transaction logs out of /bitnami. Inherited values are therefore removed.
+ * That changes nothing for the official image's variables, whose Dockerfile values are treated as unset anyway.
+ */
+export function withoutInheritedDirectories(environment: Environment, inspect: Storage): Environment {
+  if (!hasOfficialDirectories(environment)) return environment;
+  const inherited = new Set(directoryVariables.filter((name) => hasDockerfileValue(name, environment)));
+  // A Bitnami user may really have set ZOO_DATA_LOG_DIR=/datalog.
+  if (isDatalogInUse(inspect)) inherited.delete('ZOO_DATA_LOG_DIR');
+  return Object.fromEntries(Object.entries(environment).filter(([name]) => !inherited.has(name)));
+}
+
+function isDatalogInUse(inspect: Storage): boolean {
+  const { hasData, isManaged, mount } = inspect(layouts.official.dataLogDir);
+  const isMountedForNewServer = mount.kind === 'explicit' && !inspect(layouts.bitnami.dataDir).hasData;
+  return hasData || isManaged || isMountedForNewServer;
+}
+
+function hasDockerfileValue(name: string, environment: Environment): boolean {
+  return environment[name] === official.variables[name]?.dockerfileValue;
+}

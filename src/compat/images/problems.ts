@@ -1,0 +1,145 @@
+// Builds the problems that startup reports about the environment variables of the official, Bitnami and Confluent images:
+// values that are invalid or cannot be honored, variables without effect, and defaults that differ from the image's.
+// A profile describes the variables of one image, and at most one profile is active.
+
+import { findIntendedValue } from '../../base/intended-value.ts';
+import { invalidValue } from '../../base/parsers.ts';
+import { type Problem, quote, redact } from '../../base/problem.ts';
+import { formatAssignment } from '../../settings/definition.ts';
+import type { SettingSources } from '../../settings/sources.ts';
+import { settingsTable } from '../../settings/table.ts';
+import type { ImageProfile } from './dialects/dialect.ts';
+import { parseMebibytes } from './dialects/treatments.ts';
+import { findImageVariables, findInAllProfiles } from './known-variables.ts';
+import { type ConfiguredVariable, stripFileSuffix } from './variables.ts';
+
+/**
+ * Reports the variables that cannot be honored. Security variables are checked against every profile, not only the
+ * active profile, so that a request for authentication or encryption never results in an unprotected ensemble.
+ */
+export function checkUnsupportedVariables(
+  { environment, files }: SettingSources,
+  activeProfile: ImageProfile | undefined,
+  hasClientAuth: boolean,
+): readonly Problem[] {
+  return findImageVariables(environment).flatMap((name) => {
+    const file = files.get(name);
+    const text = (file && 'text' in file ? file.text : environment[name])?.trim() ?? '';
+    for (const { profile, definition } of findInAllProfiles(name)) {
+      if (definition.treatedAs === 'security switch' && !definition.isOff(text))
+        return definition.isMetByClientAuth && hasClientAuth
+          ? []
+          : [securityNotSupported(name, text, definition, profile)];
+      const namesConfigFile = definition.treatedAs === 'config file name' && profile === activeProfile;
+      if (namesConfigFile && text !== definition.generatedName)
+        return [wrongConfigFile(name, text, definition.generatedName)];
+    }
+    return [];
+  });
+}
+
+function securityNotSupported(
+  name: string,
+  text: string,
+  { effect, offValue }: { readonly effect: string; readonly offValue: string },
+  { title }: ImageProfile,
+): Problem {
+  return {
+    id: 'security-not-supported',
+    severity: 'error',
+    subject: name,
+    message: `${name}=${redact(text)} ${effect} in the ${title} image, but is not supported here; the server would run unprotected`,
+    fix: `configure it with ${settingsTable.tlsDir.env}, ${settingsTable.quorumTlsDir.env}, ${settingsTable.saslUsers.env} or ${settingsTable.quorumPassword.env}, then set ${name}=${offValue}`,
+  };
+}
+
+/** Reports a TLS-only configuration, which would gain a plaintext port because zk-bootstrap always opens one. */
+export function tlsOnlyNotSupported({ membersVariable: variable, title }: ImageProfile): Problem {
+  return {
+    id: 'security-not-supported',
+    severity: 'error',
+    subject: variable,
+    message: `${variable} has no client port, so the ${title} image served only TLS clients; any client could now connect to plaintext port ${settingsTable.clientPort.default}`,
+    fix: `add ;${settingsTable.clientPort.default} to each member, and set ${settingsTable.tlsDir.env}, which restricts the plaintext port to loopback`,
+  };
+}
+
+function wrongConfigFile(name: string, text: string, generatedName: string): Problem {
+  return {
+    id: 'variable-misleads-server',
+    severity: 'error',
+    subject: name,
+    message: `${name} is ${quote(text)}, but the generated file is ${quote(generatedName)}; zkServer.sh would read that file instead of the one that is written`,
+    fix: `unset ${name}`,
+  };
+}
+
+/** Reports a value that the original image would also have failed to read, or would have read only in part. */
+export function invalidVariable(
+  { name, displayName, text, definition }: ConfiguredVariable,
+  { expected, part: invalidPart }: { readonly expected: string; readonly part?: string },
+): Problem {
+  const convert = 'convert' in definition ? definition.convert : undefined;
+  const intended =
+    convert && findIntendedValue(text, { parse: convert }, convert === parseMebibytes ? 'MiB' : '');
+  const form = 'example' in definition && definition.example ? `, in the form ${definition.example}` : '';
+  const fix = intended ? formatAssignment(name, intended) : `correct ${displayName}${form}`;
+  return invalidValue(displayName, expected, invalidPart ?? text, fix);
+}
+
+/** Warns about each NAME_FILE that cannot be read. This is not an error, because the image falls back to NAME. */
+export function checkUnreadableFiles(profile: ImageProfile, { files }: SettingSources): readonly Problem[] {
+  return [...files].flatMap(([subject, file]) => {
+    const name = stripFileSuffix(profile, subject);
+    if (name === undefined || 'text' in file) return [];
+    return [
+      {
+        id: 'foreign-file-unreadable',
+        severity: 'warning',
+        subject,
+        message: `${subject} names the file ${quote(file.path)}, which cannot be read: ${file.code}; ${name} is used, as in the ${profile.title} image`,
+        fix: `mount a file there that this user can read, or unset ${subject}`,
+      } as const,
+    ];
+  });
+}
+
+/** Warns about other images' variables when no profile is active. The operator probably expects them to work. */
+export function variablesNotRead(names: readonly string[]): Problem {
+  const subject = names.join(', ');
+  return {
+    id: 'foreign-variables-not-read',
+    severity: 'warning',
+    subject,
+    message: `${subject} ${names.length > 1 ? 'belong' : 'belongs'} to another image and ${names.length > 1 ? 'have' : 'has'} no effect`,
+    fix: `use the equivalent ZK_ variables, or set ${settingsTable.dialect.env} to official, bitnami or confluent`,
+  };
+}
+
+/** Notes the variables that have no effect although a profile is active. That is normal during a migration. */
+export function variablesIgnored(names: readonly string[], { title }: ImageProfile): Problem {
+  const subject = names.join(', ');
+  return {
+    id: 'foreign-variables-ignored',
+    severity: 'note',
+    subject,
+    message: `ignoring ${subject} while replacing the ${title} image`,
+    fix: 'none needed; you can remove the variables after the migration',
+  };
+}
+
+export function defaultsChanged(
+  profile: ImageProfile,
+  evidence: readonly string[],
+  changes: readonly string[],
+): Problem {
+  const subject = settingsTable.dialect.env;
+  const reason = evidence.length > 0 ? `, because of ${evidence.slice(0, 3).join(', ')}` : '';
+  return {
+    id: 'dialect-differs',
+    severity: 'note',
+    subject,
+    message: `${subject} is ${profile.name}${reason}: reading the ${profile.title} image's variables; changed defaults: ${changes.join(', ')}`,
+    fix: 'none needed; to restore a previous default, set it explicitly',
+  };
+}

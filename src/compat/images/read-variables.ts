@@ -1,0 +1,100 @@
+// The first of two steps that translate another ZooKeeper image's environment variables. It detects the image, reads its
+// variables, and converts those that are not written to zoo.cfg, such as ZOO_CONF_DIR. The caller can then look for a
+// user-supplied zoo.cfg in that directory. translate.ts is the second step, and converts the rest.
+
+import type { Host } from '../../base/host.ts';
+import type { Problem } from '../../base/problem.ts';
+import type { Origin, SettingSources } from '../../settings/sources.ts';
+import type { SettingName } from '../../settings/table.ts';
+import { defaultOrigin, type Origins, variableOrigin } from '../origins.ts';
+import { type ClientAuth, readClientAuth, withoutClientAuth } from './bitnami-auth.ts';
+import { detectProfile, type ImageDetection } from './detect.ts';
+import type { ImageProfile } from './dialects/dialect.ts';
+import type { Storage } from './layout.ts';
+import { hasOfficialDirectories, withoutInheritedDirectories } from './official-directories.ts';
+import { checkUnsupportedVariables, invalidVariable } from './problems.ts';
+import { type ConfiguredVariable, readConfiguredVariables } from './variables.ts';
+
+export interface ImageVariables extends ImageDetection, ConvertedVariables {
+  /** Bitnami's client authentication, if it is enabled. */
+  readonly clientAuth: ClientAuth | undefined;
+  /** The sources without the variables of `clientAuth`, and without the directories that the Dockerfile has set. */
+  readonly sources: SettingSources;
+  /** The errors for variables that cannot be honored, such as one that enables the image's TLS support. */
+  readonly unsupportedErrors: readonly Problem[];
+}
+
+interface ConvertedVariables {
+  /** The image's variables that have a value. */
+  readonly configuredVariables: readonly ConfiguredVariable[];
+  /** The unparsed text and source of each setting outside zoo.cfg, such as `myId` with "2" from ZOO_MY_ID. */
+  readonly origins: Origins;
+  /** The errors for invalid values of those settings. */
+  readonly valueErrors: ReadonlyMap<SettingName, Problem>;
+}
+
+const noVariables: ConvertedVariables = {
+  configuredVariables: [],
+  origins: new Map(),
+  valueErrors: new Map(),
+};
+
+export function readVariables(rawSources: SettingSources, host: Host, storage: Storage): ImageVariables {
+  const detection = detectProfile(rawSources, host, storage);
+  const { profile } = detection;
+  const clientAuth = readClientAuth(rawSources);
+  const sources = withoutClientAuth(withoutDockerfileValues(rawSources, storage), clientAuth);
+  const unsupportedErrors = checkUnsupportedVariables(sources, profile, clientAuth !== undefined);
+  const converted = profile
+    ? convertVariables(profile, sources, chooseDefaults(profile, detection, rawSources))
+    : noVariables;
+  return { ...detection, ...converted, clientAuth, sources, unsupportedErrors };
+}
+
+/** The operator did not choose a value such as ZOO_DATA_LOG_DIR=/datalog if the Dockerfile has set it. */
+function withoutDockerfileValues(sources: SettingSources, storage: Storage): SettingSources {
+  return { ...sources, environment: withoutInheritedDirectories(sources.environment, storage) };
+}
+
+function convertVariables(
+  profile: ImageProfile,
+  sources: SettingSources,
+  defaults: Origins,
+): ConvertedVariables {
+  const configuredVariables = readConfiguredVariables(profile, sources);
+  const origins = new Map(defaults);
+  const valueErrors = new Map<SettingName, Problem>();
+  for (const variable of configuredVariables) {
+    const { definition, text, displayName } = variable;
+    if (definition.treatedAs !== 'setting') continue;
+    const result = definition.convert?.(text) ?? { ok: true, value: text };
+    if (result.ok) origins.set(definition.setting, variableOrigin(displayName, result.value, profile.title));
+    else valueErrors.set(definition.setting, invalidVariable(variable, result));
+  }
+  return { configuredVariables, origins, valueErrors };
+}
+
+/** Returns the image's defaults that apply in this container. zk-bootstrap's own defaults apply to the other settings. */
+function chooseDefaults(
+  profile: ImageProfile,
+  { isInferred }: ImageDetection,
+  { environment }: SettingSources,
+): Origins {
+  const defaults = imageDefaults(profile);
+  // Data in /data suggests the official image, but this container may run another image, which has no /conf or /logs.
+  if (isInferred && !hasOfficialDirectories(environment)) {
+    defaults.delete('confDir');
+    defaults.delete('logDir');
+  }
+  return defaults;
+}
+
+function imageDefaults({ variables, fixedSettings, title }: ImageProfile): Map<SettingName, Origin> {
+  const origins = new Map<SettingName, Origin>();
+  for (const definition of Object.values(variables)) {
+    if (definition.treatedAs === 'setting' && definition.default !== undefined)
+      origins.set(definition.setting, defaultOrigin(definition.setting, definition.default, title));
+  }
+  for (const [name, text] of fixedSettings) origins.set(name, defaultOrigin(name, text, title));
+  return origins;
+}

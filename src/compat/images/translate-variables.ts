@@ -1,0 +1,138 @@
+// Translates the environment variables of the official, Bitnami or Confluent image into zk-bootstrap's settings, if the
+// user has not supplied a zoo.cfg. It reconstructs the zoo.cfg that the image would have written, converts its lines to
+// settings, and determines which member this server is. `Origins` maps each setting to its unparsed text and its source.
+
+import { fourLetterCommands } from '../../base/parsers.ts';
+import type { Problem } from '../../base/problem.ts';
+import { describeDefault } from '../../settings/defaults.ts';
+import { isSetNatively } from '../../settings/sources.ts';
+import { settingsTable } from '../../settings/table.ts';
+import { identifyServer } from '../lines/members.ts';
+import { linesToSettings } from '../lines/to-settings.ts';
+import { deriveLogDirectory, type Machine } from '../machine.ts';
+import { defaultOrigin, isDefault, type Origins, variableOrigin } from '../origins.ts';
+import { mapSettingsToVariables } from '../setting-keys.ts';
+import type { Translation } from '../translation.ts';
+import type { ImageProfile } from './dialects/dialect.ts';
+import {
+  findOtherImagesVariables,
+  findOverriddenVariables,
+  findUntranslatedVariables,
+} from './ineffective-variables.ts';
+import { buildServerEnvironment, jvmFlagsToSettings } from './jvm-variables.ts';
+import { layouts } from './layout.ts';
+import { checkUnreadableFiles, defaultsChanged, tlsOnlyNotSupported, variablesIgnored } from './problems.ts';
+import type { ImageVariables } from './read-variables.ts';
+import { type ConfigLine, reconstructZooCfg } from './reconstruct-zoo-cfg.ts';
+
+interface DetectedImage extends ImageVariables {
+  readonly profile: ImageProfile;
+}
+
+export function translateVariables(image: DetectedImage, machine: Machine): Translation {
+  const { profile, sources, configuredVariables } = image;
+  const { origins, errors, problems, ignoredVariables } = deriveSettings(image, machine);
+  return {
+    profileName: profile.name,
+    settings: new Map([...origins, ...detectedDialect(image)]),
+    errors: new Map([...errors, ...image.valueErrors]),
+    variables: mapSettingsToVariables(profile),
+    problems: [
+      ...image.unsupportedErrors,
+      ...checkUnreadableFiles(profile, sources),
+      ...problems,
+      ...noteIgnoredVariables(image, origins, ignoredVariables),
+      ...noteReplacedDefaults(image, origins),
+    ],
+    serverEnvironment: buildServerEnvironment(profile, configuredVariables),
+  };
+}
+
+/** `errors` are for invalid values and belong to a setting each. `problems` concern the server ID and the client ports. */
+function deriveSettings(image: DetectedImage, machine: Machine) {
+  const { profile, sources, configuredVariables } = image;
+  const zooCfg = reconstructZooCfg(profile, configuredVariables, sources.environment);
+  const converted = linesToSettings(zooCfg.lines.map(withProbeCommands), profile.title);
+  const { errors } = zooCfg;
+  const ignoredVariables = [...zooCfg.ignoredVariables, ...converted.ignoredVariables];
+  const fromJvmFlags = jvmFlagsToSettings(configuredVariables, profile.title);
+  const merged = new Map([...converted.settings, ...fromJvmFlags, ...image.origins]);
+  const configured = withDetectedDirectories(merged, image);
+  // Without a valid member list, this server cannot be identified.
+  if (errors.has('members')) return { origins: configured, errors, problems: [], ignoredVariables };
+
+  const list = {
+    members: converted.members,
+    listName: profile.membersVariable,
+    imageTitle: profile.title,
+    isStandaloneDisabled: disablesStandalone(zooCfg.lines),
+  };
+  const identity = identifyServer(list, configured, machine, sources);
+  const logDirectory = deriveLogDirectory(machine, configured, profile.title);
+  const origins = new Map([...configured, ...logDirectory, ...identity.settings]);
+  const problems = [...identity.problems, ...checkPlaintextPort(origins, profile)];
+  return { origins, errors, problems, ignoredVariables };
+}
+
+/** Adds the commands that the probes need to a whitelist line. An invalid whitelist is left for validation to report. */
+function withProbeCommands(line: ConfigLine): ConfigLine {
+  if (line.key !== '4lw.commands.whitelist') return line;
+  const whitelist = fourLetterCommands.parse(line.value);
+  if (!whitelist.ok || whitelist.value === '*') return line;
+  const allowed = whitelist.value.split(', ');
+  const missing = ['ruok', 'srvr'].filter((command) => !allowed.includes(command));
+  return { ...line, value: [...allowed, ...missing].join(', ') };
+}
+
+/** If the data was found in another image's directories, uses those in place of this image's defaults. */
+function withDetectedDirectories(origins: Origins, { profile, detectedLayout }: DetectedImage): Origins {
+  const isElsewhere = detectedLayout !== undefined && detectedLayout !== layouts[profile.name];
+  if (!isElsewhere || !isDefault(origins, 'dataDir')) return origins;
+  const moved = new Map(origins).set('dataDir', defaultOrigin('dataDir', detectedLayout.dataDir));
+  if (isDefault(origins, 'dataLogDir'))
+    moved.set('dataLogDir', defaultOrigin('dataLogDir', detectedLayout.dataLogDir));
+  return moved;
+}
+
+function disablesStandalone(lines: readonly ConfigLine[]): boolean {
+  return lines.findLast(({ key }) => key === 'standaloneEnabled')?.value.toLowerCase() === 'false';
+}
+
+function checkPlaintextPort(origins: Origins, profile: ImageProfile): readonly Problem[] {
+  const isTlsOnly = origins.has('secureClientPort') && !origins.has('clientPort');
+  return isTlsOnly ? [tlsOnlyNotSupported(profile)] : [];
+}
+
+/** Records a detected image as the value of ZK_DIALECT, so that --explain shows it with its evidence. */
+function detectedDialect({ profile, evidence }: DetectedImage): Origins {
+  if (evidence.length === 0) return new Map();
+  return new Map([['dialect', variableOrigin(evidence.slice(0, 3).join(', '), profile.name, profile.title)]]);
+}
+
+function noteIgnoredVariables(
+  { profile, sources, configuredVariables }: DetectedImage,
+  origins: Origins,
+  ignoredInZooCfg: readonly string[],
+): readonly Problem[] {
+  const names = new Set([
+    ...findUntranslatedVariables(configuredVariables),
+    ...findOtherImagesVariables(profile, sources),
+    ...ignoredInZooCfg,
+    ...findOverriddenVariables(origins, sources),
+  ]);
+  return names.size > 0 ? [variablesIgnored([...names], profile)] : [];
+}
+
+/** Notes the defaults that differ from the image's, for the settings that the operator did not set. */
+function noteReplacedDefaults(
+  { profile, sources, evidence }: DetectedImage,
+  origins: Origins,
+): readonly Problem[] {
+  const changes = profile.replacedDefaults
+    .filter(([name]) => !origins.has(name) && !isSetNatively(name, sources))
+    .map(([name, imageDefault]) => {
+      const definition = settingsTable[name];
+      return `${definition.env}=${describeDefault(definition)} (was ${imageDefault})`;
+    });
+  return changes.length > 0 ? [defaultsChanged(profile, evidence, changes)] : [];
+}

@@ -1,0 +1,92 @@
+// Translates the server.N lines from another ZooKeeper image's variables, or from a user-supplied zoo.cfg, into the settings
+// for the server ID, the member list and the client ports.
+
+import type { Problem } from '../../base/problem.ts';
+import { isNameOf } from '../../settings/hostname.ts';
+import type { Origin, SettingSources } from '../../settings/sources.ts';
+import type { SettingName } from '../../settings/table.ts';
+import type { ConfigLine } from '../images/reconstruct-zoo-cfg.ts';
+import type { Machine } from '../machine.ts';
+import { defaultOrigin, derivedOrigin, type Origins } from '../origins.ts';
+import { deriveClientPorts, type MemberLines } from './client-ports.ts';
+import { keyNumber } from './to-settings.ts';
+import { resolveServerId, type ServerId } from './translate-id.ts';
+
+interface MemberList extends MemberLines {
+  /** True for standaloneEnabled=false. Even a single server then listens on the address in its line. */
+  readonly isStandaloneDisabled?: boolean;
+}
+
+interface Membership {
+  readonly myId: Origin | undefined;
+  /** The member list in the form of ZK_SERVERS. */
+  readonly serverLines: string;
+  /** This server's line, which may hold its client ports. */
+  readonly localLine: ConfigLine | undefined;
+}
+
+/** @param configured the settings that are already translated, which take precedence over derived values */
+export function identifyServer(
+  list: MemberList,
+  configured: Origins,
+  { hostName, volume }: Machine,
+  sources: SettingSources,
+): { readonly settings: Origins; readonly problems: readonly Problem[] } {
+  const id = resolveServerId(sources, configured.get('myId'), volume, list.imageTitle);
+  const { myId, serverLines, localLine } =
+    list.members.length < 2 ? asSingleServer(list, id, hostName) : asEnsembleMember(list, id, hostName);
+
+  const settings = new Map<SettingName, Origin>();
+  if (myId) settings.set('myId', myId);
+  settings.set('members', memberListOrigin(list, serverLines));
+  for (const [name, origin] of deriveClientPorts(list, localLine, configured)) settings.set(name, origin);
+  return { settings, problems: id.problems };
+}
+
+/**
+ * zk-bootstrap needs a valid server.N line even for a standalone server, but ZooKeeper then ignores the line's address. The
+ * user's line may thus be missing or wrong without harm, so a placeholder is used unless standalone mode is disabled.
+ */
+function asSingleServer(list: MemberList, id: ServerId, hostName = 'localhost'): Membership {
+  const [localLine] = list.members;
+  const configuredAddress = localLine?.value.split(';')[0];
+  const address =
+    list.isStandaloneDisabled && configuredAddress ? configuredAddress : `${hostName}:2888:3888`;
+  return {
+    myId: id.translated ?? defaultOrigin('myId', '1', list.imageTitle),
+    serverLines: `server.${id.value ?? 1}=${address}`,
+    localLine,
+  };
+}
+
+/** The ID has no default here, because startup can derive it from the hostname. */
+function asEnsembleMember({ members }: MemberList, id: ServerId, hostName: string | undefined): Membership {
+  return {
+    myId: id.translated,
+    serverLines: members.map(({ key, value }) => `${key}=${value}`).join(' '),
+    localLine: findLocalLine(members, id.value, hostName),
+  };
+}
+
+/** Finds this server's line: by its ID, else as the only line with a wildcard host, else by the hostname. */
+function findLocalLine(
+  members: readonly ConfigLine[],
+  id: number | undefined,
+  hostName: string | undefined,
+): ConfigLine | undefined {
+  if (id !== undefined) return members.find((member) => keyNumber(member) === id);
+  const withWildcard = members.filter(({ value }) => /^(?:0\.0\.0\.0|\[::\]):/.test(value));
+  if (withWildcard.length === 1) return withWildcard[0];
+  return hostName === undefined ? undefined : members.find((member) => isNameOf(hostOf(member), hostName));
+}
+
+/** Returns the host of "HOST:2888:3888", without the trailing dot of a fully qualified name. */
+function hostOf({ value }: ConfigLine): string {
+  return value.toLowerCase().replace(/\.?:.*$/, '');
+}
+
+function memberListOrigin(list: MemberList, serverLines: string): Origin {
+  const origin = derivedOrigin('members', serverLines, list.members, list.imageTitle);
+  // If the operator wrote no list, messages would call it ZK_SERVERS. Use the name that they know, such as ZOO_SERVERS.
+  return origin.source === 'default' ? { ...origin, displayName: list.listName } : origin;
+}

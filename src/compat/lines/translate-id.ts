@@ -1,0 +1,67 @@
+// Determines this server's ID when the settings come from another ZooKeeper image's variables or a user-supplied zoo.cfg.
+
+import { isProblem, type Problem } from '../../base/problem.ts';
+import { findNativeOrigin, type Origin, type SettingSources } from '../../settings/sources.ts';
+import type { DataDirectory } from '../machine.ts';
+import { withImage } from '../origins.ts';
+
+export interface ServerId {
+  /** The ID in effect; undefined if it is unset or invalid. */
+  readonly value: number | undefined;
+  /** The ID from the image's variable or the myid file. Like any translated value, it yields to ZK_MY_ID later. */
+  readonly translated: Origin | undefined;
+  readonly problems: readonly Problem[];
+}
+
+/**
+ * The precedence is ZK_MY_ID, the image's variable, the myid file.
+ * @param variable the image's variable, such as ZOO_MY_ID
+ */
+export function resolveServerId(
+  sources: SettingSources,
+  variable: Origin | undefined,
+  dataDir: DataDirectory | undefined,
+  imageTitle: string | undefined,
+): ServerId {
+  const file = parseMyIdFile(dataDir, imageTitle);
+  const translated = variable ?? file;
+  const native = findNativeOrigin('myId', sources);
+  // Startup compares ZK_MY_ID with the myid file when it checks the volume.
+  if (native && !isProblem(native)) return { value: parseId(native.text), translated, problems: [] };
+  return { value: parseId(translated?.text), translated, problems: checkSameId(variable, file, imageTitle) };
+}
+
+/** Returns the ID on the first line of the myid file, if it is valid. */
+function parseMyIdFile(
+  dataDir: DataDirectory | undefined,
+  imageTitle: string | undefined,
+): Origin | undefined {
+  const id = parseId(dataDir?.myId?.split('\n')[0]);
+  if (dataDir === undefined || id === undefined) return undefined;
+  return withImage({ source: 'file', displayName: `${dataDir.path}/myid`, text: String(id) }, imageTitle);
+}
+
+function parseId(text: string | undefined): number | undefined {
+  return /^\d{1,3}$/.test(text?.trim() ?? '') ? Number(text) : undefined;
+}
+
+/** Rejects an ID variable that contradicts myid, because the server would start with the data of another member. */
+function checkSameId(
+  variable: Origin | undefined,
+  file: Origin | undefined,
+  imageTitle: string | undefined,
+): readonly Problem[] {
+  if (!variable || !file) return [];
+  const id = parseId(variable.text);
+  // An invalid value is reported when the setting is parsed.
+  if (id === undefined || id === Number(file.text)) return [];
+  return [
+    {
+      id: 'id-differs-from-volume',
+      severity: 'error',
+      subject: variable.displayName,
+      message: `${variable.displayName}=${variable.text}, but ${file.displayName} is ${file.text}: the volume belongs to another server, or the variable had no effect in the ${imageTitle} image`,
+      fix: `attach the volume of server ${variable.text}; or, if this server ran with the volume, set ${variable.displayName}=${file.text}`,
+    },
+  ];
+}

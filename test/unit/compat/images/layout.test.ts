@@ -1,0 +1,168 @@
+// Tests how variables, mounts and existing data select the data directory and the image profile when the
+// toolkit replaces the official, Bitnami or Confluent image.
+import { describe, expect, it } from 'vitest';
+import { buildStorage, translateEnvironment } from '../../../support/fixtures/dialects.ts';
+import { buildHost } from '../../../support/fixtures/settings.ts';
+
+type Environment = Readonly<Record<string, string>>;
+/**
+ * Describes the container's storage: volumes that the operator mounted (`explicit`) or that Docker created (`anonymous`),
+ * and directories with another image's data (`data`), data that the toolkit already uses (`managed`) or `otherFiles`.
+ */
+type Paths = Parameters<typeof buildStorage>[0];
+
+const defaultDataDir = '/var/lib/zookeeper/data';
+const bitnami = '/bitnami/zookeeper/data';
+/** A Bitnami variable that has no effect, and that operators often copy into deployments of other images. */
+const stray = { ALLOW_ANONYMOUS_LOGIN: 'yes' };
+const confluent = { ZOOKEEPER_CLIENT_PORT: '2181' };
+
+/** Resolves the settings in a container of the compat image, which defines the official image's directories. */
+function resolveInCompatImage(environment: Environment, paths: Paths, host = buildHost('box', false)) {
+  const image = {
+    ZOO_CONF_DIR: '/conf',
+    ZOO_DATA_DIR: '/data',
+    ZOO_DATA_LOG_DIR: '/datalog',
+    ZOO_LOG_DIR: '/logs',
+  };
+  const storage = buildStorage({ anonymous: ['/data', '/datalog', '/var/lib/zookeeper'], ...paths });
+  const { translation, settings, layoutProblems } = translateEnvironment(
+    { ...image, ...environment },
+    { storage, host },
+  );
+  const ids = [...settings.problems, ...layoutProblems].map(({ id }) => id);
+  return { ...settings.values, profileName: translation.profileName, ids };
+}
+
+// Columns: variables, path of the volume, expected image profile.
+describe.each<readonly [Environment, string, string | undefined]>([
+  [{}, '/data', 'official'],
+  [{}, bitnami, 'bitnami'],
+  [{}, defaultDataDir, undefined],
+  [stray, '/data', 'official'],
+  [stray, defaultDataDir, 'bitnami'],
+  [{ ...stray, ZOO_MY_ID: '1' }, '/data', 'official'],
+  [{ ...stray, ZOO_MY_ID: '1' }, bitnami, 'bitnami'],
+  [{ ...stray, ...confluent }, defaultDataDir, 'confluent'],
+  [{ ...confluent, ZOOKEEPER_TICK_TIME: '2000' }, '/data', 'official'],
+  [{ ZOO_MY_ID: '2' }, defaultDataDir, 'official'],
+  // Variables that have an effect are still applied.
+  [{ ZOOKEEPER_CLIENT_PORT: '32181' }, '/data', 'confluent'],
+  [{ ...confluent, KAFKA_OPTS: '-Djava.security.auth.login.config=/jaas' }, '/data', 'confluent'],
+  [{ ZOO_SERVER_ID: '1', ZOO_SERVERS: 'a:2888:3888,b:2888:3888' }, '/data', 'bitnami'],
+])('a container with the variables %j and a volume at %s', (environment, dataDir, profileName) => {
+  it.each<readonly [string, Paths]>([
+    ['uses the volume if it is empty', { explicit: [dataDir] }],
+    ["uses the volume if it is anonymous and has the previous image's data", { data: [dataDir] }],
+    ['keeps the volume after a restart', { explicit: [dataDir], managed: [dataDir] }],
+  ])('%s', (_title, paths) => {
+    expect(resolveInCompatImage(environment, paths)).toMatchObject({ dataDir, profileName, ids: [] });
+  });
+});
+
+// Columns: title, variables, storage, expected settings and problem IDs.
+it.each<readonly [string, Environment, Paths, Partial<ReturnType<typeof resolveInCompatImage>>]>([
+  [
+    'applies variables that several images share',
+    { ZOO_TICK_TIME: '500' },
+    {},
+    { dataDir: '/data', tickTime: 500 },
+  ],
+  [
+    'ignores a stray variable of another image',
+    { ...stray, ZOO_MY_ID: '2' },
+    {},
+    { profileName: 'official', myId: 2 },
+  ],
+  ['treats transaction logs as data', stray, { data: ['/datalog'] }, { dataDir: '/data' }],
+  [
+    'prefers existing data to a mount',
+    {},
+    { managed: [defaultDataDir], explicit: ['/data'] },
+    { dataDir: defaultDataDir, ids: ['data-not-on-volume'] },
+  ],
+  [
+    'chooses between mounts by the variables',
+    stray,
+    { explicit: ['/data', '/bitnami'] },
+    { dataDir: bitnami },
+  ],
+  [
+    'skips a mount with unrelated files',
+    stray,
+    { explicit: ['/data'], otherFiles: ['/data'] },
+    { dataDir: bitnami, ids: [] },
+  ],
+  [
+    'rejects two copies of the data',
+    stray,
+    { data: ['/data', bitnami] },
+    { ids: ['data-directory-ambiguous'] },
+  ],
+  [
+    'keeps the copy that the server already uses',
+    stray,
+    { data: [bitnami], managed: ['/data'] },
+    { dataDir: '/data', ids: ['unused-data-directory'] },
+  ],
+  [
+    'prefers ZOO_DATA_DIR to a mount',
+    { ZOO_MY_ID: '2', ZOO_DATA_DIR: '/zk' },
+    { explicit: ['/zk', defaultDataDir] },
+    { dataDir: '/zk' },
+  ],
+  [
+    'keeps the default log directory if ZK_DATA_DIR is set',
+    { ZK_DATA_DIR: '/zk' },
+    {},
+    { dataLogDir: '/var/lib/zookeeper/log' },
+  ],
+  [
+    'never ignores a member list',
+    { ZOO_MY_ID: '2', ZOOKEEPER_SERVERS: 'a:1:2;b:1:2' },
+    { data: ['/data'] },
+    { ids: ['dialect-ambiguous'] },
+  ],
+  [
+    'ignores the inherited ZOO_DATA_LOG_DIR for Bitnami',
+    stray,
+    { data: [bitnami], explicit: ['/datalog'] },
+    { dataLogDir: bitnami },
+  ],
+  [
+    'keeps existing logs in /datalog for Bitnami',
+    stray,
+    { data: [bitnami, '/datalog'] },
+    { dataLogDir: '/datalog', ids: [] },
+  ],
+  [
+    "warns that Confluent's volumes may not be attached",
+    confluent,
+    {},
+    { ids: ['confluent-volumes-not-attached'] },
+  ],
+  [
+    'warns if an anonymous volume hides the mounted volume',
+    confluent,
+    { anonymous: [defaultDataDir], explicit: ['/var/lib/zookeeper'] },
+    { ids: ['data-not-on-volume'] },
+  ],
+])('%s', (_title, environment, paths, expected) => {
+  expect(resolveInCompatImage(environment, paths)).toMatchObject(expected);
+});
+
+// The first two pods belong to a Deployment, and the others to a StatefulSet.
+it.each([
+  ['zookeeper-6d4cf56db6-x7k2p', defaultDataDir, 'official'],
+  ['zookeeper-6d4cf56db6-24567', '/data', 'official'],
+  ['zk-0', '/data', 'official'],
+  ['zk-0', defaultDataDir, undefined],
+  ['zk-1', '/data', undefined],
+])('pod %s, with no variables and a volume at %s, gets the image profile %s', (name, path, profileName) => {
+  expect(resolveInCompatImage({}, { explicit: [path] }, buildHost(name, true)).profileName).toBe(profileName);
+});
+
+it('keeps the default configuration directory if only the volume comes from another image', () => {
+  const { values } = translateEnvironment({}, { storage: buildStorage({ data: ['/data'] }) }).settings;
+  expect(values).toMatchObject({ dataDir: '/data', confDir: '/opt/zookeeper/conf' });
+});
