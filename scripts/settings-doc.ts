@@ -2,7 +2,7 @@
 // With --check, only verifies that the files are up to date.
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { imageProfiles } from '../src/compat/images/known-variables.ts';
+import { dialects } from '../src/compat/images/known-variables.ts';
 import { findTargetSetting } from '../src/compat/setting-keys.ts';
 import { describeDefault } from '../src/settings/defaults.ts';
 import {
@@ -128,10 +128,10 @@ function settingsInGroup(group: string): readonly SettingDefinition[] {
 
 /** Returns the variables from other images that map to this setting. */
 function findImageVariables({ env }: SettingDefinition): readonly string[] {
-  const names = imageProfiles.flatMap((profile) =>
-    Object.entries(profile.variables)
+  const names = dialects.flatMap((dialect) =>
+    Object.entries(dialect.variables)
       .filter(([, { treatedAs }]) => ['setting', 'zoo.cfg value', 'zoo.cfg lines'].includes(treatedAs))
-      .filter(([name, variable]) => settingsTable[findTargetSetting(profile, name, variable)].env === env)
+      .filter(([name, variable]) => settingsTable[findTargetSetting(dialect, name, variable)].env === env)
       .map(([name]) => name),
   );
   return [...new Set(names)].sort();

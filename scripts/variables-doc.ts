@@ -1,9 +1,9 @@
-// Generates the variable tables in docs/migrating.md from the image profiles.
+// Generates the variable tables in docs/migrating.md from the image dialects.
 // With --check, only verifies that the file is up to date.
 import { readFileSync, writeFileSync } from 'node:fs';
-import type { ImageProfile } from '../src/compat/images/dialects/dialect.ts';
+import type { Dialect } from '../src/compat/images/dialects/dialect.ts';
 import type { VariableDefinition } from '../src/compat/images/dialects/treatments.ts';
-import { imageProfiles } from '../src/compat/images/known-variables.ts';
+import { dialects } from '../src/compat/images/known-variables.ts';
 import { findTargetSetting } from '../src/compat/setting-keys.ts';
 import { settingsTable } from '../src/settings/table.ts';
 
@@ -13,8 +13,8 @@ const documentPath = 'docs/migrating.md';
 const startMarker = '<!-- Made by scripts/variables-doc.ts from src/compat: npm run docs. -->\n';
 const endMarker = '<!-- end -->\n';
 
-function describeOutcome(profile: ImageProfile, name: string, variable: VariableDefinition): string {
-  const setting = () => `\`${settingsTable[findTargetSetting(profile, name, variable)].env}\``;
+function describeOutcome(dialect: Dialect, name: string, variable: VariableDefinition): string {
+  const setting = () => `\`${settingsTable[findTargetSetting(dialect, name, variable)].env}\``;
   switch (variable.treatedAs) {
     case 'setting':
       return setting();
@@ -23,7 +23,7 @@ function describeOutcome(profile: ImageProfile, name: string, variable: Variable
       return env === `\`${settingsTable.extraConfig.env}\`` ? `\`zoo.cfg\` key \`${variable.key}\`` : env;
     }
     case 'zoo.cfg lines':
-      return name === profile.membersVariable ? setting() : '`zoo.cfg` entries';
+      return name === dialect.membersVariable ? setting() : '`zoo.cfg` entries';
     case 'jvm flags':
       return `\`${settingsTable.heapSize.env}\`, \`${settingsTable.jvmFlags.env}\``;
     case 'zkServer.sh variable':
@@ -43,19 +43,19 @@ function describeOutcome(profile: ImageProfile, name: string, variable: Variable
 
 /** Renders one section per image, with a table of the converted variables and lists of the remaining variables. */
 export function variablesSection(): string {
-  return imageProfiles.map(renderImageSection).join('\n');
+  return dialects.map(renderImageSection).join('\n');
 }
 
-function renderImageSection(profile: ImageProfile): string {
+function renderImageSection(dialect: Dialect): string {
   const converted: string[][] = [];
   const namesByOutcome = new Map<string, string[]>();
-  for (const [name, variable] of Object.entries(profile.variables)) {
-    const outcome = describeOutcome(profile, name, variable);
+  for (const [name, variable] of Object.entries(dialect.variables)) {
+    const outcome = describeOutcome(dialect, name, variable);
     if (!/^(?:No|Read|Rejected) /.test(outcome)) converted.push([`\`${name}\``, outcome]);
     else namesByOutcome.set(outcome, [...(namesByOutcome.get(outcome) ?? []), `\`${name}\``]);
   }
   const lists = [...namesByOutcome].map(([outcome, names]) => `- ${outcome}: ${names.join(', ')}\n`);
-  return `### Variables of the ${profile.title} image\n\n${formatTable(['Variable', 'Equivalent'], converted)}\n\n${lists.join('')}`;
+  return `### Variables of the ${dialect.title} image\n\n${formatTable(['Variable', 'Equivalent'], converted)}\n\n${lists.join('')}`;
 }
 
 export function withVariables(text: string): string {

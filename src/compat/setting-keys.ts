@@ -1,7 +1,7 @@
 // Finds the zk-bootstrap setting that corresponds to a zoo.cfg key, or to a variable of another ZooKeeper image.
 
 import { type SettingName, settingEntries } from '../settings/table.ts';
-import type { ImageProfile } from './images/dialects/dialect.ts';
+import type { Dialect } from './images/dialects/dialect.ts';
 import type { VariableDefinition } from './images/dialects/treatments.ts';
 
 const settingByValueKey = new Map<string, SettingName>();
@@ -26,7 +26,7 @@ export function findOwningSetting(key: string): SettingName | undefined {
 
 /** Returns the setting that a variable configures. Lines without a dedicated setting belong to `extraConfig`. */
 export function findTargetSetting(
-  { membersVariable }: ImageProfile,
+  { membersVariable }: Dialect,
   name: string,
   definition: VariableDefinition,
 ): SettingName {
@@ -37,10 +37,10 @@ export function findTargetSetting(
 }
 
 /** Maps each setting to the image's variable that configures it, such as tickTime to ZOO_TICK_TIME. */
-export function mapSettingsToVariables(profile: ImageProfile): Partial<Record<SettingName, string>> {
+export function mapSettingsToVariables(dialect: Dialect): Partial<Record<SettingName, string>> {
   const names: Partial<Record<SettingName, string>> = {};
-  for (const [name, definition] of Object.entries(profile.variables)) {
-    const setting = findTargetSetting(profile, name, definition);
+  for (const [name, definition] of Object.entries(dialect.variables)) {
+    const setting = findTargetSetting(dialect, name, definition);
     // Many variables contribute to extraConfig, so no single name describes it.
     if (setting !== 'extraConfig') names[setting] ??= name;
   }

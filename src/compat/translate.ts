@@ -1,14 +1,14 @@
 // Translates the environment variables of another ZooKeeper image (official, Bitnami or Confluent), or a user-supplied
 // zoo.cfg, into unparsed values for zk-bootstrap's settings. Each value keeps its original name for messages, so that
-// later stages need not know where it came from. read-variables.ts has already detected the image.
+// later stages need not know where it came from. images/read-variables.ts has already detected the image.
 
 import { isProblem, type Problem } from '../base/problem.ts';
-import { type CustomZooCfg, translateZooCfg } from './custom-config/translate-zoo-cfg.ts';
+import { type CustomZooCfg, translateZooCfg } from './custom-config/index.ts';
 import { type ClientAuth, clientAuthWithZooCfg } from './images/bitnami-auth.ts';
-import { findVariablesWithoutProfile } from './images/ineffective-variables.ts';
+import type { ImageVariables } from './images/index.ts';
+import { translateVariables } from './images/index.ts';
+import { findVariablesWithoutDialect } from './images/ineffective-variables.ts';
 import { variablesNotRead } from './images/problems.ts';
-import type { ImageVariables } from './images/read-variables.ts';
-import { translateVariables } from './images/translate-variables.ts';
 import type { Machine } from './machine.ts';
 import type { Translation } from './translation.ts';
 
@@ -28,10 +28,10 @@ function translateImage(
   zooCfg: CustomZooCfg | undefined,
   machine: Machine,
 ): Translation {
-  const { profile, problem: ambiguity } = image;
+  const { dialect, problem: ambiguity } = image;
   if (ambiguity) return rejectAmbiguousImage(image, ambiguity);
   if (zooCfg) return translateZooCfg(zooCfg, image, machine);
-  if (profile) return translateVariables({ ...image, profile }, machine);
+  if (dialect) return translateVariables({ ...image, dialect }, machine);
   return reportUnreadVariables(image);
 }
 
@@ -41,7 +41,7 @@ function rejectAmbiguousImage({ unsupportedErrors }: ImageVariables, ambiguity: 
 }
 
 function reportUnreadVariables({ sources, unsupportedErrors }: ImageVariables): Translation {
-  const unread = findVariablesWithoutProfile(sources);
+  const unread = findVariablesWithoutDialect(sources);
   return translateNothing(
     unread.length > 0 ? [...unsupportedErrors, variablesNotRead(unread)] : unsupportedErrors,
   );
@@ -49,7 +49,7 @@ function reportUnreadVariables({ sources, unsupportedErrors }: ImageVariables): 
 
 function translateNothing(problems: readonly Problem[]): Translation {
   return {
-    profileName: undefined,
+    dialectName: undefined,
     settings: new Map(),
     errors: new Map(),
     variables: {},

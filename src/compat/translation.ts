@@ -2,11 +2,11 @@
 
 import type { Problem } from '../base/problem.ts';
 import type { TranslatedSettings } from '../settings/sources.ts';
-import type { ProfileName } from './images/dialects/dialect.ts';
+import type { DialectName } from './images/dialects/dialect.ts';
 
 export interface Translation extends TranslatedSettings {
-  /** The profile that translated the variables, if any. */
-  readonly profileName: ProfileName | undefined;
+  /** The dialect that translated the variables, if any. */
+  readonly dialectName: DialectName | undefined;
   readonly problems: readonly Problem[];
   /** The variable, if set, because of which the image would restrict the root znode of a new ensemble. */
   readonly rootAclVariable?: string | undefined;

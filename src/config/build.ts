@@ -2,7 +2,7 @@
 // A setting is what the operator asked for. A choice is what the toolkit then decides for this machine.
 
 import { isProblem, type Problem } from '../base/problem.ts';
-import { checkCustomConfig, customConfigFlags } from '../compat/custom-config/checks.ts';
+import { checkCustomConfig, customConfigFlags } from '../compat/custom-config/index.ts';
 import type { Ensemble } from '../settings/members.ts';
 import type { ConfigContext } from './context.ts';
 import { classifyExtraKeys, type ExtraKeys } from './extra-keys.ts';

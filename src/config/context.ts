@@ -1,7 +1,7 @@
 // Defines the inputs for validating and rendering a server's configuration: the settings, and facts about the machine.
 
 import type { ServerAccount } from '../base/accounts.ts';
-import type { CustomConfig } from '../compat/custom-config/checks.ts';
+import type { CustomConfig } from '../compat/custom-config/index.ts';
 import type { Settings } from '../settings/resolve.ts';
 import type { ClassArchive } from '../zookeeper/class-archive.ts';
 import type { Installation } from '../zookeeper/installation.ts';

@@ -3,11 +3,15 @@
 
 import type { Host } from '../base/host.ts';
 import type { Problem } from '../base/problem.ts';
-import type { CustomConfig } from '../compat/custom-config/checks.ts';
-import { withPodList } from '../compat/images/k8szk.ts';
-import { emptyStorage, type Storage } from '../compat/images/layout.ts';
-import { checkLayout } from '../compat/images/layout-checks.ts';
-import { type ImageVariables, readVariables } from '../compat/images/read-variables.ts';
+import type { CustomConfig } from '../compat/custom-config/index.ts';
+import {
+  checkLayout,
+  emptyStorage,
+  type ImageVariables,
+  readVariables,
+  type Storage,
+  withPodList,
+} from '../compat/images/index.ts';
 import { type Machine, unknownMachine } from '../compat/machine.ts';
 import { translate } from '../compat/translate.ts';
 import type { Translation } from '../compat/translation.ts';
@@ -89,7 +93,7 @@ function inspectMachine(
   host: Host,
   storage: Storage,
 ): Machine {
-  const hasNothingToTranslate = image.profile === undefined && zooCfg === undefined;
+  const hasNothingToTranslate = image.dialect === undefined && zooCfg === undefined;
   if (hasNothingToTranslate) return unknownMachine;
   // The path of the data directory is itself a translated setting, but one that does not depend on the machine.
   const settings = resolveSettings({ ...sources, translated: translate(image, zooCfg, unknownMachine) });

@@ -8,7 +8,7 @@ import { isExecutable } from '../base/exec.ts';
 import { ignoreErrors, readText } from '../base/files.ts';
 import { randomId, readContainerMounts, readHost } from '../base/host.ts';
 import { readMemoryCeiling, readMemoryLimit } from '../base/memory-limit.ts';
-import { unknownVariables } from '../compat/images/known-variables.ts';
+import { unknownVariables } from '../compat/images/index.ts';
 import { findLoginModules, isKafkaModule } from '../config/jaas.ts';
 import { findScript } from '../config/jvm/scripts.ts';
 import { findMetricsProvider } from '../config/rules/platform.ts';
@@ -92,7 +92,7 @@ function readInputs(
   return {
     settings,
     customConfig,
-    variableProblems: [...translation.problems, ...unknownVariables(environment, translation.profileName)],
+    variableProblems: [...translation.problems, ...unknownVariables(environment, translation.dialectName)],
     rootAclVariable: translation.rootAclVariable,
     serverEnvironment: translation.serverEnvironment,
     jvmEnvironment: { ...environment, ...translation.serverEnvironment },

@@ -2,9 +2,8 @@
 
 import { join } from 'node:path';
 import { byteOrderMark, readBytes } from '../base/files.ts';
-import type { CustomConfig } from '../compat/custom-config/checks.ts';
-import type { CustomZooCfg } from '../compat/custom-config/translate-zoo-cfg.ts';
-import type { ImageVariables } from '../compat/images/read-variables.ts';
+import type { CustomConfig, CustomZooCfg } from '../compat/custom-config/index.ts';
+import type { ImageVariables } from '../compat/images/index.ts';
 import { unknownMachine } from '../compat/machine.ts';
 import { translate } from '../compat/translate.ts';
 import { isEdited } from '../config/conf-files.ts';

@@ -2,7 +2,7 @@
 
 import { readText } from '../base/files.ts';
 import { errorCode } from '../base/problem.ts';
-import { imageProfiles } from '../compat/images/known-variables.ts';
+import { dialects } from '../compat/images/index.ts';
 import { variableNames } from '../settings/definition.ts';
 import type { Environment, FileText } from '../settings/sources.ts';
 import { settingEntries } from '../settings/table.ts';
@@ -19,7 +19,7 @@ export function readSettingFiles(environment: Environment): ReadonlyMap<string, 
 
 function listFileVariables(): readonly string[] {
   const toolkitVariables = settingEntries.flatMap(([, definition]) => variableNames(definition));
-  const imageVariables = imageProfiles
+  const imageVariables = dialects
     .filter(({ supportsFileVariables }) => supportsFileVariables)
     .flatMap(({ variables }) => Object.keys(variables));
   return [...toolkitVariables, ...imageVariables]
@@ -29,7 +29,7 @@ function listFileVariables(): readonly string[] {
 
 /** True for a variable that only looks like the NAME_FILE form, such as ZOO_LOG_FILE. */
 function hasMeaningInAnImage(name: string): boolean {
-  return imageProfiles.some(({ variables }) => Object.hasOwn(variables, name));
+  return dialects.some(({ variables }) => Object.hasOwn(variables, name));
 }
 
 /** Returns the error code instead of throwing, so that validation can report it. */

@@ -7,7 +7,7 @@
 import { existsSync } from 'node:fs';
 import { readMounts } from '../base/host.ts';
 import { findMount, type Mount } from '../base/mounts.ts';
-import type { Directory, Layout, Storage } from '../compat/images/layout.ts';
+import type { Directory, Layout, Storage } from '../compat/images/index.ts';
 import type { DataDirectory } from '../compat/machine.ts';
 import { parseHistory } from '../volume/history-json.ts';
 import { readVolume } from '../volume/read.ts';

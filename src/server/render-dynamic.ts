@@ -1,11 +1,12 @@
 // Plans the volume files of a server whose member list ZooKeeper maintains: that list, zoo.cfg and the volume history.
+// The server starts with its stored list, with the newer list that a peer reports, or else with the configured members.
 
 import { advertisedHost, type Ensemble } from '../settings/members.ts';
 import type { Settings } from '../settings/resolve.ts';
 import {
   clientHints,
+  withClientAddressesOf,
   withoutDuplicateClientPort,
-  withRecordedClientAddresses,
 } from '../volume/dynamic-config/client-addresses.ts';
 import { toDynamicServer } from '../volume/dynamic-config/format.ts';
 import { planReplacement, planStartFiles, withoutAbandonedList } from '../volume/dynamic-config/plan.ts';
@@ -68,13 +69,13 @@ export function findKeptVersion(
   outcome: StartupOutcome = { kind: 'joined' },
 ): bigint | undefined {
   if (server.mode !== 'kept') return undefined;
-  const committed = isStoredListValid(server, outcome) ? server.dynamicConfig.committed : undefined;
-  return chooseList(server, committed, outcome).configuration.version;
+  const storedList = isStoredListValid(server, outcome) ? server.dynamicConfig.storedList : undefined;
+  return chooseList(server, storedList, outcome).configuration.version;
 }
 
 /** True if the volume has everything that the server needs to rejoin its ensemble. */
 function isRestart({ volumeState, dynamicConfig }: MemberServer): boolean {
-  if (volumeState.hasStoredList) return dynamicConfig.committed !== undefined;
+  if (volumeState.hasStoredList) return dynamicConfig.storedList !== undefined;
   return volumeState.content === 'data' && !volumeState.isRecoverySource;
 }
 
@@ -90,7 +91,7 @@ function planStartup(
 ): VolumePlan {
   const { settings, dynamicConfig } = server;
   const keepsStoredList = isStoredListValid(server, outcome);
-  const list = chooseList(server, keepsStoredList ? dynamicConfig.committed : undefined, outcome);
+  const list = chooseList(server, keepsStoredList ? dynamicConfig.storedList : undefined, outcome);
   const { servers } = list.configuration;
   const planFiles = keepsStoredList ? planStartFiles : planReplacement;
   const { written, removed } = planFiles(
@@ -114,7 +115,7 @@ function planRecovery(
 ): VolumePlan {
   const { settings, dynamicConfig } = server;
   // The stored list supplies only its line format.
-  const list = chooseList(server, dynamicConfig.committed, outcome);
+  const list = chooseList(server, dynamicConfig.storedList, outcome);
   const { servers } = list.configuration;
   const { written, removed } = planReplacement(
     list,
@@ -132,15 +133,15 @@ function planRecovery(
 
 function chooseList(
   { ensemble, settings, mode, volume }: MemberServer,
-  committed: MemberList | undefined,
+  storedList: MemberList | undefined,
   outcome: StartupOutcome,
 ): StartList {
   const myServer = localServerLine(ensemble, settings);
   // Without reconfiguration, a server cannot adopt its peers' list, and restarts its election forever if a line differs. Peers
   // report no list during an election, so a volume from another image takes the client addresses from its own data.
-  const recorded = parseMemberList(mode === 'kept' ? (volume.membersInData ?? []) : []);
-  const bootstrap = withRecordedClientAddresses(bootstrapServers(ensemble, settings), recorded.servers);
-  return chooseStartList({ myServer, committed, bootstrap, outcome });
+  const listInData = parseMemberList(mode === 'kept' ? (volume.membersInData ?? []) : []);
+  const configured = withClientAddressesOf(configuredServers(ensemble, settings), listInData.servers);
+  return chooseStartList({ myServer, storedList, configured, outcome });
 }
 
 /** List files are leftovers on a volume without dynamic data. A volume without writes yields to the peers' list. */
@@ -184,7 +185,7 @@ function planHistory(
 }
 
 /** Returns the configured members, with which a new ensemble is bootstrapped. */
-function bootstrapServers({ members, myId, isJoining }: Ensemble, { values }: Settings): Servers {
+function configuredServers({ members, myId, isJoining }: Ensemble, { values }: Settings): Servers {
   const initialMembers = isJoining ? members.filter(({ id }) => id !== myId) : members;
   const servers = initialMembers.map((member) => toDynamicServer(member, values));
   return indexById(values.publishClientAddresses ? servers : servers.map(withoutClientAddress));

@@ -3,7 +3,7 @@
 
 import { makeDirectory } from '../base/directories.ts';
 import { ignoreErrors, readText, writeFile } from '../base/files.ts';
-import { imageProfiles } from '../compat/images/known-variables.ts';
+import { dialects } from '../compat/images/index.ts';
 import { mapSettingsToVariables } from '../compat/setting-keys.ts';
 import type { Settings } from '../settings/resolve.ts';
 import { type SettingName, settingsTable } from '../settings/table.ts';
@@ -29,7 +29,7 @@ const sharedSettings: readonly SettingName[] = [
 ];
 
 function listSharedVariables(): readonly string[] {
-  const images = imageProfiles.map(mapSettingsToVariables);
+  const images = dialects.map(mapSettingsToVariables);
   return sharedSettings.flatMap((name) => [
     settingsTable[name].env,
     ...images.flatMap((variables) => variables[name] ?? []),

@@ -76,7 +76,7 @@ function checkVolumeContent(server: MemberServer): readonly Problem[] {
   const { settings, volumeState, dynamicConfig, ensemble, mode } = server;
   // If an operator has requested a recovery from this volume, the stored list is about to be replaced.
   const usesStoredList = volumeState.hasStoredList && !volumeState.isRecoverySource;
-  const storedServers = usesStoredList ? dynamicConfig.committed?.servers : undefined;
+  const storedServers = usesStoredList ? dynamicConfig.storedList?.servers : undefined;
   const problems = checkVolume({
     ...server,
     state: volumeState,

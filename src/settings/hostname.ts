@@ -1,11 +1,8 @@
-// Derives a server's identity from its host name. In zk-1.zk-headless.default.svc.cluster.local, the StatefulSet is zk, the
-// pod's ordinal is 1, and the rest is the domain. With an explicit member list, the name selects this server's entry.
+// Splits a server's host name into its parts. In zk-1.zk-headless.default.svc.cluster.local, the StatefulSet is zk, the
+// pod's ordinal is 1, and the rest is the domain. derive-myid.ts turns these parts into the server ID.
 
 import type { Host } from '../base/host.ts';
-import { type Problem, quote } from '../base/problem.ts';
-import { isWildcard } from '../zookeeper/address.ts';
-import type { Member } from '../zookeeper/member.ts';
-import { displayName, nativeName, type Settings, variableFor } from './resolve.ts';
+import { nativeName, type Settings } from './resolve.ts';
 import { ensembleAndIdentitySettings, settingsTable } from './table.ts';
 
 export interface Hostname {
@@ -57,82 +54,6 @@ export function fullNameOf({ short, domain }: Hostname): string {
 /** True if `host` is `fullName` or its leading labels, such as POD.SERVICE.NAMESPACE. Both must be in lower case. */
 export function isNameOf(host: string, fullName: string): boolean {
   return `${fullName}.`.startsWith(`${host}.`);
-}
-
-/** Finds this server's ID in an explicit member list. A configured ID must agree with the list. */
-export function findMyId(
-  hostname: Hostname,
-  members: readonly Member[],
-  settings: Settings,
-): number | Problem {
-  const { myId } = settings.values;
-  const fullName = fullNameOf(hostname);
-  if (myId === undefined) return inferMyId(fullName, members, settings);
-  return checkConfiguredId(myId, fullName, members, settings) ?? myId;
-}
-
-/** Selects the only member whose host is a wildcard or this host's name, or else the member at the pod index. */
-function inferMyId(fullName: string, members: readonly Member[], settings: Settings): number | Problem {
-  const { podIndex, ordinalStart } = settings.values;
-  const matches = [
-    ...members.filter(({ host }) => isWildcard(host)),
-    ...members.filter(({ host }) => isNameOf(host, fullName)),
-  ];
-  if (matches.length > 1) return ownMemberAmbiguous(matches, settings);
-  const memberAtPodIndex = podIndex === undefined ? undefined : members[podIndex - ordinalStart];
-  const member = matches[0] ?? memberAtPodIndex;
-  return member ? member.id : ownMemberMissing(fullName, members, settings);
-}
-
-function ownMemberAmbiguous(matches: readonly Member[], settings: Settings): Problem {
-  const list = displayName(settings, 'members');
-  const hosts = [...new Set(matches.map(({ host }) => quote(host)))];
-  return {
-    id: 'own-member-ambiguous',
-    severity: 'error',
-    subject: list,
-    message: `${list} has ${matches.length} entries that match this host: ${hosts.join(' and ')}`,
-    fix: `set ${variableFor(settings, 'myId')} to this server's ID`,
-  };
-}
-
-function ownMemberMissing(fullName: string, members: readonly Member[], settings: Settings): Problem {
-  const list = displayName(settings, 'members');
-  return {
-    id: 'own-member-missing',
-    severity: 'error',
-    subject: list,
-    message: `${list} does not list this host, ${quote(fullName)}`,
-    fix: `set ${variableFor(settings, 'myId')} to this server's ID, or ${nativeName(settings, 'hostName')} to its name in the list, one of ${members.map((member) => member.host).join(', ')}`,
-  };
-}
-
-function checkConfiguredId(
-  myId: number,
-  fullName: string,
-  members: readonly Member[],
-  settings: Settings,
-): Problem | undefined {
-  const subject = displayName(settings, 'myId');
-  const list = displayName(settings, 'members');
-  if (!members.some((member) => member.id === myId)) {
-    return {
-      id: 'id-not-in-list',
-      severity: 'error',
-      subject,
-      message: `${subject}=${myId} is not in ${list}, which has the ids ${members.map((member) => member.id).join(', ')}`,
-      fix: `correct ${subject}, or add this server to ${list}`,
-    };
-  }
-  const [nameMatch, secondNameMatch] = members.filter(({ host }) => isNameOf(host, fullName));
-  if (!nameMatch || secondNameMatch || nameMatch.id === myId) return undefined;
-  return {
-    id: 'id-differs-from-list',
-    severity: 'error',
-    subject,
-    message: `${subject}=${myId}, but ${list} assigns ${nameMatch.host} the ID ${nameMatch.id}`,
-    fix: `unset ${subject}, or correct ${list}`,
-  };
 }
 
 /** Defaults to one replica if neither the settings nor the host name suggest an ensemble, as after a plain `docker run`. */

@@ -6,7 +6,8 @@ import type { Host } from '../base/host.ts';
 import type { Problem } from '../base/problem.ts';
 import { isWildcard } from '../zookeeper/address.ts';
 import type { ConfiguredMembers, Member } from '../zookeeper/member.ts';
-import { findMyId, type Hostname, resolveHostname } from './hostname.ts';
+import { idFromMemberList, idFromOrdinal } from './derive-myid.ts';
+import { type Hostname, resolveHostname } from './hostname.ts';
 import { checkReplica } from './replica-checks.ts';
 import type { Settings } from './resolve.ts';
 
@@ -38,7 +39,7 @@ export function resolveEnsemble(
   if (settings.invalid.has('members')) return [];
   const hostname = resolveHostname(host, settings);
   if (members) {
-    const myId = findMyId(hostname, members, settings);
+    const myId = idFromMemberList(hostname, members, settings);
     return typeof myId === 'number' ? { myId, members, groups, weights } : [myId];
   }
   const problems = checkReplica({ ...hostname, isPod: host.isPod, allowJoining }, settings);
@@ -51,7 +52,7 @@ function fromReplicas(
   replicas: number,
   settings: Settings,
 ): Omit<Ensemble, 'groups' | 'weights'> {
-  const { observers, ordinalStart, idOffset, myId: configuredId } = settings.values;
+  const { observers, ordinalStart, myId: configuredId } = settings.values;
   const memberAt = (index: number) => {
     const role = index < replicas - observers ? 'participant' : 'observer';
     return memberForOrdinal(hostname, ordinalStart + index, role, settings);
@@ -63,7 +64,7 @@ function fromReplicas(
     return { myId, members: [{ ...member, id: myId }] };
   }
   const members = Array.from({ length: replicas }, (_, index) => memberAt(index));
-  const myId = hostname.ordinal + idOffset;
+  const myId = idFromOrdinal(hostname.ordinal, settings);
   if (members.some(({ id }) => id === myId)) return { myId, members };
   const joiningMember = memberForOrdinal(hostname, hostname.ordinal, 'observer', settings);
   return { myId, members: [...members, joiningMember], isJoining: true };
@@ -74,11 +75,12 @@ export function memberForOrdinal(
   hostname: Hostname,
   ordinal: number,
   role: Member['role'],
-  { values: { serverPort, electionPort, idOffset } }: Settings,
+  settings: Settings,
 ): Member {
+  const { serverPort, electionPort } = settings.values;
   const short = hostname.ordinal === undefined ? hostname.short : ordinalName(hostname, ordinal);
   const host = hostname.domain === undefined ? short : `${short}.${hostname.domain}`;
-  return { id: ordinal + idOffset, host, serverPort, electionPort, role };
+  return { id: idFromOrdinal(ordinal, settings), host, serverPort, electionPort, role };
 }
 
 /** Returns a replica's short name. The ordinal is padded like this server's, so that zk-08 appears in its own list. */

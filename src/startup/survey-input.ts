@@ -74,34 +74,35 @@ interface VolumeLists {
   /** If there is a stored list, this is `committed`: ZooKeeper updates that list only while this server is running. */
   readonly lastServed: MemberList | undefined;
   /** The last committed version that this volume has. The ensemble may have committed later versions since. */
-  readonly committed?: MemberList;
+  readonly storedList?: MemberList;
   /** A newer stored list, from an interrupted reconfiguration. */
   readonly pending?: MemberList | undefined;
 }
 
 function findVolumeLists({ dynamicConfig, volumeState }: Server): VolumeLists {
-  const { committed, pendingList, pendingListCopy, isPendingListDiscarded } = dynamicConfig;
+  const { storedList, pendingList, pendingListCopy, isPendingListDiscarded } = dynamicConfig;
   // `hasStoredList` stays true if the list's file is lost. `committed` is then undefined.
-  if (!volumeState.hasStoredList || committed === undefined)
+  if (!volumeState.hasStoredList || storedList === undefined)
     return { lastServed: volumeState.lastServed?.members };
   // ZooKeeper deletes the file with the pending list at startup, so the toolkit keeps a copy.
   const proposed = parseDynamicConfig(pendingList || pendingListCopy || '');
-  const isPending = !isPendingListDiscarded && proposed.version > committed.version;
-  return { lastServed: committed, committed, pending: isPending ? proposed : undefined };
+  const isPending = !isPendingListDiscarded && proposed.version > storedList.version;
+  return { lastServed: storedList, storedList, pending: isPending ? proposed : undefined };
 }
 
 function collectMemberSources(
   server: MemberServer,
-  { lastServed, committed, pending }: VolumeLists,
+  { lastServed, storedList, pending }: VolumeLists,
   desired: DesiredMembers | undefined,
 ): MemberSources {
   const { ensemble, settings, volumeState } = server;
-  const isInPlace = committed !== undefined && isUnlistedInPlace(committed.servers, volumeState, ensemble);
+  const isInPlace = storedList !== undefined && isUnlistedInPlace(storedList.servers, volumeState, ensemble);
   const hasNewAddresses = !isInPlace && findDisjointAddresses(lastServed?.servers, ensemble) !== undefined;
   return {
-    stored: committed && toMembers([...committed.servers.values(), ...(pending?.servers.values() ?? [])]),
+    stored: storedList && toMembers([...storedList.servers.values(), ...(pending?.servers.values() ?? [])]),
     desired,
-    source: committed && hasNewAddresses ? [] : findSourceServers(settings, volumeState, committed?.servers),
+    source:
+      storedList && hasNewAddresses ? [] : findSourceServers(settings, volumeState, storedList?.servers),
     holdsRestoredBackup: holdsRestoredBackup(server),
     wasSoleVoter: lastServed !== undefined && toQuorumConfig(lastServed, ensemble.myId).voters.length === 1,
     hasNewAddresses,
@@ -110,11 +111,11 @@ function collectMemberSources(
 
 function findForeignIds(
   server: MemberServer,
-  { committed }: VolumeLists,
+  { storedList }: VolumeLists,
   sources: MemberSources,
 ): readonly number[] | undefined {
   const ids = toIds(selectForeignMembers(server, sources));
-  const voters = committed ? toQuorumConfig(committed, server.ensemble.myId).voters : [];
+  const voters = storedList ? toQuorumConfig(storedList, server.ensemble.myId).voters : [];
   return ids.length > 0 && voters.every((id) => ids.includes(id)) ? ids : undefined;
 }
 
@@ -183,33 +184,33 @@ function areMembersCertain({ mode }: Server, desired: DesiredMembers | undefined
   return mode === 'static' || (desired?.kind === 'members' && !desired.isConfiguredList);
 }
 
-function describeMemberLists(server: MemberServer, { lastServed, committed, pending }: VolumeLists) {
+function describeMemberLists(server: MemberServer, { lastServed, storedList, pending }: VolumeLists) {
   const { ensemble } = server;
   const quorumOf = (list: MemberList | undefined) => list && toQuorumConfig(list, ensemble.myId);
   return {
     configuredList: toQuorumConfig(toMemberList(ensemble), ensemble.myId),
     lastServedList: quorumOf(lastServed),
-    keptVersion: server.mode === 'kept' ? committed?.version : undefined,
+    keptVersion: server.mode === 'kept' ? storedList?.version : undefined,
     pendingList: quorumOf(pending),
-    memberStatus: findMemberStatus(server, quorumOf(committed), quorumOf(pending)),
+    memberStatus: findMemberStatus(server, quorumOf(storedList), quorumOf(pending)),
   } satisfies Partial<LocalState>;
 }
 
 function findMemberStatus(
   { ensemble: { myId, members, isJoining }, volumeState, settings }: MemberServer,
-  committed: QuorumConfig | undefined,
+  storedList: QuorumConfig | undefined,
   pending: QuorumConfig | undefined,
 ): LocalState['memberStatus'] {
-  if (committed === undefined) {
+  if (storedList === undefined) {
     // A pod that was added after the initial members must get the list from a peer, as must a server that lost its list.
     const isAttaching = findSourceServers(settings, volumeState, undefined).length > 0;
     const needsListFromPeer = isJoining || isAttaching || volumeState.hasStoredList;
     return needsListFromPeer ? 'needs-list-from-peer' : 'in-configured-list';
   }
-  if (committed.voters.includes(myId) || pending?.voters.includes(myId)) return 'in-stored-list';
+  if (storedList.voters.includes(myId) || pending?.voters.includes(myId)) return 'in-stored-list';
   // A future voter first joins as an observer, and is not a member until it has been promoted.
   const staysObserver = !isJoining && members.some(({ id, role }) => id === myId && role === 'observer');
-  return staysObserver && committed.observers.includes(myId) ? 'in-stored-list' : 'outside-stored-list';
+  return staysObserver && storedList.observers.includes(myId) ? 'in-stored-list' : 'outside-stored-list';
 }
 
 /** In read-only mode, ZooKeeper serves reads without a quorum. */

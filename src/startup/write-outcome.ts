@@ -1,4 +1,4 @@
-// Performs the last stage of startup. It writes the files that depend on the outcome.
+// The last startup stage: writes the files that depend on how the server enters its ensemble.
 
 import { existsSync, readlinkSync, renameSync, rmSync, symlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
@@ -15,7 +15,7 @@ import { writeFiles } from '../server/write.ts';
 import { zooCfgPath } from '../volume/dynamic-config/directory.ts';
 import type { StartupOutcome } from '../zookeeper/startup-state.ts';
 import { mustListenOnAllAddresses } from './bind-address.ts';
-import type { Configured } from './stages.ts';
+import type { Configured } from './configure.ts';
 import { rejectTakenId } from './taken-id.ts';
 import { checkQuorumTls } from './tls.ts';
 import { verifyVolume } from './verify-volume.ts';

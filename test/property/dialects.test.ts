@@ -4,7 +4,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import type { VariableDefinition } from '../../src/compat/images/dialects/treatments.ts';
-import { imageProfiles } from '../../src/compat/images/known-variables.ts';
+import { dialects } from '../../src/compat/images/known-variables.ts';
 import { isSetByUser } from '../../src/compat/images/variables.ts';
 import { resolveServer } from '../../src/server/server.ts';
 import { buildPlan } from '../../src/server/validate.ts';
@@ -49,7 +49,7 @@ const text = fc.oneof(
   fc.string({ unit: 'binary', maxLength: 30 }),
 );
 
-const allVariables = imageProfiles.flatMap((dialect) =>
+const allVariables = dialects.flatMap((dialect) =>
   Object.entries(dialect.variables).map(([name, variable]) => ({ dialect, name, variable })),
 );
 

@@ -68,7 +68,7 @@ describe.each(['static', 'dynamic'])(
       // A member that only synced the restored data also records in its backups where that data came from.
       const later = join(directory.path, 'later.tar');
       await runOn(third, 'zk-backup', `--output=${later}`);
-      const originOf = async (path: string) => (await readBackup(await openSource(path))).origin;
+      const originOf = async (path: string) => (await readBackup(await openSource(path))).provenance;
       expect((await originOf(later)).ancestors).toEqual([(await originOf(backup)).ensemble]);
     });
 

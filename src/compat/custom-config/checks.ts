@@ -1,6 +1,6 @@
 // zk-bootstrap normally generates zoo.cfg, but uses a user-supplied one unchanged. This file reports the lines in it that
 // the ZooKeeper version rejects or ignores. It also builds JVM flags for the few keys that zk-bootstrap depends on, because
-// they cannot be added to the file. By now, the file has been parsed into `Settings` (custom-config.ts).
+// they cannot be added to the file. By now, the file has been parsed into `Settings` (translate-zoo-cfg.ts).
 
 import type { Problem } from '../../base/problem.ts';
 import type { ExtraLine } from '../../settings/extra-config.ts';
@@ -64,7 +64,7 @@ function unsupportedEncoding(path: string): Problem {
 /**
  * Returns the JVM flags that stand in for lines of a generated zoo.cfg; a line in the user's file overrides its flag.
  * db.autocreate=false stops a server with an empty volume from voting, and the whitelist allows the probes' commands.
- * A file with db.autocreate=true would defeat the first flag, so custom-config-entries.ts reports that line as an error.
+ * A file with db.autocreate=true would defeat the first flag, so entries.ts reports that line as an error.
  */
 export function customConfigFlags({ values, origins }: Settings): readonly string[] {
   const commands = settingsTable.commandWhitelist.default.replaceAll(' ', '');

@@ -6,8 +6,8 @@ import { isProblem, type Problem } from '../../base/problem.ts';
 import { formatAssignment, type SettingDefinition } from '../../settings/definition.ts';
 import { findNativeOrigin, type SettingSources } from '../../settings/sources.ts';
 import { type SettingName, settingEntries, settingsTable } from '../../settings/table.ts';
-import type { ImageProfile } from '../images/dialects/dialect.ts';
-import { findOtherImagesVariables, findVariablesWithoutProfile } from '../images/ineffective-variables.ts';
+import type { Dialect } from '../images/dialects/dialect.ts';
+import { findOtherImagesVariables, findVariablesWithoutDialect } from '../images/ineffective-variables.ts';
 import type { ImageVariables } from '../images/read-variables.ts';
 import type { ConfiguredVariable } from '../images/variables.ts';
 import type { Origins } from '../origins.ts';
@@ -84,7 +84,7 @@ function isSameValue({ parser }: SettingDefinition, a: string, b: string): boole
  */
 export function conflictsWithImage(
   path: string,
-  { title }: ImageProfile,
+  { title }: Dialect,
   imageVariables: readonly string[],
 ): Problem {
   // The list is empty if the operator selected the image with ZK_DIALECT, which is then the conflicting variable.
@@ -113,17 +113,17 @@ export function usedUnchangedNote(path: string, image: ImageVariables, fromFile:
 }
 
 function findIgnoredImageVariables({
-  profile,
+  dialect,
   sources,
   configuredVariables,
 }: ImageVariables): readonly string[] {
-  if (profile === undefined) return findVariablesWithoutProfile(sources);
+  if (dialect === undefined) return findVariablesWithoutDialect(sources);
   const hasEffect = ({ definition }: ConfiguredVariable) =>
     definition.treatedAs === 'zkServer.sh variable' ||
     (definition.treatedAs === 'setting' && variableControlledSettings.includes(definition.setting));
   return [
     ...configuredVariables.filter((variable) => !hasEffect(variable)).map(({ displayName }) => displayName),
-    ...findOtherImagesVariables(profile, sources),
+    ...findOtherImagesVariables(dialect, sources),
   ];
 }
 

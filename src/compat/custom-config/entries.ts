@@ -1,5 +1,5 @@
 // Checks the entries of a user-supplied zoo.cfg while it is translated into settings: that the required keys are present,
-// and that each key with a zk-bootstrap setting has a valid value. custom-config-checks.ts checks the other keys later,
+// and that each key with a zk-bootstrap setting has a valid value. checks.ts checks the other keys later,
 // once the ZooKeeper version is known.
 
 import { findIntendedValue } from '../../base/intended-value.ts';

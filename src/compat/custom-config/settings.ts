@@ -6,7 +6,8 @@ import type { Origin } from '../../settings/sources.ts';
 import { type SettingName, settingEntries } from '../../settings/table.ts';
 import type { ConfigEntry } from '../../zookeeper/zoo-cfg.ts';
 import type { ImageVariables } from '../images/read-variables.ts';
-import { type ConfigLine, linesFromJvmFlags, toLines } from '../images/reconstruct-zoo-cfg.ts';
+import { linesFromJvmFlags } from '../images/reconstruct-zoo-cfg.ts';
+import { type ConfigLine, toLines } from '../lines/line.ts';
 import { identifyServer } from '../lines/members.ts';
 import { linesToSettings } from '../lines/to-settings.ts';
 import { deriveLogDirectory, type Machine } from '../machine.ts';
@@ -27,7 +28,7 @@ export function readFileSettings(
   fromVariables: Origins,
   machine: Machine,
 ): { readonly settings: Origins; readonly problems: readonly Problem[] } {
-  const imageTitle = image.profile?.title;
+  const imageTitle = image.dialect?.title;
   const { settings, members } = linesToSettings(collectLines(zooCfg, image));
   const fromLines = withZooKeeperDefaults(settings);
   const identity = identifyServer(
@@ -61,9 +62,9 @@ const defaultEntries: readonly ConfigEntry[] = [
 /** Returns the defaults, the JVM flags that stand for keys, and the entries of the file. The last line of a key wins. */
 function collectLines(
   { path, entries }: EffectiveZooCfg,
-  { profile, sources }: ImageVariables,
+  { dialect, sources }: ImageVariables,
 ): readonly ConfigLine[] {
-  const jvmVariables = profile?.jvmVariables ?? ['SERVER_JVMFLAGS', 'JVMFLAGS'];
+  const jvmVariables = dialect?.jvmVariables ?? ['SERVER_JVMFLAGS', 'JVMFLAGS'];
   return [
     ...toLines(defaultEntries),
     ...linesFromJvmFlags(jvmVariables, sources.environment),

@@ -31,22 +31,22 @@ export interface CustomZooCfg {
 
 export function translateZooCfg(file: CustomZooCfg, image: ImageVariables, machine: Machine): Translation {
   const { path } = file;
-  const { profile } = image;
+  const { dialect } = image;
   const { settings, errors, problems } = readAndCheck(mergeDynamicConfig(file), image, machine);
   // If the image always overwrote zoo.cfg, the file may be a leftover, so its content is not worth reporting on.
-  const fileProblems = profile?.overwritesConfig
-    ? [conflictsWithImage(path, profile, image.evidence)]
+  const fileProblems = dialect?.overwritesConfig
+    ? [conflictsWithImage(path, dialect, image.evidence)]
     : problems;
   // The server ID has no zoo.cfg key, so messages keep calling it by the image's variable.
-  const idVariable = profile && { myId: mapSettingsToVariables(profile).myId };
+  const idVariable = dialect && { myId: mapSettingsToVariables(dialect).myId };
   return {
-    profileName: profile?.name,
+    dialectName: dialect?.name,
     settings,
     errors,
     variables: { ...displayNamesInFile(path), ...idVariable },
     controlledByFile: fileControlledSettings,
     problems: [...image.unsupportedErrors, ...fileProblems],
-    serverEnvironment: profile ? buildServerEnvironment(profile, image.configuredVariables) : {},
+    serverEnvironment: dialect ? buildServerEnvironment(dialect, image.configuredVariables) : {},
   };
 }
 

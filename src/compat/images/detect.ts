@@ -1,5 +1,5 @@
 // Detects which ZooKeeper image a container was configured for: the official, Bitnami or Confluent image. Only that image's
-// variables are then read, as described by its profile. There are two kinds of evidence:
+// variables are then read, as described by its dialect. There are two kinds of evidence:
 //
 // - A variable that only the users of one image would set, such as ZOO_MY_ID. It makes that image a candidate.
 // - The layout, which is where an image keeps its data, such as /bitnami/zookeeper/data. A volume that is mounted there
@@ -16,9 +16,9 @@ import {
 } from '../../settings/sources.ts';
 import { ensembleAndIdentitySettings, type SettingName, settingsTable } from '../../settings/table.ts';
 import { findTargetSetting } from '../setting-keys.ts';
-import type { ImageProfile } from './dialects/dialect.ts';
+import type { Dialect } from './dialects/dialect.ts';
 import { official } from './dialects/official.ts';
-import { imageProfiles } from './known-variables.ts';
+import { dialects } from './known-variables.ts';
 import {
   type DetectedLayout,
   defaultLayout,
@@ -38,7 +38,7 @@ import {
 } from './variables.ts';
 
 export interface ImageDetection {
-  readonly profile: ImageProfile | undefined;
+  readonly dialect: Dialect | undefined;
   /** What identifies the image in messages, such as ZOO_MY_ID or "the data in /data". Empty if ZK_DIALECT names the image. */
   readonly evidence: readonly string[];
   /** True if the image was inferred from its layout or defaults, because no variable identifies it. */
@@ -50,26 +50,26 @@ export interface ImageDetection {
 }
 
 interface Candidate extends ImageDetection {
-  readonly profile: ImageProfile;
+  readonly dialect: Dialect;
 }
 
-const noImage: ImageDetection = { profile: undefined, evidence: [] };
+const noImage: ImageDetection = { dialect: undefined, evidence: [] };
 
 /** An operator who sets ZK_REPLICAS, ZK_SERVERS or ZK_MY_ID is not relying on another image's variables. */
 const settingsThatDisableDetection: readonly SettingName[] = ['replicas', 'members', 'myId'];
 
-export function detectProfile(sources: SettingSources, host: Host, storage: Storage): ImageDetection {
-  // ZK_DIALECT names the profile. An invalid value is reported when the setting is parsed.
-  const dialect = findNativeOrigin('dialect', sources);
-  if (dialect && isProblem(dialect)) return noImage;
-  if (dialect)
-    return { profile: imageProfiles.find(({ name }) => name === dialect.text.toLowerCase()), evidence: [] };
+export function detectDialect(sources: SettingSources, host: Host, storage: Storage): ImageDetection {
+  // ZK_DIALECT names the dialect. An invalid value is reported when the setting is parsed.
+  const selected = findNativeOrigin('dialect', sources);
+  if (selected && isProblem(selected)) return noImage;
+  if (selected)
+    return { dialect: dialects.find(({ name }) => name === selected.text.toLowerCase()), evidence: [] };
   if (settingsThatDisableDetection.some((name) => isSetNatively(name, sources))) return noImage;
 
   const candidates = findCandidates(sources.environment);
   const hasCandidates = candidates.length > 0;
   const suggestedLayouts = hasCandidates
-    ? candidates.map(({ profile }) => layouts[profile.name])
+    ? candidates.map(({ dialect }) => layouts[dialect.name])
     : [defaultLayout];
   const detected = isSetNatively('dataDir', sources) ? undefined : detectLayout(storage, suggestedLayouts);
   const detection = hasCandidates
@@ -79,21 +79,21 @@ export function detectProfile(sources: SettingSources, host: Host, storage: Stor
 }
 
 function findCandidates(environment: Environment): readonly Candidate[] {
-  return imageProfiles.flatMap((profile) => {
+  return dialects.flatMap((dialect) => {
     const evidence = Object.keys(environment).filter((name) =>
-      identifiesImage(profile, name, environment[name]),
+      identifiesImage(dialect, name, environment[name]),
     );
-    return evidence.length > 0 ? [{ profile, evidence }] : [];
+    return evidence.length > 0 ? [{ dialect, evidence }] : [];
   });
 }
 
-function identifiesImage(profile: ImageProfile, name: string, text = ''): boolean {
+function identifiesImage(dialect: Dialect, name: string, text = ''): boolean {
   // Only Bitnami supports NAME_FILE, so that form identifies the image whatever NAME is.
-  const isFileForm = stripFileSuffix(profile, name) !== undefined;
+  const isFileForm = stripFileSuffix(dialect, name) !== undefined;
   if (isFileForm) return hasValue(text);
-  const definition = findDefinition(profile, name);
+  const definition = findDefinition(dialect, name);
   return (
-    definition !== undefined && isSetByUser(definition, text) && profile.isIdentifiedBy(name, text.trim())
+    definition !== undefined && isSetByUser(definition, text) && dialect.isIdentifiedBy(name, text.trim())
   );
 }
 
@@ -107,7 +107,7 @@ function chooseImage(
   sources: SettingSources,
 ): ImageDetection {
   // A variable and the layout agree, as with ZOO_MY_ID and data in /data. Only another image's member list outweighs that.
-  const confirmed = candidates.find(({ profile }) => layouts[profile.name] === detected?.layout);
+  const confirmed = candidates.find(({ dialect }) => layouts[dialect.name] === detected?.layout);
   if (confirmed && !losesMemberList(confirmed, candidates)) return confirmed;
 
   // The layout can overrule variables that change nothing. Data in /bitnami beats ZOO_MY_ID=1, the default, but not =2.
@@ -127,19 +127,19 @@ function chooseImage(
 /** Ignoring another image's member list would turn an ensemble into standalone servers. */
 function losesMemberList(chosen: Candidate, candidates: readonly Candidate[]): boolean {
   return candidates.some(
-    (other) => other !== chosen && other.evidence.includes(other.profile.membersVariable),
+    (other) => other !== chosen && other.evidence.includes(other.dialect.membersVariable),
   );
 }
 
 /** True if choosing this image discards no variable that would change the configuration. */
 function losesNothing(
-  { profile: chosen }: Candidate,
+  { dialect: chosen }: Candidate,
   candidates: readonly Candidate[],
   sources: SettingSources,
 ): boolean {
   return candidates
-    .filter(({ profile }) => profile !== chosen)
-    .every(({ profile: other }) =>
+    .filter(({ dialect }) => dialect !== chosen)
+    .every(({ dialect: other }) =>
       readConfiguredVariables(other, sources).every((variable) => isSafeToIgnore(variable, other, chosen)),
     );
 }
@@ -147,8 +147,8 @@ function losesNothing(
 /** True if a variable of the `other` image has no effect, is also read by the `chosen` image, or repeats a default. */
 function isSafeToIgnore(
   { name, displayName, text, definition }: ConfiguredVariable,
-  other: ImageProfile,
-  chosen: ImageProfile,
+  other: Dialect,
+  chosen: Dialect,
 ): boolean {
   // The official and Bitnami images both read ZOO_SERVERS, each in its own syntax. The list is kept if it is not in the
   // syntax of `other`, as when a stray variable makes Bitnami a candidate, but the list starts with server.1=.
@@ -177,13 +177,13 @@ function inferImage(
   sources: SettingSources,
   host: Host,
 ): ImageDetection {
-  // Without a member list, a profile starts a standalone server. That must not happen to a member of an ensemble.
+  // Without a member list, a dialect starts a standalone server. That must not happen to a member of an ensemble.
   if (mayHavePeers(sources, host)) return noImage;
   const imageByLayout = findImageByLayout(detected);
   if (imageByLayout) return imageByLayout;
   const isOfficial =
     hasOfficialDirectories(sources.environment) && canAssumeOfficialImage(detected, sources, host);
-  return isOfficial ? { profile: official, evidence: ['the image defaults'], isInferred: true } : noImage;
+  return isOfficial ? { dialect: official, evidence: ['the image defaults'], isInferred: true } : noImage;
 }
 
 function mayHavePeers(sources: SettingSources, host: Host): boolean {
@@ -223,14 +223,14 @@ function canAssumeOfficialImage(
 /** Returns the image that uses the layout. The default layout identifies none: zk-bootstrap shares it with Confluent. */
 function findImageByLayout(detected: DetectedLayout | undefined): Candidate | undefined {
   if (detected === undefined || detected.layout === defaultLayout) return undefined;
-  const profile = imageProfiles.find(({ name }) => layouts[name] === detected.layout);
-  return profile && { profile, evidence: [detected.reason], isInferred: true };
+  const dialect = dialects.find(({ name }) => layouts[name] === detected.layout);
+  return dialect && { dialect, evidence: [detected.reason], isInferred: true };
 }
 
 function ambiguousVariables(candidates: readonly Candidate[]): Problem {
   const [subject = ''] = candidates.map(({ evidence }) => evidence.join(', '));
-  const descriptions = candidates.map(({ profile, evidence }) => `${evidence.join(', ')} (${profile.title})`);
-  const assignments = candidates.map(({ profile }) => `${settingsTable.dialect.env}=${profile.name}`);
+  const descriptions = candidates.map(({ dialect, evidence }) => `${evidence.join(', ')} (${dialect.title})`);
+  const assignments = candidates.map(({ dialect }) => `${settingsTable.dialect.env}=${dialect.name}`);
   return {
     id: 'dialect-ambiguous',
     severity: 'error',

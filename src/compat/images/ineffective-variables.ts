@@ -2,7 +2,7 @@
 // variables. Each function here finds the variables that are set but have no effect for one reason, so that startup can
 // report them.
 //
-// A profile describes the variables of one image. At most one profile is active. "Native" settings are zk-bootstrap's own
+// A dialect describes the variables of one image. At most one dialect is active. "Native" settings are zk-bootstrap's own
 // flags and ZK_ variables.
 
 import type { SettingDefinition } from '../../settings/definition.ts';
@@ -10,18 +10,18 @@ import { isSetNatively, type SettingSources } from '../../settings/sources.ts';
 import { type SettingName, settingsTable } from '../../settings/table.ts';
 import type { Origins } from '../origins.ts';
 import { findTargetSetting } from '../setting-keys.ts';
-import type { ImageProfile } from './dialects/dialect.ts';
+import type { Dialect } from './dialects/dialect.ts';
 import { type VariableDefinition, zkServerVariables } from './dialects/treatments.ts';
-import { findImageVariables, findInAllProfiles } from './known-variables.ts';
+import { findImageVariables, findInAllDialects } from './known-variables.ts';
 import type { ConfiguredVariable } from './variables.ts';
 
 /**
- * Lists the image variables that have no effect because no profile is active. Call it only in that case.
+ * Lists the image variables that have no effect because no dialect is active. Call it only in that case.
  *
  * A variable is left out if its native equivalent is set too, such as ZK_TICK_TIME for ZOO_TICK_TIME. It is also left out if
- * ZooKeeper's own start script reads it, such as JVMFLAGS, because that works without a profile.
+ * ZooKeeper's own start script reads it, such as JVMFLAGS, because that works without a dialect.
  */
-export function findVariablesWithoutProfile(sources: SettingSources): readonly string[] {
+export function findVariablesWithoutDialect(sources: SettingSources): readonly string[] {
   const isReadByStartScript = (name: string) => Object.hasOwn(zkServerVariables, name);
   return findImageVariables(sources.environment).filter(
     (name) => !isReadByStartScript(name) && !isNativeEquivalentSet(name, sources),
@@ -29,9 +29,9 @@ export function findVariablesWithoutProfile(sources: SettingSources): readonly s
 }
 
 function isNativeEquivalentSet(name: string, sources: SettingSources): boolean {
-  return findInAllProfiles(name).some(
-    ({ profile, definition }) =>
-      translatesToSetting(definition) && isSetNatively(findTargetSetting(profile, name, definition), sources),
+  return findInAllDialects(name).some(
+    ({ dialect, definition }) =>
+      translatesToSetting(definition) && isSetNatively(findTargetSetting(dialect, name, definition), sources),
   );
 }
 
@@ -41,12 +41,9 @@ function translatesToSetting({ treatedAs }: VariableDefinition): boolean {
 }
 
 /** Lists the variables that belong only to images other than the active one. */
-export function findOtherImagesVariables(
-  activeProfile: ImageProfile,
-  sources: SettingSources,
-): readonly string[] {
+export function findOtherImagesVariables(activeDialect: Dialect, sources: SettingSources): readonly string[] {
   return findImageVariables(sources.environment).filter((name) =>
-    findInAllProfiles(name).every(({ profile }) => profile !== activeProfile),
+    findInAllDialects(name).every(({ dialect }) => dialect !== activeDialect),
   );
 }
 

@@ -6,7 +6,7 @@ import { heap } from '../../base/parsers.ts';
 import type { Origin } from '../../settings/sources.ts';
 import type { SettingName } from '../../settings/table.ts';
 import { derivedOrigin, type Origins, variableOrigin } from '../origins.ts';
-import type { ImageProfile } from './dialects/dialect.ts';
+import type { Dialect } from './dialects/dialect.ts';
 import type { ConfiguredVariable } from './variables.ts';
 
 interface JvmFlag {
@@ -56,12 +56,12 @@ function isReplacedByHeapSize(flag: string, size: string): boolean {
 
 /** Returns the changes to the environment of zkServer.sh. An undefined value unsets the variable. */
 export function buildServerEnvironment(
-  profile: ImageProfile,
+  dialect: Dialect,
   variables: readonly ConfiguredVariable[],
 ): Readonly<Record<string, string | undefined>> {
   const changes: Record<string, string | undefined> = {};
   // zkServer.sh would apply JVMFLAGS, although it had no effect in the image.
-  if (profile.variables.JVMFLAGS?.treatedAs === 'ignored') changes.JVMFLAGS = undefined;
+  if (dialect.variables.JVMFLAGS?.treatedAs === 'ignored') changes.JVMFLAGS = undefined;
   for (const { definition, text } of variables) {
     if (definition.treatedAs === 'zkServer.sh variable' && definition.passedAs)
       changes[definition.passedAs] = text;

@@ -83,11 +83,11 @@ function checkUnusedVolume({ dataDir, dataLogDir }: Layout, inspect: Storage): P
  */
 function checkConfluentVolumes(
   chosen: Layout,
-  { profile }: ImageDetection,
+  { dialect }: ImageDetection,
   inspect: Storage,
 ): Problem | undefined {
   const { kind, path } = inspect(chosen.dataDir).mount;
-  const usesParentVolume = profile?.name === 'confluent' && kind !== 'none' && path === defaultVolume;
+  const usesParentVolume = dialect?.name === 'confluent' && kind !== 'none' && path === defaultVolume;
   if (!usesParentVolume || directoryWithData(chosen, inspect) !== undefined) return undefined;
   return {
     id: 'confluent-volumes-not-attached',

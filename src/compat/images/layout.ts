@@ -3,7 +3,7 @@
 // It does no I/O: server/read-storage.ts inspects the directories.
 
 import type { Mount } from '../../base/mounts.ts';
-import type { ProfileName } from './dialects/dialect.ts';
+import type { DialectName } from './dialects/dialect.ts';
 
 export interface Layout {
   readonly dataDir: string;
@@ -14,7 +14,7 @@ export interface Layout {
 export const defaultVolume = '/var/lib/zookeeper';
 export const defaultLayout: Layout = { dataDir: `${defaultVolume}/data`, dataLogDir: `${defaultVolume}/log` };
 
-export const layouts: Readonly<Record<ProfileName, Layout>> = {
+export const layouts: Readonly<Record<DialectName, Layout>> = {
   confluent: defaultLayout,
   bitnami: { dataDir: '/bitnami/zookeeper/data', dataLogDir: '/bitnami/zookeeper/data' },
   official: { dataDir: '/data', dataLogDir: '/datalog' },

@@ -1,6 +1,6 @@
 // Builds the problems that startup reports about the environment variables of the official, Bitnami and Confluent images:
 // values that are invalid or cannot be honored, variables without effect, and defaults that differ from the image's.
-// A profile describes the variables of one image, and at most one profile is active.
+// A dialect describes the variables of one image, and at most one dialect is active.
 
 import { findIntendedValue } from '../../base/intended-value.ts';
 import { invalidValue } from '../../base/parsers.ts';
@@ -8,29 +8,29 @@ import { type Problem, quote, redact } from '../../base/problem.ts';
 import { formatAssignment } from '../../settings/definition.ts';
 import type { SettingSources } from '../../settings/sources.ts';
 import { settingsTable } from '../../settings/table.ts';
-import type { ImageProfile } from './dialects/dialect.ts';
+import type { Dialect } from './dialects/dialect.ts';
 import { parseMebibytes } from './dialects/treatments.ts';
-import { findImageVariables, findInAllProfiles } from './known-variables.ts';
+import { findImageVariables, findInAllDialects } from './known-variables.ts';
 import { type ConfiguredVariable, stripFileSuffix } from './variables.ts';
 
 /**
- * Reports the variables that cannot be honored. Security variables are checked against every profile, not only the
- * active profile, so that a request for authentication or encryption never results in an unprotected ensemble.
+ * Reports the variables that cannot be honored. Security variables are checked against every dialect, not only the
+ * active dialect, so that a request for authentication or encryption never results in an unprotected ensemble.
  */
 export function checkUnsupportedVariables(
   { environment, files }: SettingSources,
-  activeProfile: ImageProfile | undefined,
+  activeDialect: Dialect | undefined,
   hasClientAuth: boolean,
 ): readonly Problem[] {
   return findImageVariables(environment).flatMap((name) => {
     const file = files.get(name);
     const text = (file && 'text' in file ? file.text : environment[name])?.trim() ?? '';
-    for (const { profile, definition } of findInAllProfiles(name)) {
+    for (const { dialect, definition } of findInAllDialects(name)) {
       if (definition.treatedAs === 'security switch' && !definition.isOff(text))
         return definition.isMetByClientAuth && hasClientAuth
           ? []
-          : [securityNotSupported(name, text, definition, profile)];
-      const namesConfigFile = definition.treatedAs === 'config file name' && profile === activeProfile;
+          : [securityNotSupported(name, text, definition, dialect)];
+      const namesConfigFile = definition.treatedAs === 'config file name' && dialect === activeDialect;
       if (namesConfigFile && text !== definition.generatedName)
         return [wrongConfigFile(name, text, definition.generatedName)];
     }
@@ -42,7 +42,7 @@ function securityNotSupported(
   name: string,
   text: string,
   { effect, offValue }: { readonly effect: string; readonly offValue: string },
-  { title }: ImageProfile,
+  { title }: Dialect,
 ): Problem {
   return {
     id: 'security-not-supported',
@@ -54,7 +54,7 @@ function securityNotSupported(
 }
 
 /** Reports a TLS-only configuration, which would gain a plaintext port because zk-bootstrap always opens one. */
-export function tlsOnlyNotSupported({ membersVariable: variable, title }: ImageProfile): Problem {
+export function tlsOnlyNotSupported({ membersVariable: variable, title }: Dialect): Problem {
   return {
     id: 'security-not-supported',
     severity: 'error',
@@ -88,23 +88,23 @@ export function invalidVariable(
 }
 
 /** Warns about each NAME_FILE that cannot be read. This is not an error, because the image falls back to NAME. */
-export function checkUnreadableFiles(profile: ImageProfile, { files }: SettingSources): readonly Problem[] {
+export function checkUnreadableFiles(dialect: Dialect, { files }: SettingSources): readonly Problem[] {
   return [...files].flatMap(([subject, file]) => {
-    const name = stripFileSuffix(profile, subject);
+    const name = stripFileSuffix(dialect, subject);
     if (name === undefined || 'text' in file) return [];
     return [
       {
         id: 'foreign-file-unreadable',
         severity: 'warning',
         subject,
-        message: `${subject} names the file ${quote(file.path)}, which cannot be read: ${file.code}; ${name} is used, as in the ${profile.title} image`,
+        message: `${subject} names the file ${quote(file.path)}, which cannot be read: ${file.code}; ${name} is used, as in the ${dialect.title} image`,
         fix: `mount a file there that this user can read, or unset ${subject}`,
       } as const,
     ];
   });
 }
 
-/** Warns about other images' variables when no profile is active. The operator probably expects them to work. */
+/** Warns about other images' variables when no dialect is active. The operator probably expects them to work. */
 export function variablesNotRead(names: readonly string[]): Problem {
   const subject = names.join(', ');
   return {
@@ -116,8 +116,8 @@ export function variablesNotRead(names: readonly string[]): Problem {
   };
 }
 
-/** Notes the variables that have no effect although a profile is active. That is normal during a migration. */
-export function variablesIgnored(names: readonly string[], { title }: ImageProfile): Problem {
+/** Notes the variables that have no effect although a dialect is active. That is normal during a migration. */
+export function variablesIgnored(names: readonly string[], { title }: Dialect): Problem {
   const subject = names.join(', ');
   return {
     id: 'foreign-variables-ignored',
@@ -129,7 +129,7 @@ export function variablesIgnored(names: readonly string[], { title }: ImageProfi
 }
 
 export function defaultsChanged(
-  profile: ImageProfile,
+  dialect: Dialect,
   evidence: readonly string[],
   changes: readonly string[],
 ): Problem {
@@ -139,7 +139,7 @@ export function defaultsChanged(
     id: 'dialect-differs',
     severity: 'note',
     subject,
-    message: `${subject} is ${profile.name}${reason}: reading the ${profile.title} image's variables; changed defaults: ${changes.join(', ')}`,
+    message: `${subject} is ${dialect.name}${reason}: reading the ${dialect.title} image's variables; changed defaults: ${changes.join(', ')}`,
     fix: 'none needed; to restore a previous default, set it explicitly',
   };
 }

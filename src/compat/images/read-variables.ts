@@ -8,8 +8,8 @@ import type { Origin, SettingSources } from '../../settings/sources.ts';
 import type { SettingName } from '../../settings/table.ts';
 import { defaultOrigin, type Origins, variableOrigin } from '../origins.ts';
 import { type ClientAuth, readClientAuth, withoutClientAuth } from './bitnami-auth.ts';
-import { detectProfile, type ImageDetection } from './detect.ts';
-import type { ImageProfile } from './dialects/dialect.ts';
+import { detectDialect, type ImageDetection } from './detect.ts';
+import type { Dialect } from './dialects/dialect.ts';
 import type { Storage } from './layout.ts';
 import { hasOfficialDirectories, withoutInheritedDirectories } from './official-directories.ts';
 import { checkUnsupportedVariables, invalidVariable } from './problems.ts';
@@ -40,13 +40,13 @@ const noVariables: ConvertedVariables = {
 };
 
 export function readVariables(rawSources: SettingSources, host: Host, storage: Storage): ImageVariables {
-  const detection = detectProfile(rawSources, host, storage);
-  const { profile } = detection;
+  const detection = detectDialect(rawSources, host, storage);
+  const { dialect } = detection;
   const clientAuth = readClientAuth(rawSources);
   const sources = withoutClientAuth(withoutDockerfileValues(rawSources, storage), clientAuth);
-  const unsupportedErrors = checkUnsupportedVariables(sources, profile, clientAuth !== undefined);
-  const converted = profile
-    ? convertVariables(profile, sources, chooseDefaults(profile, detection, rawSources))
+  const unsupportedErrors = checkUnsupportedVariables(sources, dialect, clientAuth !== undefined);
+  const converted = dialect
+    ? convertVariables(dialect, sources, chooseDefaults(dialect, detection, rawSources))
     : noVariables;
   return { ...detection, ...converted, clientAuth, sources, unsupportedErrors };
 }
@@ -56,19 +56,15 @@ function withoutDockerfileValues(sources: SettingSources, storage: Storage): Set
   return { ...sources, environment: withoutInheritedDirectories(sources.environment, storage) };
 }
 
-function convertVariables(
-  profile: ImageProfile,
-  sources: SettingSources,
-  defaults: Origins,
-): ConvertedVariables {
-  const configuredVariables = readConfiguredVariables(profile, sources);
+function convertVariables(dialect: Dialect, sources: SettingSources, defaults: Origins): ConvertedVariables {
+  const configuredVariables = readConfiguredVariables(dialect, sources);
   const origins = new Map(defaults);
   const valueErrors = new Map<SettingName, Problem>();
   for (const variable of configuredVariables) {
     const { definition, text, displayName } = variable;
     if (definition.treatedAs !== 'setting') continue;
     const result = definition.convert?.(text) ?? { ok: true, value: text };
-    if (result.ok) origins.set(definition.setting, variableOrigin(displayName, result.value, profile.title));
+    if (result.ok) origins.set(definition.setting, variableOrigin(displayName, result.value, dialect.title));
     else valueErrors.set(definition.setting, invalidVariable(variable, result));
   }
   return { configuredVariables, origins, valueErrors };
@@ -76,11 +72,11 @@ function convertVariables(
 
 /** Returns the image's defaults that apply in this container. zk-bootstrap's own defaults apply to the other settings. */
 function chooseDefaults(
-  profile: ImageProfile,
+  dialect: Dialect,
   { isInferred }: ImageDetection,
   { environment }: SettingSources,
 ): Origins {
-  const defaults = imageDefaults(profile);
+  const defaults = imageDefaults(dialect);
   // Data in /data suggests the official image, but this container may run another image, which has no /conf or /logs.
   if (isInferred && !hasOfficialDirectories(environment)) {
     defaults.delete('confDir');
@@ -89,7 +85,7 @@ function chooseDefaults(
   return defaults;
 }
 
-function imageDefaults({ variables, fixedSettings, title }: ImageProfile): Map<SettingName, Origin> {
+function imageDefaults({ variables, fixedSettings, title }: Dialect): Map<SettingName, Origin> {
   const origins = new Map<SettingName, Origin>();
   for (const definition of Object.values(variables)) {
     if (definition.treatedAs === 'setting' && definition.default !== undefined)

@@ -1,24 +1,18 @@
 // Reconstructs the zoo.cfg that the official, Bitnami or Confluent image would have written from its environment variables
-// and defaults. The image's profile defines which variable becomes which line. The lines are not written anywhere:
-// to-settings.ts converts them to zk-bootstrap's settings.
+// and defaults. The image's dialect defines which variable becomes which line. The lines are not written anywhere:
+// lines/to-settings.ts converts them to zk-bootstrap's settings.
 
 import type { ParseResult } from '../../base/parsers.ts';
 import type { Problem } from '../../base/problem.ts';
 import type { Environment } from '../../settings/sources.ts';
 import type { SettingName } from '../../settings/table.ts';
 import type { ConfigEntry } from '../../zookeeper/zoo-cfg.ts';
+import { type ConfigLine, toLines } from '../lines/line.ts';
 import { findTargetSetting } from '../setting-keys.ts';
-import type { ImageProfile } from './dialects/dialect.ts';
+import type { Dialect } from './dialects/dialect.ts';
 import type { VariableDefinition } from './dialects/treatments.ts';
 import { invalidVariable } from './problems.ts';
 import { type ConfiguredVariable, namesInOrder } from './variables.ts';
-
-export interface ConfigLine {
-  readonly key: string;
-  readonly value: string;
-  /** What messages call the line's source, such as ZOO_TICK_TIME. Undefined for a default. */
-  readonly from: string | undefined;
-}
 
 export interface ReconstructedZooCfg {
   /** The lines in the order in which the image writes them. If a key is repeated, its last line takes effect. */
@@ -30,35 +24,31 @@ export interface ReconstructedZooCfg {
 }
 
 export function reconstructZooCfg(
-  profile: ImageProfile,
+  dialect: Dialect,
   configuredVariables: readonly ConfiguredVariable[],
   environment: Environment,
 ): ReconstructedZooCfg {
   const configuredByName = new Map(configuredVariables.map((variable) => [variable.name, variable]));
   const lines = [
-    ...toLines(profile.defaultLines(new Set(configuredByName.keys()))),
-    ...linesFromJvmFlags(profile.jvmVariables, environment),
+    ...toLines(dialect.defaultLines(new Set(configuredByName.keys()))),
+    ...linesFromJvmFlags(dialect.jvmVariables, environment),
   ];
   const errors = new Map<SettingName, Problem>();
   const ignoredVariables: string[] = [];
-  for (const name of namesInOrder(profile, environment)) {
+  for (const name of namesInOrder(dialect, environment)) {
     const variable = configuredByName.get(name);
     if (variable === undefined) {
-      lines.push(...linesIfUnset(profile.variables[name]));
+      lines.push(...linesIfUnset(dialect.variables[name]));
       continue;
     }
     const entries = parseEntries(variable);
     if (entries === undefined) continue;
     if (!entries.ok)
-      errors.set(findTargetSetting(profile, name, variable.definition), invalidVariable(variable, entries));
+      errors.set(findTargetSetting(dialect, name, variable.definition), invalidVariable(variable, entries));
     else if (entries.value.length === 0) ignoredVariables.push(variable.displayName);
     else lines.push(...toLines(entries.value, variable.displayName));
   }
   return { lines, errors, ignoredVariables };
-}
-
-export function toLines(entries: readonly ConfigEntry[], from?: string): readonly ConfigLine[] {
-  return entries.map(([key, value]) => ({ key, value, from }));
 }
 
 function linesIfUnset(definition: VariableDefinition | undefined): readonly ConfigLine[] {

@@ -7,13 +7,14 @@ import type { Problem } from '../../base/problem.ts';
 import { describeDefault } from '../../settings/defaults.ts';
 import { isSetNatively } from '../../settings/sources.ts';
 import { settingsTable } from '../../settings/table.ts';
+import type { ConfigLine } from '../lines/line.ts';
 import { identifyServer } from '../lines/members.ts';
 import { linesToSettings } from '../lines/to-settings.ts';
 import { deriveLogDirectory, type Machine } from '../machine.ts';
 import { defaultOrigin, isDefault, type Origins, variableOrigin } from '../origins.ts';
 import { mapSettingsToVariables } from '../setting-keys.ts';
 import type { Translation } from '../translation.ts';
-import type { ImageProfile } from './dialects/dialect.ts';
+import type { Dialect } from './dialects/dialect.ts';
 import {
   findOtherImagesVariables,
   findOverriddenVariables,
@@ -23,39 +24,39 @@ import { buildServerEnvironment, jvmFlagsToSettings } from './jvm-variables.ts';
 import { layouts } from './layout.ts';
 import { checkUnreadableFiles, defaultsChanged, tlsOnlyNotSupported, variablesIgnored } from './problems.ts';
 import type { ImageVariables } from './read-variables.ts';
-import { type ConfigLine, reconstructZooCfg } from './reconstruct-zoo-cfg.ts';
+import { reconstructZooCfg } from './reconstruct-zoo-cfg.ts';
 
 interface DetectedImage extends ImageVariables {
-  readonly profile: ImageProfile;
+  readonly dialect: Dialect;
 }
 
 export function translateVariables(image: DetectedImage, machine: Machine): Translation {
-  const { profile, sources, configuredVariables } = image;
+  const { dialect, sources, configuredVariables } = image;
   const { origins, errors, problems, ignoredVariables } = deriveSettings(image, machine);
   return {
-    profileName: profile.name,
+    dialectName: dialect.name,
     settings: new Map([...origins, ...detectedDialect(image)]),
     errors: new Map([...errors, ...image.valueErrors]),
-    variables: mapSettingsToVariables(profile),
+    variables: mapSettingsToVariables(dialect),
     problems: [
       ...image.unsupportedErrors,
-      ...checkUnreadableFiles(profile, sources),
+      ...checkUnreadableFiles(dialect, sources),
       ...problems,
       ...noteIgnoredVariables(image, origins, ignoredVariables),
       ...noteReplacedDefaults(image, origins),
     ],
-    serverEnvironment: buildServerEnvironment(profile, configuredVariables),
+    serverEnvironment: buildServerEnvironment(dialect, configuredVariables),
   };
 }
 
 /** `errors` are for invalid values and belong to a setting each. `problems` concern the server ID and the client ports. */
 function deriveSettings(image: DetectedImage, machine: Machine) {
-  const { profile, sources, configuredVariables } = image;
-  const zooCfg = reconstructZooCfg(profile, configuredVariables, sources.environment);
-  const converted = linesToSettings(zooCfg.lines.map(withProbeCommands), profile.title);
+  const { dialect, sources, configuredVariables } = image;
+  const zooCfg = reconstructZooCfg(dialect, configuredVariables, sources.environment);
+  const converted = linesToSettings(zooCfg.lines.map(withProbeCommands), dialect.title);
   const { errors } = zooCfg;
   const ignoredVariables = [...zooCfg.ignoredVariables, ...converted.ignoredVariables];
-  const fromJvmFlags = jvmFlagsToSettings(configuredVariables, profile.title);
+  const fromJvmFlags = jvmFlagsToSettings(configuredVariables, dialect.title);
   const merged = new Map([...converted.settings, ...fromJvmFlags, ...image.origins]);
   const configured = withDetectedDirectories(merged, image);
   // Without a valid member list, this server cannot be identified.
@@ -63,14 +64,14 @@ function deriveSettings(image: DetectedImage, machine: Machine) {
 
   const list = {
     members: converted.members,
-    listName: profile.membersVariable,
-    imageTitle: profile.title,
+    listName: dialect.membersVariable,
+    imageTitle: dialect.title,
     isStandaloneDisabled: disablesStandalone(zooCfg.lines),
   };
   const identity = identifyServer(list, configured, machine, sources);
-  const logDirectory = deriveLogDirectory(machine, configured, profile.title);
+  const logDirectory = deriveLogDirectory(machine, configured, dialect.title);
   const origins = new Map([...configured, ...logDirectory, ...identity.settings]);
-  const problems = [...identity.problems, ...checkPlaintextPort(origins, profile)];
+  const problems = [...identity.problems, ...checkPlaintextPort(origins, dialect)];
   return { origins, errors, problems, ignoredVariables };
 }
 
@@ -85,8 +86,8 @@ function withProbeCommands(line: ConfigLine): ConfigLine {
 }
 
 /** If the data was found in another image's directories, uses those in place of this image's defaults. */
-function withDetectedDirectories(origins: Origins, { profile, detectedLayout }: DetectedImage): Origins {
-  const isElsewhere = detectedLayout !== undefined && detectedLayout !== layouts[profile.name];
+function withDetectedDirectories(origins: Origins, { dialect, detectedLayout }: DetectedImage): Origins {
+  const isElsewhere = detectedLayout !== undefined && detectedLayout !== layouts[dialect.name];
   if (!isElsewhere || !isDefault(origins, 'dataDir')) return origins;
   const moved = new Map(origins).set('dataDir', defaultOrigin('dataDir', detectedLayout.dataDir));
   if (isDefault(origins, 'dataLogDir'))
@@ -98,41 +99,41 @@ function disablesStandalone(lines: readonly ConfigLine[]): boolean {
   return lines.findLast(({ key }) => key === 'standaloneEnabled')?.value.toLowerCase() === 'false';
 }
 
-function checkPlaintextPort(origins: Origins, profile: ImageProfile): readonly Problem[] {
+function checkPlaintextPort(origins: Origins, dialect: Dialect): readonly Problem[] {
   const isTlsOnly = origins.has('secureClientPort') && !origins.has('clientPort');
-  return isTlsOnly ? [tlsOnlyNotSupported(profile)] : [];
+  return isTlsOnly ? [tlsOnlyNotSupported(dialect)] : [];
 }
 
 /** Records a detected image as the value of ZK_DIALECT, so that --explain shows it with its evidence. */
-function detectedDialect({ profile, evidence }: DetectedImage): Origins {
+function detectedDialect({ dialect, evidence }: DetectedImage): Origins {
   if (evidence.length === 0) return new Map();
-  return new Map([['dialect', variableOrigin(evidence.slice(0, 3).join(', '), profile.name, profile.title)]]);
+  return new Map([['dialect', variableOrigin(evidence.slice(0, 3).join(', '), dialect.name, dialect.title)]]);
 }
 
 function noteIgnoredVariables(
-  { profile, sources, configuredVariables }: DetectedImage,
+  { dialect, sources, configuredVariables }: DetectedImage,
   origins: Origins,
   ignoredInZooCfg: readonly string[],
 ): readonly Problem[] {
   const names = new Set([
     ...findUntranslatedVariables(configuredVariables),
-    ...findOtherImagesVariables(profile, sources),
+    ...findOtherImagesVariables(dialect, sources),
     ...ignoredInZooCfg,
     ...findOverriddenVariables(origins, sources),
   ]);
-  return names.size > 0 ? [variablesIgnored([...names], profile)] : [];
+  return names.size > 0 ? [variablesIgnored([...names], dialect)] : [];
 }
 
 /** Notes the defaults that differ from the image's, for the settings that the operator did not set. */
 function noteReplacedDefaults(
-  { profile, sources, evidence }: DetectedImage,
+  { dialect, sources, evidence }: DetectedImage,
   origins: Origins,
 ): readonly Problem[] {
-  const changes = profile.replacedDefaults
+  const changes = dialect.replacedDefaults
     .filter(([name]) => !origins.has(name) && !isSetNatively(name, sources))
     .map(([name, imageDefault]) => {
       const definition = settingsTable[name];
       return `${definition.env}=${describeDefault(definition)} (was ${imageDefault})`;
     });
-  return changes.length > 0 ? [defaultsChanged(profile, evidence, changes)] : [];
+  return changes.length > 0 ? [defaultsChanged(dialect, evidence, changes)] : [];
 }

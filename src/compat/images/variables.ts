@@ -1,14 +1,14 @@
-// Looks up the variables of one ZooKeeper image (official, Bitnami or Confluent) in the environment. The image's profile
+// Looks up the variables of one ZooKeeper image (official, Bitnami or Confluent) in the environment. The image's dialect
 // defines its variables. Bitnami's has two special forms:
-// - A variable that starts with the profile's `linePrefix` becomes a zoo.cfg line: ZOO_CFG_a_b=1 becomes a.b=1.
+// - A variable that starts with the dialect's `linePrefix` becomes a zoo.cfg line: ZOO_CFG_a_b=1 becomes a.b=1.
 // - NAME_FILE names a file with the value of NAME.
 
 import { isServiceLink } from '../../base/parsers.ts';
 import type { Environment, SettingSources } from '../../settings/sources.ts';
-import type { ImageProfile } from './dialects/dialect.ts';
+import type { Dialect } from './dialects/dialect.ts';
 import { type VariableDefinition, zooCfgValue } from './dialects/treatments.ts';
 
-/** A variable that the user has set, with its definition in the profile. */
+/** A variable that the user has set, with its definition in the dialect. */
 export interface ConfiguredVariable {
   readonly name: string;
   /** NAME, or NAME_FILE if the value was read from a file. */
@@ -17,9 +17,9 @@ export interface ConfiguredVariable {
   readonly definition: VariableDefinition;
 }
 
-/** Returns the definition of a variable, including a variable that matches the profile's `linePrefix`. */
+/** Returns the definition of a variable, including a variable that matches the dialect's `linePrefix`. */
 export function findDefinition(
-  { variables, linePrefix }: ImageProfile,
+  { variables, linePrefix }: Dialect,
   name: string,
 ): VariableDefinition | undefined {
   if (Object.hasOwn(variables, name)) return variables[name];
@@ -29,11 +29,11 @@ export function findDefinition(
 }
 
 /** Returns NAME if the variable is a NAME_FILE that the image supports. */
-export function stripFileSuffix(profile: ImageProfile, name: string): string | undefined {
+export function stripFileSuffix(dialect: Dialect, name: string): string | undefined {
   const base = name.replace(/_FILE$/, '');
   const isFileForm =
-    profile.supportsFileVariables && base !== name && !Object.hasOwn(profile.variables, name);
-  return isFileForm && Object.hasOwn(profile.variables, base) ? base : undefined;
+    dialect.supportsFileVariables && base !== name && !Object.hasOwn(dialect.variables, name);
+  return isFileForm && Object.hasOwn(dialect.variables, base) ? base : undefined;
 }
 
 /** True unless the value is blank, a Kubernetes service link, or inherited from the image's Dockerfile. */
@@ -45,14 +45,14 @@ export function hasValue(text: string): boolean {
   return text.trim() !== '' && !isServiceLink(text);
 }
 
-/** Returns the profile's variables that the user has set, in the profile's order. */
+/** Returns the dialect's variables that the user has set, in the dialect's order. */
 export function readConfiguredVariables(
-  profile: ImageProfile,
+  dialect: Dialect,
   { environment, files }: SettingSources,
 ): readonly ConfiguredVariable[] {
-  return namesInOrder(profile, environment).flatMap((name) => {
-    const definition = findDefinition(profile, name);
-    const file = profile.supportsFileVariables ? files.get(`${name}_FILE`) : undefined;
+  return namesInOrder(dialect, environment).flatMap((name) => {
+    const definition = findDefinition(dialect, name);
+    const file = dialect.supportsFileVariables ? files.get(`${name}_FILE`) : undefined;
     const isFromFile = file !== undefined && 'text' in file;
     const text = (isFromFile ? file.text : environment[name]) ?? '';
     if (!definition || !isSetByUser(definition, text)) return [];
@@ -61,13 +61,13 @@ export function readConfiguredVariables(
 }
 
 /**
- * Returns the profile's variable names and the prefixed names in the environment, in the order in which the image writes
+ * Returns the dialect's variable names and the prefixed names in the environment, in the order in which the image writes
  * them to zoo.cfg. If two variables set the same key, that order decides which value applies.
  */
-export function namesInOrder(profile: ImageProfile, environment: Environment): readonly string[] {
-  const { variables, linePrefix } = profile;
+export function namesInOrder(dialect: Dialect, environment: Environment): readonly string[] {
+  const { variables, linePrefix } = dialect;
   const prefixed = Object.keys(environment)
-    .filter((name) => !Object.hasOwn(variables, name) && findDefinition(profile, name) !== undefined)
+    .filter((name) => !Object.hasOwn(variables, name) && findDefinition(dialect, name) !== undefined)
     .sort();
   return Object.keys(variables).flatMap((name) =>
     name === linePrefix?.writtenBefore ? [...prefixed, name] : [name],

@@ -4,8 +4,8 @@
 
 import type { Origin } from '../../settings/sources.ts';
 import type { SettingName } from '../../settings/table.ts';
-import type { ConfigLine } from '../images/reconstruct-zoo-cfg.ts';
 import { derivedOrigin, type Origins, variableOrigin } from '../origins.ts';
+import type { ConfigLine } from './line.ts';
 
 export interface MemberLines {
   /** The server.N lines. */

@@ -5,12 +5,12 @@ import type { Problem } from '../../base/problem.ts';
 import { isNameOf } from '../../settings/hostname.ts';
 import type { Origin, SettingSources } from '../../settings/sources.ts';
 import type { SettingName } from '../../settings/table.ts';
-import type { ConfigLine } from '../images/reconstruct-zoo-cfg.ts';
 import type { Machine } from '../machine.ts';
 import { defaultOrigin, derivedOrigin, type Origins } from '../origins.ts';
 import { deriveClientPorts, type MemberLines } from './client-ports.ts';
+import type { ConfigLine } from './line.ts';
 import { keyNumber } from './to-settings.ts';
-import { resolveServerId, type ServerId } from './translate-id.ts';
+import { type ServerId, translateServerId } from './translate-id.ts';
 
 interface MemberList extends MemberLines {
   /** True for standaloneEnabled=false. Even a single server then listens on the address in its line. */
@@ -32,7 +32,7 @@ export function identifyServer(
   { hostName, volume }: Machine,
   sources: SettingSources,
 ): { readonly settings: Origins; readonly problems: readonly Problem[] } {
-  const id = resolveServerId(sources, configured.get('myId'), volume, list.imageTitle);
+  const id = translateServerId(sources, configured.get('myId'), volume, list.imageTitle);
   const { myId, serverLines, localLine } =
     list.members.length < 2 ? asSingleServer(list, id, hostName) : asEnsembleMember(list, id, hostName);
 

@@ -3,9 +3,9 @@
 // members.ts to interpret, and lines without a setting become ZK_EXTRA_CONFIG (`extraConfig`).
 
 import { type SettingName, settingsTable } from '../../settings/table.ts';
-import type { ConfigLine } from '../images/reconstruct-zoo-cfg.ts';
 import { derivedOrigin, type Origins } from '../origins.ts';
 import { findSettingStoredIn } from '../setting-keys.ts';
+import type { ConfigLine } from './line.ts';
 
 export interface ConvertedLines {
   readonly settings: Origins;

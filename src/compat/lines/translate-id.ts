@@ -1,4 +1,5 @@
-// Determines this server's ID when the settings come from another ZooKeeper image's variables or a user-supplied zoo.cfg.
+// Translates the server ID that another image's variable or an existing myid file specifies. Without either,
+// settings/derive-myid.ts derives the ID from the host name.
 
 import { isProblem, type Problem } from '../../base/problem.ts';
 import { findNativeOrigin, type Origin, type SettingSources } from '../../settings/sources.ts';
@@ -17,7 +18,7 @@ export interface ServerId {
  * The precedence is ZK_MY_ID, the image's variable, the myid file.
  * @param variable the image's variable, such as ZOO_MY_ID
  */
-export function resolveServerId(
+export function translateServerId(
   sources: SettingSources,
   variable: Origin | undefined,
   dataDir: DataDirectory | undefined,

@@ -3,7 +3,7 @@
 
 import type { Problem } from '../../base/problem.ts';
 import type { ProblemId } from '../../base/problem-ids.ts';
-import { toCustomConfigErrors } from '../../compat/custom-config/checks.ts';
+import { toCustomConfigErrors } from '../../compat/custom-config/index.ts';
 import type { Ensemble } from '../../settings/members.ts';
 import type { ConfigContext } from '../context.ts';
 import type { ServerHeap } from '../jvm/heap.ts';

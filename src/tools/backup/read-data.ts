@@ -11,7 +11,7 @@ import { describeFault } from '../../zookeeper/data/state.ts';
 import type { Transaction } from '../../zookeeper/data/transaction.ts';
 import { counterOf, zxidText } from '../../zookeeper/data/zxid.ts';
 import { tap } from './archive/byte-stream.ts';
-import type { Origin } from './archive/description.ts';
+import type { Provenance } from './archive/description.ts';
 import { scratchDirectory } from './archive/extract.ts';
 import type { Manifest } from './archive/manifest.ts';
 import { extractBackup } from './archive/read.ts';
@@ -22,12 +22,12 @@ import { listingIncomplete, noLogs, rejection, unreadable } from './problems.ts'
 type NeededFiles = 'logs' | 'snapshots and logs';
 /**
  * @param subject names the backup or the directories in messages
- * @param origin undefined for the local volume
+ * @param provenance undefined for the local volume
  */
 export type ReadFiles<Result> = (
   subject: string,
   data: DataSet,
-  origin?: Origin,
+  provenance?: Provenance,
   manifest?: Manifest,
 ) => Promise<Result>;
 
@@ -48,8 +48,8 @@ export async function withDataFiles<Result>(
   const extractTo = needed === 'logs' ? { log: scratch.path } : { log: scratch.path, snapshot: scratch.path };
   const source = await openSource(location);
   const entries = tapEntries(source.entries, beforeEachChunk);
-  const { path, data, origin, manifest } = await extractBackup({ ...source, entries }, extractTo);
-  return await read(path, data, origin, manifest);
+  const { path, data, provenance, manifest } = await extractBackup({ ...source, entries }, extractTo);
+  return await read(path, data, provenance, manifest);
 }
 
 async function* tapEntries(entries: Source['entries'], observe: () => void): Source['entries'] {

@@ -32,12 +32,12 @@ export const forget = defineSubcommand({
     const { dataDir } = local.instance.settings.values;
     const rejection = (reason: string, fix: string) =>
       new OperationalError(exitCodes.configuration, forgetRejected(dynamicConfigDir(dataDir), reason, fix));
-    const { committedServers, pending } = readStoredLists(local);
+    const { storedServers, pending } = readStoredLists(local);
     if (pending === undefined) throw rejection('has no pending membership change', 'none needed');
     // Only a sole voter may abort a change. With several voters, another voter may have committed the change, and the
     // two configurations could then form separate quorums.
-    if (!isSoleVoter(committedServers, local.myId)) {
-      const voters = listMembers(committedServers).filter(({ role }) => role === 'participant');
+    if (!isSoleVoter(storedServers, local.myId)) {
+      const voters = listMembers(storedServers).filter(({ role }) => role === 'participant');
       throw rejection(
         `belongs to one of the members ${voters.map(({ id }) => id).join(', ')}, and another one may have committed the change`,
         'start the other members; they complete or discard the change',
@@ -48,7 +48,7 @@ export const forget = defineSubcommand({
       throw rejection('belongs to a serving server, which completes the change', 'none needed');
     // The change is still in the transaction log. Store the old members under the change's version, or the next
     // startup would find a newer member list in the log and treat the change as pending again.
-    writeMembers(pending.version, committedServers, dataDir);
+    writeMembers(pending.version, storedServers, dataDir);
     const joining = [...pending.servers.keys()].filter((id) => id !== local.myId).join(', ');
     log(`abandoned the change that adds ${joining}; restart this server to serve as the only member`);
     return exitCodes.done;
@@ -57,16 +57,16 @@ export const forget = defineSubcommand({
 
 /** Reads the committed members, and the member list of a change that was started but is not known to be committed. */
 function readStoredLists({ instance, myId }: LocalMember): {
-  committedServers: Servers;
+  storedServers: Servers;
   pending: MemberList | undefined;
 } {
   const { values } = instance.settings;
   const storedFiles = readDynamicConfig(values.dataDir);
   // After a crash, the files and the transaction log can disagree about the pending change.
-  const { committed, pendingList, pendingListCopy } = reconcileWithLog(storedFiles, values, myId);
+  const { storedList, pendingList, pendingListCopy } = reconcileWithLog(storedFiles, values, myId);
   // ZooKeeper deletes zoo.cfg.dynamic.next, the pending list, at startup. The toolkit keeps a copy for that reason.
   const pending = parseDynamicConfig(pendingList || pendingListCopy || '');
   const isUncommitted =
-    pending.servers.size > 0 && (committed === undefined || pending.version > committed.version);
-  return { committedServers: committed?.servers ?? new Map(), pending: isUncommitted ? pending : undefined };
+    pending.servers.size > 0 && (storedList === undefined || pending.version > storedList.version);
+  return { storedServers: storedList?.servers ?? new Map(), pending: isUncommitted ? pending : undefined };
 }

@@ -62,6 +62,6 @@ export function selectAddPolicy({ host, settings }: Pick<ServerInstance, 'host' 
  */
 function warnAboutLoopbackAddresses({ instance }: LocalMember, version: string | undefined): void {
   const { values } = instance.settings;
-  const { committed } = readDynamicConfig(values.dataDir);
-  if (committed) logProblems(commandName, loopbackWarnings(committed.servers, values, version));
+  const { storedList } = readDynamicConfig(values.dataDir);
+  if (storedList) logProblems(commandName, loopbackWarnings(storedList.servers, values, version));
 }

@@ -50,9 +50,9 @@ export const leave = defineSubcommand({
 
 /** True for an attached or retired server. A list of version 0 includes this server only in its own copy. */
 function isOutsideEnsemble({ instance, myId }: LocalMember): boolean {
-  const { committed } = readDynamicConfig(instance.settings.values.dataDir);
-  if (committed === undefined || !hasOnlyForeignVoters(instance, committed.servers)) return false;
-  return committed.version === 0n || !committed.servers.has(myId);
+  const { storedList } = readDynamicConfig(instance.settings.values.dataDir);
+  if (storedList === undefined || !hasOnlyForeignVoters(instance, storedList.servers)) return false;
+  return storedList.version === 0n || !storedList.servers.has(myId);
 }
 
 async function leaveUnlessDesired(local: LocalMember, deadlineMs: number): Promise<number> {
@@ -119,7 +119,7 @@ async function mayBeMember(local: LocalMember): Promise<boolean> {
 }
 
 function readStoredServers({ instance }: LocalMember): Servers {
-  return readDynamicConfig(instance.settings.values.dataDir).committed?.servers ?? new Map();
+  return readDynamicConfig(instance.settings.values.dataDir).storedList?.servers ?? new Map();
 }
 
 /** Removes every member that is no longer desired, and also `idsToRemove`. Returns false at the deadline. */

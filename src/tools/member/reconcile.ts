@@ -132,7 +132,7 @@ function buildNextServers(local: LocalMember, committed: Servers, { join, leave 
 }
 
 async function explainNotServing(local: LocalMember): Promise<string> {
-  const stored = readDynamicConfig(local.instance.settings.values.dataDir).committed?.servers;
+  const stored = readDynamicConfig(local.instance.settings.values.dataDir).storedList?.servers;
   const why =
     stored && ((await explainMissingSync(local, stored)) ?? (await findMissingQuorum(local, stored)));
   return why === undefined ? notServingMessage : `waiting: ${why}`;

@@ -8,17 +8,17 @@ import { membersSettingName } from '../rules/rule.ts';
 import { matchLineFormat } from './client-addresses.ts';
 import { comparableAddress, listMembers, toDynamicServer } from './format.ts';
 
-/** @param committed undefined if the volume has no member list, or the list no longer applies */
+/** @param storedServers undefined if the volume has no member list, or the list no longer applies */
 export function checkMembers(
   mode: MembershipMode,
-  committed: Servers | undefined,
+  storedServers: Servers | undefined,
   ensemble: Ensemble,
   settings: Settings,
 ): readonly Problem[] {
-  if (mode === 'static' || committed === undefined) return [];
+  if (mode === 'static' || storedServers === undefined) return [];
   const problems = [
-    mode === 'kept' ? checkKeptMembers(committed, ensemble, settings) : undefined,
-    checkAddress(committed, ensemble, settings),
+    mode === 'kept' ? checkKeptMembers(storedServers, ensemble, settings) : undefined,
+    checkAddress(storedServers, ensemble, settings),
   ];
   return problems.filter((problem) => problem !== undefined);
 }
@@ -28,12 +28,12 @@ export function checkMembers(
  * be configured with those members, because a different static list could form a second quorum.
  */
 function checkKeptMembers(
-  committed: Servers,
+  storedServers: Servers,
   { members }: Ensemble,
   settings: Settings,
 ): Problem | undefined {
   const configured = formatRoles(members);
-  const stored = formatRoles(listMembers(committed));
+  const stored = formatRoles(listMembers(storedServers));
   if (configured === stored) return undefined;
   const subject = membersSettingName(settings);
   return {
@@ -53,14 +53,16 @@ function formatRoles(members: readonly Pick<ListedServer, 'id' | 'role'>[]): str
 }
 
 function checkAddress(
-  committed: Servers,
+  storedServers: Servers,
   { members, myId }: Ensemble,
   settings: Settings,
 ): Problem | undefined {
-  const storedServer = committed.get(myId);
+  const storedServer = storedServers.get(myId);
   const member = members.find(({ id }) => id === myId);
   if (storedServer === undefined || member === undefined) return undefined;
-  const configured = comparableAddress(matchLineFormat(committed, toDynamicServer(member, settings.values)));
+  const configured = comparableAddress(
+    matchLineFormat(storedServers, toDynamicServer(member, settings.values)),
+  );
   const stored = comparableAddress(storedServer);
   if (configured === stored) return undefined;
   const subject = `server.${myId}`;

@@ -25,10 +25,10 @@ export function matchLineFormat(servers: Servers, server: ListedServer): ListedS
   return [...servers.values()].some(hasClientAddress) ? server : withoutClientAddress(server);
 }
 
-/** Returns the same members and roles, with the client addresses that they have in `recorded`. */
-export function withRecordedClientAddresses(servers: Servers, recorded: Servers): Servers {
+/** Returns the same members and roles, with the client addresses that they have in `model`. */
+export function withClientAddressesOf(servers: Servers, model: Servers): Servers {
   const quorumPart = (server: ListedServer): string => formatListedServer(withoutClientAddress(server));
-  const byQuorumPart = new Map(Array.from(recorded.values(), (server) => [quorumPart(server), server]));
+  const byQuorumPart = new Map(Array.from(model.values(), (server) => [quorumPart(server), server]));
   return indexById(Array.from(servers.values(), (server) => byQuorumPart.get(quorumPart(server)) ?? server));
 }
 

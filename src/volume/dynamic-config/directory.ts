@@ -3,22 +3,22 @@ import type { MemberList } from '../../zookeeper/member-list.ts';
 
 /** The contents of the directory. A field is undefined if its file does not exist. */
 export interface DynamicConfigState {
-  readonly committed: MemberList | undefined;
+  readonly storedList: MemberList | undefined;
   /** The text of zoo.cfg.dynamic.next: the member list of a reconfiguration that may not be committed yet. */
   readonly pendingList: string | undefined;
   /** The text of the toolkit's copy of that file, which ZooKeeper deletes at startup. */
   readonly pendingListCopy: string | undefined;
   /** True if the pending list is known never to have been committed, so the next startup discards it. */
   readonly isPendingListDiscarded: boolean;
-  readonly committedPaths: readonly string[];
+  readonly listPaths: readonly string[];
 }
 
 export const noDynamicConfig: DynamicConfigState = {
-  committed: undefined,
+  storedList: undefined,
   pendingList: undefined,
   pendingListCopy: undefined,
   isPendingListDiscarded: false,
-  committedPaths: [],
+  listPaths: [],
 };
 
 export const dynamicConfigDirName = 'membership';

@@ -25,13 +25,13 @@ export function readDynamicConfig(dataDir: string): DynamicConfigState {
   const name = basename(new Map(parseProperties(zooCfg)).get('dynamicConfigFile')?.trim() ?? '');
   const version = parseFileVersion(name);
   const text = version === undefined ? undefined : readTextIfExists(`${directory}/${name}`);
-  const committed = text === undefined ? undefined : parseDynamicConfig(text, version);
+  const storedList = text === undefined ? undefined : parseDynamicConfig(text, version);
   return {
-    committed: committed?.servers.size ? committed : undefined,
+    storedList: storedList?.servers.size ? storedList : undefined,
     pendingList: readTextIfExists(pendingListPath(dataDir)),
     pendingListCopy: readTextIfExists(pendingListCopyPath(dataDir)),
     isPendingListDiscarded: false,
-    committedPaths: readdirSync(directory)
+    listPaths: readdirSync(directory)
       .filter((file) => parseFileVersion(file) !== undefined)
       .map((file) => `${directory}/${file}`),
   };

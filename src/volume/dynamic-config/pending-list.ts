@@ -15,11 +15,11 @@ export function reconcileWithLog(
   { dataDir, dataLogDir }: DataDirs,
   myId: number,
 ): DynamicConfigState {
-  const { committed, pendingList, pendingListCopy } = state;
+  const { storedList, pendingList, pendingListCopy } = state;
   // Startup writes the configured members as version 0, and the first leader assigns a real version. At version 0, a
   // reconfiguration in the log therefore comes from an earlier ensemble, such as the one that a backup came from.
-  if (committed === undefined || committed.version === 0n) return state;
-  const log = readTail(openDataSet(dataDir, dataLogDir), committed.version);
+  if (storedList === undefined || storedList.version === 0n) return state;
+  const log = readTail(openDataSet(dataDir, dataLogDir), storedList.version);
   if (log === undefined) return state;
   const pendingVersion = versionOf(pendingList) || versionOf(pendingListCopy);
 
@@ -28,13 +28,13 @@ export function reconcileWithLog(
   // both the old and the new voters, so server 1 now needs the vote of server 2. But no server votes for a candidate
   // whose log is older than its own, so server 1 waits forever (observed with ZooKeeper 3.9.7).
   // Discarding the list is safe: the change cannot have been committed, because the only voter has not logged it.
-  if (pendingVersion > log.lastZxid && isSoleVoter(committed.servers, myId))
+  if (pendingVersion > log.lastZxid && isSoleVoter(storedList.servers, myId))
     return { ...state, isPendingListDiscarded: true };
 
   // Case 2: the log has a list that the file lacks. If ZooKeeper cannot write the file, as on a full volume, it keeps
   // running, and other servers may commit the change. Startup rewrites a missing file from the copy. So put the logged
   // list in the copy, and drop the outdated file, which would take precedence.
-  if (versionOf(log.listText) > newestKnownVersion(committed, pendingVersion))
+  if (versionOf(log.listText) > newestKnownVersion(storedList, pendingVersion))
     return { ...state, pendingList: undefined, pendingListCopy: log.listText };
   return state;
 }
@@ -52,8 +52,8 @@ function versionOf(listText = ''): bigint {
  * then not a pending change. The files do not show whether a server joined in this way, so 1 is always added. This
  * overlooks a logged reconfiguration only if it is the very next transaction after the committed reconfiguration.
  */
-function newestKnownVersion(committed: MemberList, pendingVersion: bigint): bigint {
-  return pendingVersion > committed.version ? pendingVersion : committed.version + 1n;
+function newestKnownVersion(storedList: MemberList, pendingVersion: bigint): bigint {
+  return pendingVersion > storedList.version ? pendingVersion : storedList.version + 1n;
 }
 
 interface LogTail {

@@ -29,7 +29,7 @@ export interface StartFiles {
  */
 export function planStartFiles(
   start: StartList,
-  stored: DynamicConfigState,
+  state: DynamicConfigState,
   dataDir: string,
   entries: readonly ConfigEntry[],
 ): StartFiles {
@@ -37,8 +37,8 @@ export function planStartFiles(
   const listPath = `${dynamicConfigDir(dataDir)}/${dynamicFileName(version)}`;
   const listFiles = start.isOnVolume ? [] : [{ path: listPath, text: renderServers(servers) }];
   const zooCfg = { path: zooCfgPath(dataDir), ...zooCfgFile([...entries, ['dynamicConfigFile', listPath]]) };
-  const pending = planPendingList(start, stored, dataDir);
-  const olderLists = stored.committedPaths.filter((path) => isOlderThan(version, path));
+  const pending = planPendingList(start, state, dataDir);
+  const olderLists = state.listPaths.filter((path) => isOlderThan(version, path));
   return {
     written: [...pending.written, ...listFiles, zooCfg],
     removed: [...pending.removed, ...olderLists],
@@ -48,12 +48,12 @@ export function planStartFiles(
 /** Like `planStartFiles`, but removes every stored list, whatever its version. */
 export function planReplacement(
   start: StartList,
-  stored: DynamicConfigState,
+  state: DynamicConfigState,
   dataDir: string,
   entries: readonly ConfigEntry[],
 ): StartFiles {
   const { written } = planStartFiles(start, noDynamicConfig, dataDir, entries);
-  const storedPaths = [...stored.committedPaths, pendingListPath(dataDir), pendingListCopyPath(dataDir)];
+  const storedPaths = [...state.listPaths, pendingListPath(dataDir), pendingListCopyPath(dataDir)];
   return { written, removed: storedPaths.filter((path) => !written.some((file) => file.path === path)) };
 }
 
@@ -62,22 +62,22 @@ export function planReplacement(
  * does, so the servers that alone have logged an interrupted cut-over would wait for each other forever.
  */
 export function withoutAbandonedList(
-  stored: DynamicConfigState,
+  state: DynamicConfigState,
   reported: ReportedConfiguration | undefined,
 ): DynamicConfigState {
-  const { version } = parseDynamicConfig(stored.pendingList || stored.pendingListCopy || '');
+  const { version } = parseDynamicConfig(state.pendingList || state.pendingListCopy || '');
   const isAbandoned =
     reported !== undefined && version > reported.version && epochOf(version) < (reported.leaderEpoch ?? 0);
-  return isAbandoned ? { ...stored, isPendingListDiscarded: true } : stored;
+  return isAbandoned ? { ...state, isPendingListDiscarded: true } : state;
 }
 
-function planPendingList(start: StartList, stored: DynamicConfigState, dataDir: string): StartFiles {
-  const { committed, pendingList = '', pendingListCopy } = stored;
+function planPendingList(start: StartList, state: DynamicConfigState, dataDir: string): StartFiles {
+  const { storedList, pendingList = '', pendingListCopy } = state;
   const path = pendingListPath(dataDir);
   const copyPath = pendingListCopyPath(dataDir);
   const copy = pendingListCopy === undefined ? undefined : parseDynamicConfig(pendingListCopy);
-  const isObsolete = stored.isPendingListDiscarded || supersedesPendingList(start, stored);
-  switch (isObsolete ? 'discard' : choosePendingListAction(pendingList, copy, committed)) {
+  const isObsolete = state.isPendingListDiscarded || supersedesPendingList(start, state);
+  switch (isObsolete ? 'discard' : choosePendingListAction(pendingList, copy, storedList)) {
     case 'copy':
       return { written: [{ path: copyPath, text: pendingList }], removed: [] };
     case 'restore':
@@ -107,11 +107,11 @@ function supersedesPendingList(
 export function choosePendingListAction(
   pendingList: string | undefined,
   copy: MemberList | undefined,
-  committed: MemberList | undefined,
+  storedList: MemberList | undefined,
 ): 'none' | 'copy' | 'restore' | 'discard' {
   if (pendingList?.trim()) return 'copy';
   if (copy === undefined) return 'none';
-  return committed && copy.version > committed.version ? 'restore' : 'discard';
+  return storedList && copy.version > storedList.version ? 'restore' : 'discard';
 }
 
 function isOlderThan(version: bigint, listPath: string): boolean {

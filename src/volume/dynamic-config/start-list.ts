@@ -15,9 +15,9 @@ import { matchLineFormat } from './client-addresses.ts';
 export interface StartInputs {
   readonly myServer: ListedServer;
   /** The list on the volume; undefined if it is missing or outdated. */
-  readonly committed: MemberList | undefined;
+  readonly storedList: MemberList | undefined;
   /** The configured members, for a bootstrap or the first dynamic startup of a static member. */
-  readonly bootstrap: Servers;
+  readonly configured: Servers;
   /** How the server enters its ensemble, and the list that its peers reported, if any. */
   readonly outcome: StartupOutcome;
 }
@@ -29,11 +29,11 @@ export interface StartList {
 }
 
 export function chooseStartList(inputs: StartInputs): StartList {
-  const { myServer, bootstrap, outcome } = inputs;
+  const { myServer, configured, outcome } = inputs;
   if (outcome.kind === 'recovered') return listForRecovery(inputs);
   const newest = findNewestList(inputs);
   // With dynamic membership, the first leader replaces version 0 with a real version.
-  if (newest === undefined) return newList(bootstrap.values(), outcome.keptVersion ?? 0n);
+  if (newest === undefined) return newList(configured.values(), outcome.keptVersion ?? 0n);
   return newest.configuration.servers.has(myServer.id)
     ? newest
     : addAsObserver(myServer, newest.configuration);
@@ -43,18 +43,18 @@ export function chooseStartList(inputs: StartInputs): StartList {
  * A recovery creates a new ensemble with this server as its only member. That ensemble's epoch is above all epochs of the
  * old one, so the version exceeds every logged reconfiguration, and replaying the log cannot bring the old members back.
  */
-function listForRecovery({ myServer, committed, bootstrap, outcome }: StartInputs): StartList {
-  const soleVoter = matchLineFormat(committed?.servers ?? bootstrap, withRole(myServer, 'participant'));
+function listForRecovery({ myServer, storedList, configured, outcome }: StartInputs): StartList {
+  const soleVoter = matchLineFormat(storedList?.servers ?? configured, withRole(myServer, 'participant'));
   // Startup records the new ensemble's identity before it recovers, so the fallback to 0 only satisfies the type.
   return newList([soleVoter], zxidOf(outcome.identity?.epoch ?? 0, 0));
 }
 
-function findNewestList({ committed, outcome }: StartInputs): StartList | undefined {
+function findNewestList({ storedList, outcome }: StartInputs): StartList | undefined {
   const reported = outcome.configuration;
   // A source without reconfiguration can change its members, but stays at version 0.
-  if (reported && (!committed?.version || reported.version > committed.version))
+  if (reported && (!storedList?.version || reported.version > storedList.version))
     return newList(reported.servers.values(), reported.version);
-  return committed && { configuration: committed, isOnVolume: true };
+  return storedList && { configuration: storedList, isOnVolume: true };
 }
 
 /**

@@ -15,7 +15,7 @@ export interface Membership {
 
 /** The stored member list takes precedence, because the settings keep the initial size when a dynamic ensemble is scaled. */
 export function findRedundancy({ ensemble, mode, dynamicConfig }: Membership): Redundancy {
-  const stored = mode === 'static' ? undefined : dynamicConfig?.committed;
+  const stored = mode === 'static' ? undefined : dynamicConfig?.storedList;
   const quorum = stored ? toQuorumConfig(stored, ensemble.myId) : configuredQuorum(ensemble);
   const others = without(quorum.voters, [ensemble.myId]);
   if (others.length === 0) return 'none';

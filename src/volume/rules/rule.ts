@@ -2,7 +2,7 @@
 
 import type { Mount } from '../../base/mounts.ts';
 import type { Problem } from '../../base/problem.ts';
-import type { CustomConfig } from '../../compat/custom-config/checks.ts';
+import type { CustomConfig } from '../../compat/custom-config/index.ts';
 import { displayName, type Settings } from '../../settings/resolve.ts';
 import type { Servers } from '../../zookeeper/member-list.ts';
 import type { Membership } from '../repair/redundancy.ts';

@@ -94,11 +94,11 @@ function toDynamicConfig({ committed, proposal, files, log }: Disk): DynamicConf
   const isUnsettled =
     logged && committed?.version && logged.version > Math.max(committed.version + 1, proposal?.version ?? 0);
   return {
-    committed: committed && parseDynamicConfig(formatConfiguration(committed)),
+    storedList: committed && parseDynamicConfig(formatConfiguration(committed)),
     pendingList: proposal && !isUnsettled ? formatConfiguration(proposal) : undefined,
     pendingListCopy: isUnsettled ? formatConfiguration(logged) : files[paths.proposalCopy],
     isPendingListDiscarded: false,
-    committedPaths: [],
+    listPaths: [],
   };
 }
 

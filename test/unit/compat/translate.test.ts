@@ -418,7 +418,7 @@ describe('authentication and encryption variables', () => {
     [{ ZOOKEEPER_SECURE_CLIENT_PORT: '2281' }],
     [{ ZOOKEEPER_SSL_QUORUM: 'true' }],
     [{ ZOOKEEPER_AUTH_PROVIDER_SASL: 'org.apache.zookeeper.server.auth.SASLAuthenticationProvider' }],
-  ])('rejects %j regardless of the profile', (environment) => {
+  ])('rejects %j regardless of the dialect', (environment) => {
     for (const overrides of [{}, { ZK_REPLICAS: '1' }, { ZK_DIALECT: 'official' }, { ZK_DIALECT: 'none' }])
       expect(problemIds(translateEnvironment({ ...environment, ...overrides }))).toContain(
         'security-not-supported',

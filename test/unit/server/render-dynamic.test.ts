@@ -43,7 +43,7 @@ function volumeWith(membership: Pick<History, 'membership'>) {
 }
 
 // The committed list has version 9. The volume also has the initial list and a newer file with version 0xa.
-const committed = parseDynamicConfig(lines.slice(0, 2).join('\n'), 9n);
+const storedList = parseDynamicConfig(lines.slice(0, 2).join('\n'), 9n);
 const files = ['zoo.cfg.dynamic', 'zoo.cfg.dynamic.9', 'zoo.cfg.dynamic.a'].map(
   (name) => `${directory}/${name}`,
 );
@@ -116,7 +116,7 @@ describe('buildPlan with dynamic membership', () => {
     const volume = volumeWith({ membership: 'dynamic' });
     const { written, removed, dynamicFileName } = planStartup({
       volume,
-      dynamicConfig: { ...noDynamicConfig, committed, committedPaths: files },
+      dynamicConfig: { ...noDynamicConfig, storedList, listPaths: files },
     });
     expect(dynamicFileName).toBe('zoo.cfg.dynamic.9');
     expect([...written.keys()]).toEqual(['membership/zoo.cfg', 'zk-bootstrap.json']);
@@ -128,12 +128,12 @@ describe('buildPlan with dynamic membership', () => {
     const text = `${lines[0]}\nversion=a\n`;
     const saved = planStartup({
       volume,
-      dynamicConfig: { ...noDynamicConfig, committed, pendingList: text },
+      dynamicConfig: { ...noDynamicConfig, storedList, pendingList: text },
     });
     expect(saved.written.get('membership/zoo.cfg.next-kept')).toBe(text);
     const restored = planStartup({
       volume,
-      dynamicConfig: { ...noDynamicConfig, committed, pendingListCopy: text },
+      dynamicConfig: { ...noDynamicConfig, storedList, pendingListCopy: text },
     });
     expect(restored.written.get('membership/zoo.cfg.dynamic.next')).toBe(text);
   });
@@ -141,8 +141,8 @@ describe('buildPlan with dynamic membership', () => {
   it('converts a static volume without using leftovers from earlier dynamic membership', () => {
     const dynamicConfig = {
       ...noDynamicConfig,
-      committed,
-      committedPaths: files,
+      storedList,
+      listPaths: files,
       pendingListCopy: `${lines[0]}\nversion=a\n`,
     };
     const { written, removed, dynamicFileName } = planStartup({ volume: volumeWith({}), dynamicConfig });
@@ -165,7 +165,7 @@ describe('buildPlan with dynamic membership', () => {
   it('reports an address that differs from the stored list, unless that list is a leftover', () => {
     const dynamicConfig = {
       ...noDynamicConfig,
-      committed: parseDynamicConfig(`server.1=other:2888:3888;2181\n${lines[1]}`, 9n),
+      storedList: parseDynamicConfig(`server.1=other:2888:3888;2181\n${lines[1]}`, 9n),
     };
     expect(planStartup({ volume: volumeWith({ membership: 'dynamic' }), dynamicConfig }).problemIds).toEqual([
       'member-address-differs',
@@ -211,7 +211,7 @@ describe('buildPlan and the client addresses in the server lines', () => {
     ({ outcome: { kind: 'joined', configuration: parseMemberList(peers.slice(1), 9n) } }) as const;
   const existing = {
     volume: volumeWith({ membership: 'dynamic' }),
-    dynamicConfig: { ...noDynamicConfig, committed },
+    dynamicConfig: { ...noDynamicConfig, storedList },
   };
 
   const bootstrap = { outcome: { kind: 'bootstrapped' } } as const;

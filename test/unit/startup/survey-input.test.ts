@@ -77,7 +77,7 @@ describe('buildSurveyInput for a volume with a stored member list', () => {
       volume: { ...inputs.volume, hasValidSnapshot, history: renderHistory(history) },
       dynamicConfig: {
         ...inputs.dynamicConfig,
-        committed: parseDynamicConfig(`${lines.join('\n')}\nversion=9`),
+        storedList: parseDynamicConfig(`${lines.join('\n')}\nversion=9`),
       },
     });
     if (!hasEnsemble(server)) throw new Error('expected an ensemble');

@@ -4,7 +4,7 @@
 import type { ParseResult } from '../../../base/parsers.ts';
 import type { ConfigEntry } from '../../../zookeeper/zoo-cfg.ts';
 import { layouts } from '../layout.ts';
-import type { ImageProfile } from './dialect.ts';
+import type { Dialect } from './dialect.ts';
 import {
   ignored,
   parseMebibytes,
@@ -114,7 +114,7 @@ const sharedVariables = [
   ...Object.keys({ ...directoryVariables, ...zkServerVariables }),
 ];
 
-export const bitnami: ImageProfile = {
+export const bitnami: Dialect = {
   name: 'bitnami',
   title: 'Bitnami',
   isIdentifiedBy(name, text) {

@@ -4,7 +4,7 @@
 import type { ParseResult } from '../../../base/parsers.ts';
 import type { ConfigEntry } from '../../../zookeeper/zoo-cfg.ts';
 import { layouts } from '../layout.ts';
-import type { ImageProfile } from './dialect.ts';
+import type { Dialect } from './dialect.ts';
 import {
   ignored,
   javaBoolean,
@@ -120,7 +120,7 @@ const neverReadVariables = ignored(
   'JVMFLAGS',
 );
 
-export const confluent: ImageProfile = {
+export const confluent: Dialect = {
   name: 'confluent',
   title: 'Confluent',
   // Kafka images read the KAFKA_ variables too, so those do not identify this image.

@@ -1,4 +1,4 @@
-// zk-bootstrap can replace another ZooKeeper image and keep reading that image's environment variables. A profile
+// zk-bootstrap can replace another ZooKeeper image and keep reading that image's environment variables. A dialect
 // describes one such image: its variables, its defaults, and how to recognize it. See official.ts, bitnami.ts and
 // confluent.ts.
 
@@ -6,11 +6,11 @@ import type { SettingName } from '../../../settings/table.ts';
 import type { ConfigEntry } from '../../../zookeeper/zoo-cfg.ts';
 import type { VariableTable } from './treatments.ts';
 
-/** The user interface calls a profile a dialect, so these are the values of ZK_DIALECT. */
-export type ProfileName = 'official' | 'bitnami' | 'confluent';
+/** The values of ZK_DIALECT. */
+export type DialectName = 'official' | 'bitnami' | 'confluent';
 
-export interface ImageProfile {
-  readonly name: ProfileName;
+export interface Dialect {
+  readonly name: DialectName;
   /** The name in messages, as in "the Bitnami image". */
   readonly title: string;
   /** True if only a user of this image would set the variable to this value. `name` is one of the image's variables. */

@@ -4,7 +4,7 @@
 
 import type { ParseResult } from '../../../base/parsers.ts';
 import type { ConfigEntry } from '../../../zookeeper/zoo-cfg.ts';
-import type { ImageProfile } from './dialect.ts';
+import type { Dialect } from './dialect.ts';
 import {
   hostPattern,
   ignored,
@@ -77,7 +77,7 @@ const exclusiveVariables = [
   'ZOO_CFG_EXTRA',
 ];
 
-export const official: ImageProfile = {
+export const official: Dialect = {
   name: 'official',
   title: 'official',
   isIdentifiedBy(name, text) {

@@ -15,7 +15,7 @@ import { type Manifest, manifestPath, parseManifest } from './manifest.ts';
 import { blockBytes, paddingFor, parseHeader } from './tar-header.ts';
 
 /** Where the data in a backup comes from. */
-export interface Origin {
+export interface Provenance {
   /** The ensemble ID; undefined if the ensemble has none. */
   readonly ensemble: string | undefined;
   /** The volume ID; undefined if the toolkit has never started a server on the volume. */
@@ -29,7 +29,7 @@ export interface Origin {
 
 export interface Description {
   readonly manifest: Manifest;
-  readonly origin: Origin;
+  readonly provenance: Provenance;
 }
 
 /** IDs become parts of object keys and of the server's class path, so an archive must not supply arbitrary text. */
@@ -37,7 +37,7 @@ const isValidId = (id: string): boolean => /^[\w-]{1,40}$/.test(id) && id !== no
 const maxLineageLength = 8;
 
 /** @param historyText the volume history in the archive, if it has one */
-export function parseOrigin(historyText: string | undefined): Origin {
+export function parseProvenance(historyText: string | undefined): Provenance {
   const history = parseHistory(historyText);
   const identity = parseIdentity(history?.ensemble);
   const ancestors = [...(identity?.ancestors ?? []), ...(findRestoreSources(history) ?? [])];
@@ -54,8 +54,8 @@ export function parseOrigin(historyText: string | undefined): Origin {
  * Returns the ID that all backups of one ensemble or standalone server share. It names their directory in object storage,
  * and --keep deletes an old backup only if the new backup has the same ID.
  */
-export function groupOf({ manifest, origin }: Description): string {
-  return origin.ensemble ?? origin.volume ?? `server-${Number(manifest.id) || 'unknown'}`;
+export function groupOf({ manifest, provenance }: Description): string {
+  return provenance.ensemble ?? provenance.volume ?? `server-${Number(manifest.id) || 'unknown'}`;
 }
 
 export function lastZxidOf({ manifest }: Description): bigint {
@@ -67,12 +67,12 @@ export function lastZxidOf({ manifest }: Description): bigint {
  * recovery still records the old identity, but a recovery skips `epochGap` epochs, and an election adds only one.
  */
 export function mayBelongToSuccessor(description: Description): boolean {
-  const { identity } = description.origin;
+  const { identity } = description.provenance;
   return identity !== undefined && epochOf(lastZxidOf(description)) >= identity.epoch + epochGap;
 }
 
 /** Returns the ancestors for an ensemble that is restored from this backup: the backup's source, then its ancestors. */
-export function lineageOf({ ensemble, volume, ancestors }: Origin): readonly string[] {
+export function lineageOf({ ensemble, volume, ancestors }: Provenance): readonly string[] {
   const id = ensemble ?? volume;
   return (id === undefined ? ancestors : [id, ...ancestors]).slice(0, maxLineageLength);
 }
@@ -105,7 +105,7 @@ export async function readDescription(readRange: ReadRange): Promise<Description
       if (header.path === historyName) historyText = await readText();
       if (header.path === manifestPath) {
         const manifest = parseManifest(await readText());
-        return manifest && { manifest, origin: parseOrigin(historyText) };
+        return manifest && { manifest, provenance: parseProvenance(historyText) };
       }
       position += blockBytes + header.bytes + paddingFor(header.bytes).length;
     }

@@ -10,7 +10,7 @@ import type { ContentCounter } from '../contents.ts';
 import { corruptArchive, limitExceeded, rejection, unsupportedFormat } from '../problems.ts';
 import { CorruptArchiveError, discard, readAll, tap } from './byte-stream.ts';
 import { DataFileCollector, type DirectoryByKind } from './data-files.ts';
-import { type Origin, parseOrigin } from './description.ts';
+import { type Provenance, parseProvenance } from './description.ts';
 import { checkLimit, LimitError } from './limits.ts';
 import {
   checksumsPath,
@@ -26,7 +26,7 @@ export interface Backup {
   readonly path: string;
   /** Undefined if zk-backup did not write the archive. */
   readonly manifest: Manifest | undefined;
-  readonly origin: Origin;
+  readonly provenance: Provenance;
   /** The data files. If they were extracted, the paths point to the extracted copies. */
   readonly data: DataSet;
   /** The values of the epoch files. A standalone server writes none. */
@@ -54,7 +54,7 @@ export function readBackup(source: Source, extractTo: DirectoryByKind = {}): Pro
 export function extractBackup(
   source: Source,
   extractTo: DirectoryByKind,
-): Promise<Pick<Backup, 'path' | 'manifest' | 'origin' | 'data'>> {
+): Promise<Pick<Backup, 'path' | 'manifest' | 'provenance' | 'data'>> {
   return readArchive(source, new DataFileCollector(source.path, extractTo, 'on-demand'));
 }
 
@@ -64,12 +64,12 @@ async function readArchive(source: Source, dataFiles: DataFileCollector): Promis
     const { texts, checksums, bytes } = await readEntries(source, dataFiles);
     const manifest = verifyManifest(texts, checksums);
     const epochs = [...texts].flatMap(([name, text]) => (isEpochFile(name) ? parseEpoch(name, text) : []));
-    const origin = parseOrigin(texts.get(historyName));
+    const provenance = parseProvenance(texts.get(historyName));
     const { restorePointTimesMs, contents } = dataFiles;
     return {
       path,
       manifest,
-      origin,
+      provenance,
       data: dataFiles.toDataSet(),
       epochs,
       bytes,

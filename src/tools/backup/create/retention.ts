@@ -39,7 +39,7 @@ function reasonToKeep(entry: CatalogEntry, latest: Description): string | undefi
   if (entry.bytes === 0) return undefined;
   if (!isReadable(entry)) return 'its manifest cannot be read';
   const old = entry.description;
-  if (old.origin.ensemble !== latest.origin.ensemble) return 'it is a backup of a different ensemble';
+  if (old.provenance.ensemble !== latest.provenance.ensemble) return 'it is a backup of a different ensemble';
   if (groupOf(old) !== groupOf(latest)) return 'it is a backup of a different volume';
   if (lastZxidOf(old) > lastZxidOf(latest)) return 'it has a higher zxid than the new backup';
   // A recovery can discard writes, although its zxids are higher.

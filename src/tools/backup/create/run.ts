@@ -14,7 +14,7 @@ import { historyName, type Volume } from '../../../volume/volume.ts';
 import type { DataState } from '../../../zookeeper/data/state.ts';
 import { findInstallation } from '../../../zookeeper/installation.ts';
 import { formatMemberList } from '../../../zookeeper/member-list.ts';
-import { parseOrigin } from '../archive/description.ts';
+import { parseProvenance } from '../archive/description.ts';
 import type { Manifest } from '../archive/manifest.ts';
 import { findDataWarnings } from '../check.ts';
 import { startProgress } from '../diagnostics.ts';
@@ -77,7 +77,7 @@ async function backUpVolume(
   const read = (file: string): string | undefined =>
     file === historyName ? history : readIfPresent(join(dirs.dataDir, file));
   const archive: Archive = {
-    description: { manifest, origin: parseOrigin(history) },
+    description: { manifest, provenance: parseProvenance(history) },
     async writeTo(write) {
       using progress = startProgress();
       await writeArchive(files, read, manifest, async (chunk) => {

@@ -47,8 +47,7 @@ function lacksLogs(volume: Volume, { dataDir, dataLogDir }: DataDirs): boolean {
 function runStartupChecks(volume: Volume, dirs: DataDirs, settings: Settings): readonly Problem[] {
   const state = resolveVolumeState(volume);
   // The members only select the fix. They come from the volume, because a backup needs no settings for them.
-  const servers =
-    readCommittedList(state.history, dirs.dataDir)?.servers ?? state.lastServed?.members.servers;
+  const servers = readStoredList(state.history, dirs.dataDir)?.servers ?? state.lastServed?.members.servers;
   const input = {
     volume,
     state,
@@ -86,14 +85,12 @@ export function findSourceWarnings(volume: Volume, dataDir: string, lastWriteMs 
 function isRemoved(volume: Volume, dataDir: string): boolean {
   const { history } = resolveVolumeState(volume);
   if (history?.supersededByServer !== undefined) return true;
-  return (
-    history !== undefined && readCommittedList(history, dataDir)?.servers.has(history.started.id) === false
-  );
+  return history !== undefined && readStoredList(history, dataDir)?.servers.has(history.started.id) === false;
 }
 
 /** The member list is not part of a backup, so it need not be readable. */
-function readCommittedList(history: History | undefined, dataDir: string): MemberList | undefined {
+function readStoredList(history: History | undefined, dataDir: string): MemberList | undefined {
   return history?.membership === 'dynamic'
-    ? ignoreErrors(() => readDynamicConfig(dataDir).committed)
+    ? ignoreErrors(() => readDynamicConfig(dataDir).storedList)
     : undefined;
 }

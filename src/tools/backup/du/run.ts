@@ -23,7 +23,7 @@ export async function printUsage({ options, flags, args: [file] }: Invocation): 
   const selection = { path, depth, maxSubtrees: json ? maxSubtrees.json : maxSubtrees.text };
   keepHeapSmall();
   const memory = new MemoryGuard();
-  const read: ReadFiles<Report> = async (subject, data, _origin, manifest) => {
+  const read: ReadFiles<Report> = async (subject, data, _provenance, manifest) => {
     const { state, usage } = measure(subject, data, selection, memory);
     const maxBuffer = findMaxBuffer(settings, manifest);
     logWarnings(findDataWarnings(subject, state, maxBuffer));

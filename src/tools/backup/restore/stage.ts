@@ -117,14 +117,18 @@ function truncateAndSync(path: string, length: number | undefined): void {
 }
 
 /** The history is the toolkit's record of a volume. The new history says that the data came from a restore. */
-function buildHistory({ manifest, origin }: Backup, dirs: DataDirs, ensemble: Ensemble | undefined): History {
+function buildHistory(
+  { manifest, provenance }: Backup,
+  dirs: DataDirs,
+  ensemble: Ensemble | undefined,
+): History {
   const start = {
     id: ensemble?.myId ?? (Number(manifest?.id) || 1),
     zookeeper: manifest?.zookeeper ?? null,
     toolkit: TOOLKIT_VERSION,
     time: chooseRestoreTime(dirs),
   };
-  return buildRestoredHistory(start, lineageOf(origin));
+  return buildRestoredHistory(start, lineageOf(provenance));
 }
 
 function markPending(

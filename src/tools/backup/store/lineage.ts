@@ -18,22 +18,22 @@ export interface BackedUpEnsemble {
 }
 
 /**
- * Corrects the origin of each backup whose server had kept running through a recovery. zk-backup asks the other members
+ * Corrects the provenance of each backup whose server had kept running through a recovery. zk-backup asks the other members
  * for the new identity, but they may be unreachable, and earlier releases did not ask.
  */
 export function withCurrentEnsembles(entries: readonly CatalogEntry[]): readonly CatalogEntry[] {
-  const origins = entries.filter(isReadable).map(({ description }) => description.origin);
-  const identities = origins.flatMap(({ identity }) => identity ?? []);
+  const provenances = entries.filter(isReadable).map(({ description }) => description.provenance);
+  const identities = provenances.flatMap(({ identity }) => identity ?? []);
   return entries.map((entry) => {
     if (!isReadable(entry)) return entry;
-    const { manifest, origin } = entry.description;
+    const { manifest, provenance } = entry.description;
     // Without an identity, nothing relates the data to the ensemble that was recovered.
-    if (!origin.identity) return entry;
-    const data = { identity: origin.identity, epoch: epochOf(lastZxidOf(entry.description)) };
+    if (!provenance.identity) return entry;
+    const data = { identity: provenance.identity, epoch: epochOf(lastZxidOf(entry.description)) };
     const successor = findJoinedSuccessor(data, identities);
-    const current = successor && origins.find(({ identity }) => identity === successor);
+    const current = successor && provenances.find(({ identity }) => identity === successor);
     return current
-      ? { ...entry, description: { manifest, origin: { ...current, volume: origin.volume } } }
+      ? { ...entry, description: { manifest, provenance: { ...current, volume: provenance.volume } } }
       : entry;
   });
 }
@@ -50,7 +50,7 @@ export function groupByEnsemble(entries: readonly CatalogEntry[]): readonly Back
 function summarize(id: string, newest: ReadableBackup, older: readonly ReadableBackup[]): BackedUpEnsemble {
   const backups = [newest, ...older];
   const timesMs = backups.map(takenAtMs);
-  const { ancestors, beganMs = Math.min(...timesMs) } = newest.description.origin;
+  const { ancestors, beganMs = Math.min(...timesMs) } = newest.description.provenance;
   const prefix = backups.find((backup) => isFiledUnder(backup, id))?.store.location ?? newest.location;
   return { id, prefix, newest, backups, ancestors, beganMs, lastBackupMs: Math.max(...timesMs) };
 }

@@ -29,15 +29,15 @@ function toCells(entry: CatalogEntry): readonly string[] {
   const { bytes, location } = entry;
   if (!isReadable(entry)) return ['unreadable', '-', formatSize(bytes), '-', '-', location];
   const { description } = entry;
-  const { manifest, origin } = description;
-  const [parent = '-'] = origin.ancestors;
+  const { manifest, provenance } = description;
+  const [parent = '-'] = provenance.ancestors;
   return [manifest.time, manifest.last.zxid, formatSize(bytes), groupOf(description), parent, location];
 }
 
 function toJsonLine(entry: CatalogEntry): string {
   const { bytes, location } = entry;
   const description = isReadable(entry) ? entry.description : undefined;
-  const { ensemble = null, volume = null, ancestors = [] } = description?.origin ?? {};
+  const { ensemble = null, volume = null, ancestors = [] } = description?.provenance ?? {};
   const manifest = description?.manifest ?? null;
   return `${JSON.stringify({ location, bytes, ensemble, volume, ancestors, manifest })}\n`;
 }

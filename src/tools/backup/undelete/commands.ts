@@ -13,7 +13,7 @@ import { backupSpec, overlapsPeriod } from '../options.ts';
 import { withDataFiles } from '../read-data.ts';
 import { UndeleteTransactions } from './authorship.ts';
 import type { Row } from './columns.ts';
-import { findServer, findServerOrigin, readCredentials, readLocalOrigin } from './connect.ts';
+import { findServer, findServerProvenance, readCredentials, readLocalProvenance } from './connect.ts';
 import { findIncidents, groupIncidents, type IncidentGroup } from './incidents.ts';
 import { keepHeapSmall, MemoryGuard } from './memory.ts';
 import { deletesSpec, undeleteSpec } from './options.ts';
@@ -28,7 +28,7 @@ import {
   versionsLowered,
   znodesWithheld,
 } from './problems.ts';
-import { checkOrigin, sameEnsemble } from './provenance.ts';
+import { checkProvenance, sameEnsemble } from './provenance.ts';
 import { type Reconstruction, reconstruct } from './reconstruct.ts';
 import { formatIncidents, formatIncidentsAsJson, formatOutcome, formatUndeleteCommand } from './report.ts';
 import { type Outcome, runUndelete } from './run.ts';
@@ -108,14 +108,14 @@ export async function undelete(
   using values = new Values();
   const undeletes = new UndeleteTransactions();
   // The files are read before the session opens, because reading them can take longer than its timeout.
-  const { subject, origin, reconstruction } = await withDataFiles(
+  const { subject, provenance, reconstruction } = await withDataFiles(
     file,
     settings,
     'snapshots and logs',
-    async (subject, data, origin) => {
+    async (subject, data, provenance) => {
       const reconstruction = reconstruct(subject, data, { ranges, path }, { values, memory });
       undeletes.addLogs(data.logs, reconstruction.firstDeleteZxid);
-      return { subject, origin, reconstruction };
+      return { subject, provenance, reconstruction };
     },
     memory.poll,
   );
@@ -123,9 +123,9 @@ export async function undelete(
   const isOwnVolume = file === undefined && options.host === undefined;
   const { isForeign, warnings } = isOwnVolume
     ? sameEnsemble
-    : checkOrigin(
-        { name: subject, origin: origin ?? readLocalOrigin(settings) },
-        { name: addressText(server), origin: await findServerOrigin(server, options, settings) },
+    : checkProvenance(
+        { name: subject, provenance: provenance ?? readLocalProvenance(settings) },
+        { name: addressText(server), provenance: await findServerProvenance(server, options, settings) },
         options['from-ensemble'],
       );
   warn(warnings);

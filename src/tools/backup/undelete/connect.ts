@@ -15,13 +15,13 @@ import type { SessionServer } from '../../../zookeeper/client.ts';
 import type { Credentials } from '../../../zookeeper/connection.ts';
 import { sendCommand } from '../../../zookeeper/four-letter.ts';
 import { parsePublishedState } from '../../../zookeeper/startup-state.ts';
-import { parseOrigin } from '../archive/description.ts';
+import { parseProvenance } from '../archive/description.ts';
 import { resolveDataDirs } from '../directories.ts';
 import { invalidFlag } from '../options.ts';
 import { attemptRead } from '../problems.ts';
 import type { UndeleteOptions } from './options.ts';
 import { credentialsInvalid, serverUnavailable } from './problems.ts';
-import { type EnsembleOrigin, unknownOrigin } from './provenance.ts';
+import { type EnsembleProvenance, unknownProvenance } from './provenance.ts';
 
 const standardInput = 0;
 
@@ -50,21 +50,21 @@ export async function findServer(
 }
 
 /** In the server's own container, the volume history also names the volume, and covers a server that publishes no identity. */
-export async function findServerOrigin(
+export async function findServerProvenance(
   server: SessionServer,
   options: UndeleteOptions,
   settings: Settings,
-): Promise<EnsembleOrigin> {
+): Promise<EnsembleProvenance> {
   const reply = await sendCommand({ ...server, word: 'envi', timeoutMs: options.timeout });
   const identity = reply.kind === 'answer' ? parsePublishedState(reply.text)?.identity : undefined;
-  const local = options.host === undefined ? readLocalOrigin(settings) : unknownOrigin;
+  const local = options.host === undefined ? readLocalProvenance(settings) : unknownProvenance;
   if (!identity || identity.id === local.ensemble) return local;
   const { id, ancestors, restoredFrom = [] } = identity;
   return { ensemble: id, volume: undefined, ancestors: [...ancestors, ...restoredFrom] };
 }
 
-export function readLocalOrigin(settings: Settings): EnsembleOrigin {
-  return parseOrigin(
+export function readLocalProvenance(settings: Settings): EnsembleProvenance {
+  return parseProvenance(
     ignoreErrors(() => readFileSync(historyPath(resolveDataDirs(settings).dataDir), 'utf8')),
   );
 }

@@ -62,7 +62,7 @@ export async function buildReport(local: LocalMember, server: MemberServer): Pro
   const serving = await queryLocalServing(local);
   // The current members come from the running servers if possible, else from the volume, else from the settings.
   const liveList = serving ? await queryNewestConfiguration(local) : undefined;
-  const list = liveList ?? readDynamicConfig(server.settings.values.dataDir).committed;
+  const list = liveList ?? readDynamicConfig(server.settings.values.dataDir).storedList;
   const current = list?.servers ?? listStaticServers(server);
 
   const resolved = await resolveDesiredMembers(local, current);

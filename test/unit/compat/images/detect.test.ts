@@ -1,6 +1,6 @@
 // Tests how variables reveal which image a deployment was written for: official, Bitnami or Confluent.
 import { describe, expect, it } from 'vitest';
-import { imageProfiles } from '../../../../src/compat/images/known-variables.ts';
+import { dialects } from '../../../../src/compat/images/known-variables.ts';
 import { translateEnvironment } from '../../../support/fixtures/dialects.ts';
 
 // ZOO_SERVERS in the syntax of each image.
@@ -20,8 +20,8 @@ describe('image detection', () => {
     ['ZOOKEEPER_CLIENT_PORT', { ZOOKEEPER_CLIENT_PORT: '2181' }, 'confluent'],
     ['ZK_DIALECT', { ZK_DIALECT: 'Bitnami', ZOO_MY_ID: '1' }, 'bitnami'],
     ['ZK_DIALECT, even if ZK_REPLICAS is set', { ZK_DIALECT: 'official', ZK_REPLICAS: '1' }, 'official'],
-  ])('identifies the image from %s', (_title, environment, profileName) => {
-    expect(translateEnvironment(environment).translation.profileName).toBe(profileName);
+  ])('identifies the image from %s', (_title, environment, dialectName) => {
+    expect(translateEnvironment(environment).translation.dialectName).toBe(dialectName);
   });
 });
 
@@ -36,7 +36,7 @@ describe('without a detected image', () => {
   ])('warns once that image variables are not read %s', (_title, environment, options) => {
     const { translation, settings } = translateEnvironment(environment, options);
     expect(translation).toMatchObject({
-      profileName: undefined,
+      dialectName: undefined,
       problems: [{ id: 'foreign-variables-not-read', severity: 'warning' }],
     });
     expect(settings.values.tickTime).toBe(2000);
@@ -57,7 +57,7 @@ describe('without a detected image', () => {
     ['zkServer.sh reads the variables', { ZK_REPLICAS: '3', JVMFLAGS: '-Dx=y', JMXPORT: '5555' }],
   ])('reports nothing if %s', (_title, environment) => {
     expect(translateEnvironment(environment).translation).toMatchObject({
-      profileName: undefined,
+      dialectName: undefined,
       problems: [],
     });
   });
@@ -89,20 +89,19 @@ describe('variables of two images', () => {
   });
 });
 
-it.each(imageProfiles)(
+it.each(dialects)(
   'identifies the $name image from each of its unique variables, apart from known exceptions',
-  (profile) => {
-    // These variables do not identify an image, although only one profile defines them.
+  (dialect) => {
+    // These variables do not identify an image, although only one dialect defines them.
     const notDecisive =
       /^(?:KAFKA_|ZOOCFG|ZK_SERVER_HEAP|ZOO_(?:LOG4J_PROP|CLIENT_PORT|METRICS_PROVIDER|HC_TIMEOUT))/;
-    const uniqueNames = Object.keys(profile.variables).filter(
+    const uniqueNames = Object.keys(dialect.variables).filter(
       (name) =>
-        !notDecisive.test(name) &&
-        imageProfiles.every((other) => other === profile || !(name in other.variables)),
+        !notDecisive.test(name) && dialects.every((other) => other === dialect || !(name in other.variables)),
     );
     expect(
       uniqueNames.filter(
-        (name) => translateEnvironment({ [name]: '7' }).translation.profileName !== profile.name,
+        (name) => translateEnvironment({ [name]: '7' }).translation.dialectName !== dialect.name,
       ),
     ).toEqual([]);
   },
@@ -117,7 +116,7 @@ it.each([
   { ZOO_CFG_: 'a' },
   { ZOO_MY_ID: undefined },
 ])('detects no image from %j', (environment) => {
-  expect(translateEnvironment(environment).translation.profileName).toBeUndefined();
+  expect(translateEnvironment(environment).translation.dialectName).toBeUndefined();
 });
 
 it('reports one problem for an unreadable ZK_DIALECT_FILE', () => {

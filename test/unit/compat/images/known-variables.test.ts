@@ -25,8 +25,8 @@ describe('unknownVariables: misspelled names', () => {
     ['bitnami', 'ZOO_LOG_LEVEL'],
     ['confluent', 'ZK_LOG_LEVEL'],
     ['official', 'ZK_LOG_LEVEL'],
-  ] as const)('suggests a name that the %s profile reads', (profile, suggestion) => {
-    expect(unknownVariables({ ZOOKEEPER_LOG_LEVEL: 'WARN' }, profile)).toMatchObject([
+  ] as const)('suggests a name that the %s dialect reads', (dialect, suggestion) => {
+    expect(unknownVariables({ ZOOKEEPER_LOG_LEVEL: 'WARN' }, dialect)).toMatchObject([
       { fix: `use ${suggestion} instead` },
     ]);
   });

@@ -1,4 +1,4 @@
-// Tests how variables, mounts and existing data select the data directory and the image profile when the
+// Tests how variables, mounts and existing data select the data directory and the image dialect when the
 // toolkit replaces the official, Bitnami or Confluent image.
 import { describe, expect, it } from 'vitest';
 import { buildStorage, translateEnvironment } from '../../../support/fixtures/dialects.ts';
@@ -31,10 +31,10 @@ function resolveInCompatImage(environment: Environment, paths: Paths, host = bui
     { storage, host },
   );
   const ids = [...settings.problems, ...layoutProblems].map(({ id }) => id);
-  return { ...settings.values, profileName: translation.profileName, ids };
+  return { ...settings.values, dialectName: translation.dialectName, ids };
 }
 
-// Columns: variables, path of the volume, expected image profile.
+// Columns: variables, path of the volume, expected image dialect.
 describe.each<readonly [Environment, string, string | undefined]>([
   [{}, '/data', 'official'],
   [{}, bitnami, 'bitnami'],
@@ -50,13 +50,13 @@ describe.each<readonly [Environment, string, string | undefined]>([
   [{ ZOOKEEPER_CLIENT_PORT: '32181' }, '/data', 'confluent'],
   [{ ...confluent, KAFKA_OPTS: '-Djava.security.auth.login.config=/jaas' }, '/data', 'confluent'],
   [{ ZOO_SERVER_ID: '1', ZOO_SERVERS: 'a:2888:3888,b:2888:3888' }, '/data', 'bitnami'],
-])('a container with the variables %j and a volume at %s', (environment, dataDir, profileName) => {
+])('a container with the variables %j and a volume at %s', (environment, dataDir, dialectName) => {
   it.each<readonly [string, Paths]>([
     ['uses the volume if it is empty', { explicit: [dataDir] }],
     ["uses the volume if it is anonymous and has the previous image's data", { data: [dataDir] }],
     ['keeps the volume after a restart', { explicit: [dataDir], managed: [dataDir] }],
   ])('%s', (_title, paths) => {
-    expect(resolveInCompatImage(environment, paths)).toMatchObject({ dataDir, profileName, ids: [] });
+    expect(resolveInCompatImage(environment, paths)).toMatchObject({ dataDir, dialectName, ids: [] });
   });
 });
 
@@ -72,7 +72,7 @@ it.each<readonly [string, Environment, Paths, Partial<ReturnType<typeof resolveI
     'ignores a stray variable of another image',
     { ...stray, ZOO_MY_ID: '2' },
     {},
-    { profileName: 'official', myId: 2 },
+    { dialectName: 'official', myId: 2 },
   ],
   ['treats transaction logs as data', stray, { data: ['/datalog'] }, { dataDir: '/data' }],
   [
@@ -158,8 +158,8 @@ it.each([
   ['zk-0', '/data', 'official'],
   ['zk-0', defaultDataDir, undefined],
   ['zk-1', '/data', undefined],
-])('pod %s, with no variables and a volume at %s, gets the image profile %s', (name, path, profileName) => {
-  expect(resolveInCompatImage({}, { explicit: [path] }, buildHost(name, true)).profileName).toBe(profileName);
+])('pod %s, with no variables and a volume at %s, gets the image dialect %s', (name, path, dialectName) => {
+  expect(resolveInCompatImage({}, { explicit: [path] }, buildHost(name, true)).dialectName).toBe(dialectName);
 });
 
 it('keeps the default configuration directory if only the volume comes from another image', () => {

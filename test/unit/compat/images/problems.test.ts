@@ -1,6 +1,6 @@
 // Tests the problems reported for "foreign" variables, which belong to the official, Bitnami or Confluent image.
 import { describe, expect, it } from 'vitest';
-import { imageProfiles } from '../../../../src/compat/images/known-variables.ts';
+import { dialects } from '../../../../src/compat/images/known-variables.ts';
 import { translateEnvironment } from '../../../support/fixtures/dialects.ts';
 import { errorIds } from '../../../support/fixtures/settings.ts';
 
@@ -13,7 +13,7 @@ const findSubject = (id: string, ...args: Parameters<typeof translateEnvironment
 
 describe('authentication and encryption variables', () => {
   // Every variable that enables a security feature in another image, with the value that disables it.
-  const switches = imageProfiles.flatMap(({ variables }) =>
+  const switches = dialects.flatMap(({ variables }) =>
     Object.entries(variables).flatMap(([name, variable]) =>
       variable.treatedAs === 'security switch' ? [[name, variable.offValue] as const] : [],
     ),

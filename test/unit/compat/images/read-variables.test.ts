@@ -69,7 +69,7 @@ it.each([
   ['confluent', 'ZOOKEEPER_SERVERS', 'a b:1:2;c:1:2', 'members separated by semicolons'],
   ['confluent', 'ZOOKEEPER_GROUPS', '1 2', 'groups separated by semicolons'],
   ['confluent', 'ZOOKEEPER_WEIGHTS', '1 2=1', 'the weights of the ids'],
-])('the %s profile rejects %s=%s', (dialect, subject, text, expected) => {
+])('the %s dialect rejects %s=%s', (dialect, subject, text, expected) => {
   expect(resolveFor(dialect, { [subject]: text }).problems).toMatchObject([
     { subject, message: expect.stringContaining(`expected ${expected}`) },
   ]);
@@ -87,7 +87,7 @@ it.each<[Variables, object]>([
 it.each([
   ['bitnami', { code: 'ENOENT' }],
   ['official', { text: '1000' }],
-])('the %s profile uses ZOO_TICK_TIME instead of a ZOO_TICK_TIME_FILE that yields %j', (dialect, file) => {
+])('the %s dialect uses ZOO_TICK_TIME instead of a ZOO_TICK_TIME_FILE that yields %j', (dialect, file) => {
   const files = { ZOO_TICK_TIME_FILE: { path: '/run/a', ...file } };
   expect(
     translateEnvironment({ ZK_DIALECT: dialect, ZOO_TICK_TIME: '1500' }, { files }).settings.values.tickTime,

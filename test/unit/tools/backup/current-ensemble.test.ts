@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { exitCodes, OperationalError } from '../../../../src/base/problem.ts';
 import type { PeerState } from '../../../../src/startup/decision/peer-state.ts';
-import { parseOrigin } from '../../../../src/tools/backup/archive/description.ts';
+import { parseProvenance } from '../../../../src/tools/backup/archive/description.ts';
 import { readCurrentHistory } from '../../../../src/tools/backup/create/current-ensemble.ts';
 import type { SurveyPeers } from '../../../../src/tools/backup/survey.ts';
 import { readVolume } from '../../../../src/volume/read.ts';
@@ -36,5 +36,5 @@ it.each<[string, number, SurveyPeers, string]>([
   writeHistory(dirs, { ensemble: 'aaaa,created=1,epoch=0', volumeId: 'volume' });
   const { volume } = readVolume(dirs.dataDir, dirs.dataLogDir);
   const history = await readCurrentHistory(volume, zxidOf(epoch, 1), surveyPeers);
-  expect(parseOrigin(history)).toMatchObject({ ensemble: expected, volume: 'volume' });
+  expect(parseProvenance(history)).toMatchObject({ ensemble: expected, volume: 'volume' });
 });

@@ -19,13 +19,13 @@ function storedServers(...roles: readonly (readonly [id: number, role?: string])
 /** Returns the problems that server 1 of three pods reports. */
 function check(
   mode: MembershipMode,
-  committed?: Servers,
+  storedList?: Servers,
   environment: Readonly<Record<string, string>> = {},
 ) {
   const settings = buildSettings({ ZK_REPLICAS: '3', ...environment });
   const ensemble = resolveEnsemble(buildHost('zk-0.zk'), settings);
   if (!('members' in ensemble)) throw new Error(JSON.stringify(ensemble));
-  return checkMembers(mode, committed, ensemble, settings);
+  return checkMembers(mode, storedList, ensemble, settings);
 }
 
 const three = storedServers([3], [1], [2]);
@@ -65,9 +65,9 @@ it.each<[string, Servers, Readonly<Record<string, string>>, string, string]>([
   ['more members than ZK_SERVERS', three, list, 'ZK_SERVERS', 'changed them to 1, 2, 3;'],
 ])(
   'rejects static membership if the stored list has %s',
-  (_what, committed, environment, subject, message) => {
+  (_what, storedList, environment, subject, message) => {
     const problem = { id: 'kept-members-differ', severity: 'error', subject };
-    expect(check('kept', committed, environment)).toMatchObject([
+    expect(check('kept', storedList, environment)).toMatchObject([
       { ...problem, message: expect.stringContaining(message) },
     ]);
   },

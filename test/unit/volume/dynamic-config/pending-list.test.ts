@@ -26,19 +26,19 @@ function reconcile(state: Partial<DynamicConfigState>): DynamicConfigState {
 
 describe('reconcileWithLog with a logged member list', () => {
   it('treats the list as a pending list if the volume lacks it', () => {
-    expect(reconcile({ committed: buildMemberList(oneVoter, before) }).pendingListCopy).toBe(
+    expect(reconcile({ storedList: buildMemberList(oneVoter, before) }).pendingListCopy).toBe(
       pendingText(logged),
     );
   });
 
   it.each<[string, Partial<DynamicConfigState>]>([
-    ['the volume already has it', { committed: buildMemberList(oneVoter, logged) }],
-    ['the server is joining with it', { committed: buildMemberList(oneVoter, logged - 1n) }],
-    ['the ensemble has not served yet', { committed: buildMemberList(oneVoter, 0n) }],
+    ['the volume already has it', { storedList: buildMemberList(oneVoter, logged) }],
+    ['the server is joining with it', { storedList: buildMemberList(oneVoter, logged - 1n) }],
+    ['the ensemble has not served yet', { storedList: buildMemberList(oneVoter, 0n) }],
     ['the volume has no member list', {}],
     [
       'the pending list file is as new',
-      { committed: buildMemberList(oneVoter, before), pendingList: pendingText(logged) },
+      { storedList: buildMemberList(oneVoter, before), pendingList: pendingText(logged) },
     ],
   ])('ignores the list if %s', (_, state) => {
     expect(reconcile(state).pendingListCopy).toBeUndefined();
@@ -71,8 +71,8 @@ describe('reconcileWithLog with a pending list file', () => {
       isDiscarded: false,
     },
   ])('$title', ({ servers, version, isDiscarded }) => {
-    const committed = buildMemberList(servers, logged);
-    expect(reconcile({ committed, pendingList: pendingText(version) }).isPendingListDiscarded).toBe(
+    const storedList = buildMemberList(servers, logged);
+    expect(reconcile({ storedList, pendingList: pendingText(version) }).isPendingListDiscarded).toBe(
       isDiscarded,
     );
   });

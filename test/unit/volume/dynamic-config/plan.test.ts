@@ -47,32 +47,32 @@ it('removes earlier versions and leaves unknown files alone', () => {
     `${directory}/zoo.cfg.dynamic.11`,
     `${directory}/notes`,
   ];
-  expect(planFiles('keep', { committedPaths: files }).removed).toEqual(earlier);
+  expect(planFiles('keep', { listPaths: files }).removed).toEqual(earlier);
 });
 
 // Columns: title, stored state, files written besides zoo.cfg, files removed.
 it.each<[string, Partial<DynamicConfigState>, readonly unknown[], readonly string[]]>([
   [
     'copies a pending list',
-    { pendingList: pendingText(11), committed: listAtVersion(0x10n) },
+    { pendingList: pendingText(11), storedList: listAtVersion(0x10n) },
     [[copyFile, pendingText(11)]],
     [],
   ],
   [
     'restores an emptied pending list from the copy',
-    { pendingList: '', pendingListCopy: pendingText(11), committed: listAtVersion(0x10n) },
+    { pendingList: '', pendingListCopy: pendingText(11), storedList: listAtVersion(0x10n) },
     [[pendingFile, pendingText(11)]],
     [],
   ],
   [
     'discards a pending list that has been committed',
-    { pendingListCopy: pendingText(10), committed: listAtVersion(0x10n) },
+    { pendingListCopy: pendingText(10), storedList: listAtVersion(0x10n) },
     [],
     [pendingFile, copyFile],
   ],
   [
     'discards a pending list that was never committed',
-    { pendingList: pendingText(11), isPendingListDiscarded: true, committed: listAtVersion(0x10n) },
+    { pendingList: pendingText(11), isPendingListDiscarded: true, storedList: listAtVersion(0x10n) },
     [],
     [pendingFile, copyFile],
   ],

@@ -27,21 +27,21 @@ const observing = parseDynamicConfig(`server.1=${line(1)}\nserver.4=${line(4, 'o
 // The server is server 4 unless a case overrides `myServer`. The expected value reads ACTION MEMBERS at VERSION, and `4o`
 // is server 4 as an observer. A server that adds itself uses the preceding version, so that the leader's list replaces it.
 it.each<[string, Partial<StartInputs>, string]>([
-  ['keeps a stored list that includes the server', { committed: voters([1, 2, 4], 9n) }, 'keep 1,2,4 at 9'],
+  ['keeps a stored list that includes the server', { storedList: voters([1, 2, 4], 9n) }, 'keep 1,2,4 at 9'],
   [
     'adds the server as an observer to a stored list that lacks it',
-    { committed: voters([1, 2, 3], 9n) },
+    { storedList: voters([1, 2, 3], 9n) },
     'write 1,2,3,4o at 8',
   ],
-  ['keeps the list of an interrupted join', { committed: observing }, 'keep 1,4o at 8'],
+  ['keeps the list of an interrupted join', { storedList: observing }, 'keep 1,4o at 8'],
   [
     'ignores an older reported list',
-    { committed: voters([1, 4], 9n), ...reported(voters([1], 8n)) },
+    { storedList: voters([1, 4], 9n), ...reported(voters([1], 8n)) },
     'keep 1,4 at 9',
   ],
   [
     'takes a newer reported list',
-    { committed: voters([4], 9n), ...reported(voters([1], 99n)) },
+    { storedList: voters([4], 9n), ...reported(voters([1], 99n)) },
     'write 1,4o at 98',
   ],
   ['takes a reported list that includes the server', reported(voters([1, 4], 9n)), 'write 1,4 at 9'],
@@ -77,8 +77,8 @@ it.each<[string, Partial<StartInputs>, string]>([
 ])('%s', (_what, overrides, expected) => {
   const inputs: StartInputs = {
     myServer: parseListedServer(4, line(4)),
-    committed: undefined,
-    bootstrap: first.servers,
+    storedList: undefined,
+    configured: first.servers,
     outcome: { kind: 'joined' },
     ...overrides,
   };

@@ -19,7 +19,7 @@ it.each<[string, Environment, storedVoters: number, Redundancy]>([
   ['an ensemble that shrank to one server', { ...dynamic, ZK_REPLICAS: '3' }, 1, 'none'],
 ])('finds the redundancy of %s', (_name, environment, storedVoters, expected) => {
   const server = buildServer(environment, buildHost('zk-0.zk'));
-  const committed = storedVoters > 0 ? parseMemberList(servers(storedVoters)) : undefined;
-  const dynamicConfig = { ...noDynamicConfig, committed };
+  const storedList = storedVoters > 0 ? parseMemberList(servers(storedVoters)) : undefined;
+  const dynamicConfig = { ...noDynamicConfig, storedList };
   expect(hasEnsemble(server) && findRedundancy({ ...server, dynamicConfig })).toBe(expected);
 });

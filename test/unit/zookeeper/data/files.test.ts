@@ -55,7 +55,7 @@ it('reads the newest snapshot and the later records only once, until a file chan
   }
   const stored = {
     ...noDynamicConfig,
-    committed: parseMemberList(['server.1=a:2888:3888:participant'], 1n),
+    storedList: parseMemberList(['server.1=a:2888:3888:participant'], 1n),
   };
   const start = (): void => {
     expect(readVolume(dataDir, dataLogDir).volume.hasValidSnapshot).toBe(true);

@@ -2,17 +2,17 @@
 import { expect, it } from 'vitest';
 import { OperationalError } from '../../../../../src/base/problem.ts';
 import {
-  checkOrigin,
-  type EnsembleOrigin,
-  unknownOrigin,
+  checkProvenance,
+  type EnsembleProvenance,
+  unknownProvenance,
 } from '../../../../../src/tools/backup/undelete/provenance.ts';
 
-type Fields = Partial<EnsembleOrigin>;
+type Fields = Partial<EnsembleProvenance>;
 
 function check(source: Fields, target: Fields, acceptedId?: string): string | undefined {
-  const named = (fields: Fields) => ({ name: '', origin: { ...unknownOrigin, ...fields } });
+  const named = (fields: Fields) => ({ name: '', provenance: { ...unknownProvenance, ...fields } });
   try {
-    const { isForeign, warnings } = checkOrigin(named(source), named(target), acceptedId);
+    const { isForeign, warnings } = checkProvenance(named(source), named(target), acceptedId);
     return [isForeign ? 'foreign' : 'accepted', ...warnings.map(({ id }) => id)].join();
   } catch (error) {
     if (error instanceof OperationalError) return error.problems[0]?.id;
