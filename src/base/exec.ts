@@ -3,6 +3,7 @@ import { accessSync, closeSync, constants, openSync, readSync, statSync, writeFi
 import { join } from 'node:path';
 import { exitProcess } from './exit.ts';
 import { errorCode, exitCodes, OperationalError } from './problem.ts';
+import { quoteForShell } from './shell.ts';
 import { restoreBlockingStreams } from './streams.ts';
 
 /**
@@ -137,7 +138,7 @@ function cannotExecute(file: string, reason: string): OperationalError {
     severity: 'error',
     subject: file,
     message: `${file} ${reason}`,
-    fix: `chmod +x ${file}, or correct the path`,
+    fix: `chmod +x ${quoteForShell(file)}, or correct the path`,
   });
 }
 

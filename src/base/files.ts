@@ -4,6 +4,7 @@ import {
   chmodSync,
   closeSync,
   constants,
+  existsSync,
   fchmodSync,
   fstatSync,
   fsyncSync,
@@ -250,5 +251,13 @@ export function attemptWrite<T>(path: string, action: () => T): T {
         `make ${dirname(path)} writable by this user (the pod's fsGroup, or chown), or choose another directory`,
     };
     throw new OperationalError(exitCodes.files, problem, { cause: error });
+  }
+}
+
+/** Returns the first path that does not exist among STEM.EXT, STEM-2.EXT, STEM-3.EXT and so on. */
+export function findUnusedPath(stem: string, extension = ''): string {
+  for (let number = 1; ; number++) {
+    const path = `${stem}${number === 1 ? '' : `-${number}`}${extension}`;
+    if (!existsSync(path)) return path;
   }
 }

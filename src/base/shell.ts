@@ -25,3 +25,8 @@ export function shell(
   const words = values.map((value) => [value].flat().map(String).map(quoteForShell).join(' '));
   return String.raw({ raw: literals }, ...words);
 }
+
+/** Returns a command that renames a file or directory. If the target exists, mv keeps it under a numbered name. */
+export function renameCommand(from: string, to: string): string {
+  return shell`mv -T --backup=numbered ${from} ${to}`;
+}

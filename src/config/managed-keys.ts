@@ -2,7 +2,7 @@
 // settings. Two sources for one key would compete, so the problem's fix tells the operator how to use the setting.
 
 import type { Problem } from '../base/problem.ts';
-import type { SettingDefinition } from '../settings/definition.ts';
+import { formatAssignment, type SettingDefinition } from '../settings/definition.ts';
 import type { ExtraLine } from '../settings/extra-config.ts';
 import { displayName, nativeName, type Settings } from '../settings/resolve.ts';
 import { type SettingName, settingEntries } from '../settings/table.ts';
@@ -121,7 +121,9 @@ function suggestFix(key: string, text: string, owner: KeyOwner): string {
   const { env, parser } = definition;
   const holdsSettingValue = constant === undefined;
   if (holdsSettingValue)
-    return parser.parse(text).ok ? `remove the line and set ${env}=${text}` : suggestValidValue(definition);
+    return parser.parse(text).ok
+      ? `remove the line and set ${formatAssignment(env, text)}`
+      : suggestValidValue(definition);
   if (text === constant) return `remove the line; ${key}=${text} is ${describeWhenWritten(owner)}`;
   if (text === constantIfUnset) return `remove the line and unset ${env}`;
   return canBeUnset(owner) ? `remove the line, or unset ${env}` : suggestValidValue(definition);

@@ -4,6 +4,7 @@
 // generates java.env to pass its JVM flags. A user-supplied script can take that file's place, or overwrite the flags.
 
 import type { Problem } from '../base/problem.ts';
+import { quoteForShell } from '../base/shell.ts';
 import { nativeName } from '../settings/resolve.ts';
 import { type ConfFile, scriptNames } from './conf-files.ts';
 import type { ConfigContext } from './context.ts';
@@ -47,7 +48,7 @@ function checkReadable({ path, readError }: ConfFile): readonly Problem[] {
 function checkLineEndings({ path, text }: ConfFile): readonly Problem[] {
   if (!text.includes('\r\n')) return [];
   const message = `${path} has Windows line endings; the last flag on each line would end in a carriage return and be misread`;
-  const fix = `convert it with: sed -i 's/\\r$//' ${path}`;
+  const fix = `convert it with: sed -i 's/\\r$//' ${quoteForShell(path)}`;
   return [{ id: 'script-has-carriage-returns', severity: 'warning', subject: path, message, fix }];
 }
 

@@ -1,8 +1,9 @@
 // Builds a probe's TLS options from the files that the flags name, or else from the stores in the server's zoo.cfg.
 import { isIP } from 'node:net';
 import type { ConnectionOptions, SecureContextOptions } from 'node:tls';
-import { readBytes } from '../base/files.ts';
+import { findUnusedPath, readBytes } from '../base/files.ts';
 import { errorCode } from '../base/problem.ts';
+import { quoteForShell } from '../base/shell.ts';
 import { readTrustStore } from '../zookeeper/trust-store.ts';
 import { type TargetFlags, usageError } from './options.ts';
 
@@ -124,7 +125,7 @@ function readStore(setting: string, path: string): StoreContent {
     'tls-store-needs-java',
     setting,
     `${setting}=${path} is a ${format} key store, which only Java reads`,
-    `run keytool -importkeystore -srckeystore ${path} -destkeystore ${path}.p12 -deststoretype PKCS12, or pass PEM files with --ca, --cert and --key`,
+    `run keytool -importkeystore -srckeystore ${quoteForShell(path)} -destkeystore ${quoteForShell(findUnusedPath(path, '.p12'))} -deststoretype PKCS12, or pass PEM files with --ca, --cert and --key`,
   );
 }
 
@@ -136,7 +137,7 @@ function readFile(setting: string, path: string): Buffer {
       'tls-file-unreadable',
       setting,
       `${setting}=${path} cannot be read (${errorCode(error)})`,
-      `check the path and permissions as the user that runs the probe: ls -l ${path}`,
+      `check the path and permissions as the user that runs the probe: ls -l ${quoteForShell(path)}`,
     );
   }
 }

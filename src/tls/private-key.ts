@@ -1,6 +1,7 @@
 // Parses a PEM private key in any encoding, and checks that it is intact and that Java supports its type.
 import type { KeyObject } from 'node:crypto';
 import type { Problem } from '../base/problem.ts';
+import { quoteForShell } from '../base/shell.ts';
 import { settingsTable } from '../settings/table.ts';
 
 /** Loaded on demand, because node:crypto would slow down a startup without TLS. */
@@ -32,7 +33,7 @@ function invalidPem(path: string): Problem {
     severity: 'error',
     subject: path,
     message: `${path} does not contain a valid PEM private key`,
-    fix: `inspect it with openssl pkey -noout -in ${path}, and reissue it`,
+    fix: `inspect it with openssl pkey -noout -in ${quoteForShell(path)}, and reissue it`,
   };
 }
 

@@ -7,6 +7,7 @@ import { existsSync, lstatSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { ignoreErrors, readText } from '../base/files.ts';
 import { errorCode, isProblem, type Problem } from '../base/problem.ts';
+import { quoteForShell } from '../base/shell.ts';
 import { displayName, nativeName, type Settings } from '../settings/resolve.ts';
 import type { CertificateBundle, Purpose } from './certificate.ts';
 import { buildChain, checkChain, checkCurves } from './chain.ts';
@@ -165,7 +166,7 @@ function readCertificates(reader: Reader, name: string): readonly ParsedCertific
       severity: 'error',
       subject,
       message: `${subject} does not contain a valid PEM certificate`,
-      fix: `inspect it with openssl x509 -noout -in ${subject}, and reissue it`,
+      fix: `inspect it with openssl x509 -noout -in ${quoteForShell(subject)}, and reissue it`,
     });
   }
   return certificates;

@@ -1,6 +1,7 @@
 // Describes one member's replies to srvr, mntr and envi, and derives values such as lag and request rates from them.
 
 import type { Problem } from '../../base/problem.ts';
+import { quoteForShell } from '../../base/shell.ts';
 import { epochOf } from '../../zookeeper/data/zxid.ts';
 import type { EnsembleIdentity } from '../../zookeeper/ensemble-id.ts';
 import type { QuorumPresence } from '../../zookeeper/peer-ports.ts';
@@ -120,6 +121,6 @@ export function findMissingMetrics(states: readonly MemberState[]): readonly Pro
       severity: 'note',
       subject: nameOf(state),
       message: `${nameOf(state)} returned no mntr metrics (${state.synced.reason}), so some columns are empty`,
-      fix: `add mntr to 4lw.commands.whitelist (ZK_4LW_COMMANDS_WHITELIST); zk-ok --synced --host ${state.address} prints the reason`,
+      fix: `add mntr to 4lw.commands.whitelist (ZK_4LW_COMMANDS_WHITELIST); zk-ok --synced --host ${quoteForShell(state.address)} prints the reason`,
     }));
 }

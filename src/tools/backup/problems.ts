@@ -1,5 +1,6 @@
 // Defines the problems that zk-backup and zk-restore report when they read data files and archives.
 import { errorCode, exitCodes, OperationalError, type Problem, quote } from '../../base/problem.ts';
+import { quoteForShell } from '../../base/shell.ts';
 import type { DataFile } from '../../zookeeper/data/files.ts';
 import type { Damage } from '../../zookeeper/data/state.ts';
 import { zxidText } from '../../zookeeper/data/zxid.ts';
@@ -172,7 +173,7 @@ export function manifestMissing(path: string): Problem {
     severity: 'error',
     subject: path,
     message: `${path} was not written by zk-backup, so it has no checksums to verify`,
-    fix: `validate its snapshots and logs with zk-restore --dry-run ${path}`,
+    fix: `validate its snapshots and logs with zk-restore --dry-run ${quoteForShell(path)}`,
   };
 }
 

@@ -6,6 +6,7 @@ import { makeDirectory } from '../../base/directories.ts';
 import { writeFile } from '../../base/files.ts';
 import { lockFile } from '../../base/lock.ts';
 import { exitCodes, OperationalError } from '../../base/problem.ts';
+import { quoteForShell } from '../../base/shell.ts';
 
 export interface EnsembleDirectory {
   readonly path: string;
@@ -118,7 +119,7 @@ function directoryInUse(path: string, lockHolder: string): OperationalError {
     severity: 'error',
     subject: path,
     message: `${path} is in use by another zk-local: ${lockHolder}`,
-    fix: `run zk-local stop ${path}, or choose another directory with --data-dir`,
+    fix: `run zk-local stop ${quoteForShell(path)}, or choose another directory with --data-dir`,
   });
 }
 

@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { formatColumns } from '../../base/format.ts';
+import { quoteForShell, shell } from '../../base/shell.ts';
 import type { EnsembleDocument, ServerDocument } from './document.ts';
 import type { Output } from './output.ts';
 
@@ -65,13 +66,14 @@ export function printHowToConnect(
   print(`connect string: ${connect}`);
   if (tls) print(`client certificates: ${tls.ca} ${tls.certificate} ${tls.key}`);
   if (sasl) print(`credentials: user ${sasl.user}, password in ${sasl.passwordFile}`);
-  const shell = join(home, 'bin', 'zkCli.sh');
+  const zkCli = join(home, 'bin', 'zkCli.sh');
   // Since ZooKeeper 3.9.4, the client defaults to FIPS mode, which disables password authentication.
   const saslPrefix = sasl
-    ? `CLIENT_JVMFLAGS='-Djava.security.auth.login.config=${sasl.jaas} -Dzookeeper.fips-mode=false' `
+    ? shell`CLIENT_JVMFLAGS=${`-Djava.security.auth.login.config=${sasl.jaas} -Dzookeeper.fips-mode=false`} `
     : '';
-  const tlsFlag = tls ? ` -client-configuration ${tls.properties}` : '';
-  if (existsSync(shell)) print(`shell: ${saslPrefix}${shell}${tlsFlag} -server ${connect}`);
+  const tlsFlag = tls ? shell` -client-configuration ${tls.properties}` : '';
+  if (existsSync(zkCli))
+    print(`shell: ${saslPrefix}${quoteForShell(zkCli)}${tlsFlag} -server ${quoteForShell(connect)}`);
 }
 
 /** Renders the output of `zk-local status`. */

@@ -3,6 +3,7 @@
 import { dropPrivileges } from '../../base/accounts.ts';
 import { logInfo } from '../../base/log.ts';
 import { wholeNumber } from '../../base/parsers.ts';
+import { quoteForShell } from '../../base/shell.ts';
 import type { MemberServer, Server } from '../../server/server.ts';
 import type { CommandOptions, CommandSpec } from '../../settings/cli/command.ts';
 import type { OptionValues } from '../../settings/cli/option-values.ts';
@@ -58,6 +59,6 @@ export function becomeServerUser({ account }: Server): void {
 }
 
 export function restartAdvice({ host }: Server): string {
-  const command = host.isPod ? ` (kubectl delete pod ${host.name})` : '';
+  const command = host.isPod ? ` (kubectl delete pod ${quoteForShell(host.name)})` : '';
   return `restart this server${command}, unless it is still waiting in startup`;
 }

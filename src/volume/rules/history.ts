@@ -1,5 +1,6 @@
 // Validates a volume against its history: data that existed at the last startup must still be there.
 import { type Problem, quote } from '../../base/problem.ts';
+import { renameCommand } from '../../base/shell.ts';
 import { isAtLeast } from '../../zookeeper/version.ts';
 import { describeLostLog, logName } from '../lost-logs.ts';
 import { findRedundancy, replaceDataFixes } from '../repair/redundancy.ts';
@@ -15,7 +16,7 @@ export function checkHistory({ volume, state, settings }: VolumeRuleInput): Prob
     severity: 'error',
     subject,
     message: `${subject} is not a valid volume history; changes to the member list cannot be checked`,
-    fix: `restore the file; or, if the member list has not changed since the last startup, move it aside: mv ${subject} ${subject}.damaged`,
+    fix: `restore the file; or, if the member list has not changed since the last startup, move it aside: ${renameCommand(subject, `${subject}.damaged`)}`,
   };
 }
 
@@ -57,7 +58,7 @@ export function checkOlderLogs(input: VolumeRuleInput): Problem | undefined {
   const redundancy = findRedundancy(input);
   const lastResort =
     redundancy === 'none'
-      ? `; without a backup, give up the writes in those logs: mv ${path} ${path}.old`
+      ? `; without a backup, give up the writes in those logs: ${renameCommand(path, `${path}.old`)}`
       : '';
   return {
     id: 'transaction-logs-older',

@@ -3,6 +3,7 @@
 import { findMount, type Mount } from '../../base/mounts.ts';
 import { directory } from '../../base/parsers.ts';
 import type { Problem } from '../../base/problem.ts';
+import { renameCommand } from '../../base/shell.ts';
 import { displayName, type Settings, suggestSetting } from '../../settings/resolve.ts';
 import { parseHistory } from '../history-json.ts';
 import { hasData, type Volume } from '../volume.ts';
@@ -109,7 +110,7 @@ function checkOtherHalf(
       severity: 'error',
       subject: path,
       message: `${path} contains ${missing}, but ${settings.values[setting]} (${displayName(settings, setting)}) has none; the server would start without them`,
-      fix: `to use the data, set ${suggestSetting(settings, setting, path)}; if it is unrelated, rename it: mv ${path}/version-2 ${path}/version-2.unused`,
+      fix: `${directory.parse(path).ok ? `to use the data, set ${suggestSetting(settings, setting, path)}` : suggestMounting(settings.values[setting])}; if it is unrelated, rename it: ${renameCommand(`${path}/version-2`, `${path}/version-2.unused`)}`,
     }));
 }
 
@@ -124,10 +125,15 @@ function suggestUsing(
   const dataDir = other.hasLogs && !other.hasSnapshots ? (onlySnapshots ?? other).path : other.path;
   const dataLogDir = other.hasLogs ? other.path : onlyLogs?.path;
   const areValid = [dataDir, dataLogDir ?? dataDir].every((path) => directory.parse(path).ok);
-  if (!areValid) return `mount the volume so that its version-2 is in ${settings.values.dataDir}`;
+  if (!areValid) return suggestMounting(settings.values.dataDir);
   const changes = [
     suggestSetting(settings, 'dataDir', dataDir),
     ...(dataLogDir === undefined ? [] : [suggestSetting(settings, 'dataLogDir', dataLogDir)]),
   ];
   return `to use the data, set ${changes.join(' and ')}`;
+}
+
+/** For a path that no setting accepts, such as a path with a space. */
+function suggestMounting(configuredDirectory: string): string {
+  return `mount the volume so that its version-2 is in ${configuredDirectory}`;
 }

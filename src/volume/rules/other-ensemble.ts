@@ -2,6 +2,7 @@
 // would mix the two sets of data, or overwrite one with the other.
 
 import type { Problem } from '../../base/problem.ts';
+import { quoteForShell } from '../../base/shell.ts';
 import { advertisedHost, type Ensemble } from '../../settings/members.ts';
 import {
   indexById,
@@ -44,7 +45,7 @@ export function checkOtherEnsemble(input: VolumeRuleInput): Problem | undefined 
     message: `${subject} has none of the addresses that this volume last served with: they were ${before.join(' ')}, and are now ${current.join(' ')}; the server could mix the data of two ensembles`,
     fix: hadNoVote
       ? "restore this server's previous name; or, if its ensemble is serving, discard this volume's data: zk-member resync --force"
-      : `mount this ensemble's volume; if the ensemble was renamed or copied, confirm that on every member: touch ${markerPath(settings.values.dataLogDir)}`,
+      : `mount this ensemble's volume; if the ensemble was renamed or copied, confirm that on every member: touch ${quoteForShell(markerPath(settings.values.dataLogDir))}`,
   };
 }
 

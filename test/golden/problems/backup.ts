@@ -149,7 +149,7 @@ export const backupProblems: readonly ProblemCase[] = [
   {
     id: 'backup-format-unsupported',
     problems: () => [
-      unsupportedFormat('a.zip', 'a zip archive', 'unzip a.zip -d backup'),
+      unsupportedFormat('a.zip', 'a zip archive', 'mkdir converted && unzip a.zip -d converted'),
       unsupportedCompression(file, 'log.1.xz'),
     ],
   },

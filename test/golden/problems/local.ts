@@ -71,7 +71,10 @@ export const localProblems: readonly ProblemCase[] = [
   { id: 'unknown-member', problems: () => problemsThrown(() => findServer([idle], 'zk-7', 'kill', 0)) },
   { id: 'no-member-in-role', problems: () => problemsThrown(() => findServer([idle], 'leader', 'kill', 0)) },
   { id: 'no-member-in-role', problems: () => problemsThrown(() => findServer([idle], 'leader', 'thaw', 0)) },
-  { id: 'member-not-running', problems: () => problemsThrown(() => applyFault('freeze', idle)) },
+  {
+    id: 'member-not-running',
+    problems: () => problemsThrown(() => applyFault('freeze', idle, '/tmp/my ensemble')),
+  },
   { id: 'member-running', problems: () => faultOnRunning('start') },
   { id: 'member-running', problems: () => faultOnRunning('wipe') },
   {
@@ -174,7 +177,7 @@ function faultOnRunning(fault: 'start' | 'wipe'): Promise<readonly Problem[]> {
     const member = createFakeServer(directory.path, 'exec sleep 60');
     member.start();
     try {
-      await applyFault(fault, member);
+      await applyFault(fault, member, '/tmp/my ensemble');
     } finally {
       await member.kill();
     }

@@ -8,7 +8,7 @@ import { errorCode, exitCodes, OperationalError } from '../../../base/problem.ts
 import { snappyMagic } from '../../../zookeeper/data/decompress.ts';
 import { parseFileName } from '../../../zookeeper/data/files.ts';
 import { snapshotMagic } from '../../../zookeeper/data/snapshot.ts';
-import { emptyInput, unreadable, unsupportedCompression, unsupportedFormat } from '../problems.ts';
+import { emptyInput, unreadable, unsupportedCompression } from '../problems.ts';
 import type { StoredBackup } from '../store/entry.ts';
 import { findBackup } from '../store/find.ts';
 import type { Request } from '../store/select.ts';
@@ -16,6 +16,7 @@ import { isStoreUrl } from '../store/store.ts';
 import { ByteStream, CorruptArchiveError } from './byte-stream.ts';
 import { LimitError } from './limits.ts';
 import { type Entry, tarEntries } from './tar.ts';
+import { rejectUnsupportedFormat } from './unsupported-formats.ts';
 
 export interface Source {
   /** The path as the operator typed it, or the URL of an object; `-` is standard input. */
@@ -68,22 +69,6 @@ function* directoryEntries(root: string, directory: string): Generator<Entry> {
   }
 }
 
-/** Unsupported formats: the magic bytes in hexadecimal, a description, and the command that converts the file. */
-const unsupportedFormats: readonly (readonly [
-  magic: RegExp,
-  name: string,
-  convert: (path: string) => string,
-])[] = [
-  [/^fd377a585a00/, 'an xz file', (path) => `xz -dc ${path} > backup.tar`],
-  [/^425a683.3141/, 'a bzip2 file', (path) => `bzip2 -dc ${path} > backup.tar`],
-  [/^5.2a4d18/, 'a multi-frame zstd file', (path) => `zstd -dc ${path} > backup.tar`],
-  [/^04224d18/, 'an lz4 file', (path) => `lz4 -dc ${path} > backup.tar`],
-  [/^504b0304/, 'a zip archive', (path) => `unzip ${path} -d backup`],
-  [/^377abcaf271c/, 'a 7z archive', (path) => `7z x -obackup ${path}`],
-  [/^30373037303[127]/, 'a cpio archive', (path) => `cpio -id --no-absolute-filenames -D backup < ${path}`],
-  [/^5a4b4c47/, 'a single transaction log', (path) => `tar -cf backup.tar SNAPSHOT_FILE ${path}`],
-];
-
 /** Detects the format from the first bytes. A compressed stream is decompressed, and its format is detected again. */
 async function* streamEntries(path: string, chunks: AsyncIterable<Buffer>): Source['entries'] {
   const stream = new ByteStream(withReadErrors(path, chunks));
@@ -97,14 +82,6 @@ async function* streamEntries(path: string, chunks: AsyncIterable<Buffer>): Sour
   else if (start.indexOf(snapshotMagic) === 0)
     yield { path: 'snapshot.0', content: stream.read(), isBareSnapshot: true };
   else yield* tarEntries(stream);
-}
-
-function rejectUnsupportedFormat(path: string, start: Buffer): void {
-  const format = unsupportedFormats.find(([magic]) => magic.test(start.toString('hex')));
-  if (!format) return;
-  const [, name, convert] = format;
-  const command = convert(path === '-' ? 'FILE' : path);
-  throw new OperationalError(exitCodes.files, unsupportedFormat(path, name, command));
 }
 
 /** Matches a data or epoch file with an added extension. The server itself reads snapshots that end in .gz or .snappy. */

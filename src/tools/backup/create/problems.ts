@@ -1,5 +1,6 @@
 // Defines the problems that zk-backup reports when it creates a backup.
 import type { Problem } from '../../../base/problem.ts';
+import { quoteForShell } from '../../../base/shell.ts';
 
 export function logsMissing(dataDir: string, dataLogDir: string, actual = 'DIR'): Problem {
   return {
@@ -7,7 +8,7 @@ export function logsMissing(dataDir: string, dataLogDir: string, actual = 'DIR')
     severity: 'error',
     subject: dataLogDir,
     message: `${dataLogDir} does not hold the transaction logs of ${dataDir}; a backup would lack every write since the last snapshot`,
-    fix: `mount the server's log volume, and pass its directory with --data-log-dir=${actual}`,
+    fix: `mount the server's log volume, and pass its directory with --data-log-dir=${quoteForShell(actual)}`,
   };
 }
 
@@ -77,7 +78,7 @@ export function podSkipped(pod: string, reason: string): Problem {
     severity: 'warning',
     subject: pod,
     message: `${pod} was not backed up: ${reason}`,
-    fix: `check the server with kubectl describe pod ${pod}; for status 403, allow this ServiceAccount to get and create pods/exec`,
+    fix: `check the server with kubectl describe pod ${quoteForShell(pod)}; for status 403, allow this ServiceAccount to get and create pods/exec`,
   };
 }
 

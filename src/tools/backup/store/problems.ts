@@ -1,5 +1,6 @@
 // Defines the problems of backup stores.
 import { exitCodes, OperationalError, type Problem } from '../../../base/problem.ts';
+import { quoteForShell } from '../../../base/shell.ts';
 import type { Environment } from '../../../settings/sources.ts';
 import type { ReadableBackup, UnreadableBackup } from './entry.ts';
 import { asSdkError } from './s3-retry.ts';
@@ -51,7 +52,7 @@ export function ambiguousBackup(
     severity: 'error',
     subject: location,
     message: `${location} holds the backups of several ensembles, and ${reason}: ${list.join(', ')}`,
-    fix: `${action}; zk-backup list ${location} shows their backups`,
+    fix: `${action}; zk-backup list ${quoteForShell(location)} shows their backups`,
   };
 }
 
@@ -70,7 +71,7 @@ export function historyForked(
     severity: 'error',
     subject: location,
     message: `${location} holds two histories of one ensemble, as after a disk rollback: ${describe(laterWrite)} has a later write than ${describe(higherZxid)}, but no higher zxid`,
-    fix: `${action} the URL of one backup, which gives up the other history's writes; the history that served last is in ${laterWrite.location}, and zk-backup list ${location} shows all backups`,
+    fix: `${action} the URL of one backup, which gives up the other history's writes; the history that served last is in ${laterWrite.location}, and zk-backup list ${quoteForShell(location)} shows all backups`,
   };
 }
 
@@ -84,7 +85,7 @@ export function backupSuperseded(location: string, descendantPrefix: string): Pr
     severity: 'error',
     subject: location,
     message: `${location} is outdated: ${descendantPrefix} has the backups of a later ensemble with the same data`,
-    fix: `set ZK_RESTORE_FROM=${descendantPrefix} (chart: restore.from); or, to give up that ensemble's writes, run here: zk-restore ${location}`,
+    fix: `set ZK_RESTORE_FROM=${quoteForShell(descendantPrefix)} (chart: restore.from); or, to give up that ensemble's writes, run here: zk-restore ${quoteForShell(location)}`,
   };
 }
 
@@ -97,7 +98,7 @@ export function laterBackupUnreadable(
   const problems = failure.problems.map((problem) => ({
     ...problem,
     message: `${problem.message}; it may have writes that ${readable} lacks`,
-    fix: `${problem.fix}; or, to give up those writes, run zk-restore ${formatTarget(timeMs)}${readable}`,
+    fix: `${problem.fix}; or, to give up those writes, run zk-restore ${formatTarget(timeMs)}${quoteForShell(readable)}`,
   }));
   return new OperationalError(failure.status, problems);
 }

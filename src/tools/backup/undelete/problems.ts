@@ -191,7 +191,7 @@ export function notEnoughMemory(neededBytes: number, freeBytes: number, limit: n
     severity: 'error',
     subject,
     message: `this command needs at least ${formatSize(neededBytes)}, but only ${formatSize(freeBytes)} are left under ${subject}; nothing was written`,
-    fix: 'save the files with zk-backup --all > incident.tar, and run this command on another machine or in a separate pod, with incident.tar as its argument and, for an undelete, --host=HOST:PORT',
+    fix: 'save the files with zk-backup --all > NEW_FILE, and run this command on another machine or in a separate pod, with that file as its argument and, for an undelete, --host=HOST:PORT',
   };
 }
 

@@ -4,6 +4,7 @@
 import { deadlineAfter, poll } from '../../../base/poll.ts';
 import { exitCodes, OperationalError } from '../../../base/problem.ts';
 import type { ProblemId } from '../../../base/problem-ids.ts';
+import { shell } from '../../../base/shell.ts';
 import type { LocalServer } from '../servers/server.ts';
 
 export const faults = ['kill', 'stop', 'start', 'restart', 'freeze', 'thaw', 'wipe'] as const;
@@ -69,25 +70,27 @@ async function waitForRole(
 
 /**
  * Applies the fault, and resolves when it has taken effect.
+ * @param directory the ensemble's directory, which the commands in a fix need
  * @throws {OperationalError} if the server's state does not allow the fault
  */
-export async function applyFault(fault: Fault, server: LocalServer): Promise<void> {
+export async function applyFault(fault: Fault, server: LocalServer, directory: string): Promise<void> {
+  const command = (next: Fault): string => shell`zk-local ${next} ${server.name} --dir ${directory}`;
   const hasProcess = server.state === 'running' || server.state === 'frozen';
   switch (fault) {
     case 'start':
-      if (hasProcess) throw alreadyRunning(server);
+      if (hasProcess) throw alreadyRunning(server, command('restart'));
       return server.start();
     case 'restart':
       await server.stop();
       return server.start();
     case 'wipe':
-      if (hasProcess) throw cannotWipeWhileRunning(server);
+      if (hasProcess) throw cannotWipeWhileRunning(server, `${command('stop')} && ${command('wipe')}`);
       return server.wipe();
     case 'kill':
     case 'stop':
     case 'freeze':
     case 'thaw':
-      if (!hasProcess) throw noProcessToSignal(server, fault);
+      if (!hasProcess) throw noProcessToSignal(server, fault, command('start'));
       // Record the role while the server still responds, so that a later `start leader` or `thaw leader` can find it.
       await server.findRole();
       return server[fault]();
@@ -112,18 +115,18 @@ function noServerInRole(servers: readonly LocalServer[], role: string, reason: s
   return wrongState('no-member-in-role', role, message, fix);
 }
 
-function alreadyRunning({ name, state }: LocalServer): OperationalError {
-  return wrongState('member-running', name, `${name} is ${state} already`, `zk-local restart ${name}`);
+function alreadyRunning({ name, state }: LocalServer, fix: string): OperationalError {
+  return wrongState('member-running', name, `${name} is ${state} already`, fix);
 }
 
-function cannotWipeWhileRunning({ name, state }: LocalServer): OperationalError {
+function cannotWipeWhileRunning({ name, state }: LocalServer, fix: string): OperationalError {
   const message = `${name} is ${state}: only the volume of a stopped server can be wiped`;
-  return wrongState('member-running', name, message, `zk-local stop ${name}, then zk-local wipe ${name}`);
+  return wrongState('member-running', name, message, fix);
 }
 
-function noProcessToSignal({ name, state }: LocalServer, fault: Fault): OperationalError {
+function noProcessToSignal({ name, state }: LocalServer, fault: Fault, fix: string): OperationalError {
   const message = `${name} is ${state}: there is no process to ${fault}`;
-  return wrongState('member-not-running', name, message, `zk-local start ${name}`);
+  return wrongState('member-not-running', name, message, fix);
 }
 
 function wrongState(id: ProblemId, subject: string, message: string, fix: string): OperationalError {

@@ -50,7 +50,7 @@ export function createRequestHandler(
     if (fault === undefined) throw new Error(`expected a fault, got ${command}`);
     const server = await enqueue(async () => {
       const target = await findServer(servers, selector, fault, electionTimeoutMs);
-      await applyFault(fault, target);
+      await applyFault(fault, target, directory);
       print(`${fault} ${target.name}${target.name === selector ? '' : ` (${selector})`}`);
       return target;
     });

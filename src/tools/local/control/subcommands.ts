@@ -1,4 +1,6 @@
 // Declares the usage, flags and examples of the zk-local subcommands. handlers.ts implements them.
+
+import { quoteForShell } from '../../../base/shell.ts';
 import { writeStdout } from '../../../base/streams.ts';
 import type { CommandSpec } from '../../../settings/cli/command.ts';
 import type { Command } from '../../../settings/cli/dispatch.ts';
@@ -121,7 +123,7 @@ export function withSubcommands(
     subcommands: Object.fromEntries(
       Object.entries(subcommands).map(([name, subcommand]) => [name, toCommand(name, subcommand)]),
     ),
-    unknownSubcommandFix: (name) => `to run ${name} against an ensemble: zk-local -- ${name}`,
+    unknownSubcommandFix: (name) => `to run ${name} against an ensemble: zk-local -- ${quoteForShell(name)}`,
   };
 }
 
