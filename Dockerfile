@@ -160,7 +160,7 @@ LABEL zk-bootstrap.zookeeper="${ZOOKEEPER_IMAGE:-$ZOOKEEPER_VERSION}" \
 # directory, so that zkServer.sh finds the configuration. The incubator chart runs Java from /apache-zookeeper-bin.
 FROM server AS compat
 RUN apt-get update \
- && apt-get install --yes --no-install-recommends netcat-openbsd curl wget openssl gosu \
+ && apt-get install --yes --no-install-recommends netcat-openbsd curl wget openssl \
  && rm -rf /var/lib/apt/lists/*
 RUN install -d -o zookeeper -g 0 -m 775 /data /datalog /logs /bitnami/zookeeper/data /opt/bitnami/zookeeper/logs \
  && install -d /opt/bitnami/scripts/zookeeper /etc/confluent/docker \

@@ -7,11 +7,25 @@ export interface Match {
     readonly severity: string;
     readonly fix: { readonly versions: readonly string[] };
   };
-  readonly artifact: { readonly name: string; readonly version: string; readonly type: string };
+  readonly artifact: {
+    readonly name: string;
+    readonly version: string;
+    readonly type: string;
+    readonly locations?: readonly { readonly path: string }[] | null;
+  };
 }
 
 const isSevere = ({ vulnerability }: Match): boolean => ['High', 'Critical'].includes(vulnerability.severity);
 const keyOf = ({ vulnerability, artifact }: Match): string => `${vulnerability.id} ${artifact.name}`;
+
+/**
+ * The official base image has Ubuntu's gosu, which is built with an old Go runtime. No rebuild updates it, and the toolkit never
+ * runs it.
+ */
+function isInOfficialGosu(target: string, { artifact }: Match): boolean {
+  const paths = artifact.locations?.map(({ path }) => path) ?? [];
+  return target === 'official' && paths.length > 0 && paths.every((path) => path === '/usr/sbin/gosu');
+}
 
 /** Returns a Markdown list item for each severe vulnerability of the published image. */
 export function advise(
@@ -20,7 +34,8 @@ export function advise(
   rebuilt: readonly Match[],
 ): readonly string[] {
   const remaining = new Set(rebuilt.map(keyOf));
-  const lines = published.filter(isSevere).map((match) => {
+  const findings = published.filter((match) => isSevere(match) && !isInOfficialGosu(target, match));
+  const lines = findings.map((match) => {
     const { vulnerability, artifact } = match;
     const action = remaining.has(keyOf(match))
       ? `a rebuild is not enough; update ${findOrigin(target, match)}`

@@ -84,6 +84,17 @@ describe("the weekly scan's advice", () => {
   });
 
   it.each([
+    ['official', ['/usr/sbin/gosu'], 0],
+    ['official', ['/usr/sbin/gosu', '/usr/bin/other'], 1],
+    ['official', [], 1],
+    ['compat', ['/usr/sbin/gosu'], 1],
+  ])('reports the Go runtime in the %s image at %j %i times', (target, paths, count) => {
+    const { vulnerability, artifact } = match('stdlib', 'go-module');
+    const found = [{ vulnerability, artifact: { ...artifact, locations: paths.map((path) => ({ path })) } }];
+    expect(advise(target, found, found)).toHaveLength(count);
+  });
+
+  it.each([
     ['final', 'libc6', 'deb', 'JRE_IMAGE'],
     ['official', 'libc6', 'deb', 'OFFICIAL_IMAGE'],
     ['final', 'node', 'binary', 'NODE_IMAGE'],
