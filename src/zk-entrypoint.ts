@@ -4,7 +4,7 @@
 import { basename } from 'node:path';
 import { execCommand } from './base/exec.ts';
 import { exitOnSignals, exitProcess, leaveSignalsToKernel, reportError, runCommand } from './base/exit.ts';
-import { logInfo, logProblems, setLogFormat, writeTerminationLog } from './base/log.ts';
+import { logInfo, logProblems, setDetailLevel, setLogFormat, writeTerminationLog } from './base/log.ts';
 import { exitCodes, OperationalError, redact } from './base/problem.ts';
 import { writeStdout } from './base/streams.ts';
 import { toolkitCommand } from './base/toolkit-command.ts';
@@ -56,7 +56,9 @@ async function main(argv: readonly string[]): Promise<number> {
   exitOnSignals();
   const load = () => loadServer(commandLine.flags, process.env, { startsServer: true });
   const server = load();
-  setLogFormat(server.settings.values.logFormat);
+  const { logFormat, logLevel } = server.settings.values;
+  setLogFormat(logFormat);
+  setDetailLevel(['DEBUG', 'TRACE', 'ALL'].includes(logLevel) ? 'debug' : 'off');
   const prepared = await prepareServer(name, server, { load, flags }).catch((error: unknown) =>
     exitProcess(reportFailure(error, server)),
   );

@@ -2,19 +2,26 @@
 
 import { closeSync, constants, openSync, writeSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import type { Logger, pino } from 'pino';
+import type { LoggerOptions, pino } from 'pino';
 import type { Severity } from './problem.ts';
 import { formatProblem, type Problem } from './problem.ts';
 import { writeStderr } from './streams.ts';
 
 export type LogFormat = 'text' | 'json';
-type LogLevel = 'error' | 'warn' | 'info';
+type LogLevel = 'error' | 'warn' | 'info' | 'debug';
 type Fields = Readonly<Record<string, unknown>>;
 
 const levelBySeverity: Readonly<Partial<Record<Severity, LogLevel>>> = { error: 'error', warning: 'warn' };
 
 // Read the variable without the settings parser, so that the parser's own problems are logged in the requested format.
 let format: LogFormat = /^json$/i.test(process.env.ZK_LOG_FORMAT ?? '') ? 'json' : 'text';
+
+/** The level at which `logDetail` logs. */
+let detailLevel: 'info' | 'debug' | 'off' = 'info';
+
+export function setDetailLevel(next: typeof detailLevel): void {
+  detailLevel = next;
+}
 
 export function setLogFormat(next: LogFormat): void {
   format = next;
@@ -31,6 +38,12 @@ export function logProblems(program: string, problems: readonly Problem[]): void
 /** Logs a message. `values` appear only in JSON logs, so the message must be complete without them. */
 export function logInfo(program: string, message: string, values: Fields = {}): void {
   writeStderr(infoEntry(program, message, values));
+}
+
+/** Logs a routine step, such as a written file. It is the result of zk-gen-config, but noise in a server's log. */
+export function logDetail(program: string, message: string): void {
+  if (detailLevel === 'off') return;
+  writeStderr(format === 'text' ? `${program}: ${message}\n` : jsonLine(detailLevel, program, message, {}));
 }
 
 /** Formats a problem in the current log format. */
@@ -59,32 +72,32 @@ export function logBug(program: string, stack: string): void {
 /** The path of the pino bundle, defined by the build. It is loaded on first use, so text logs do not pay for it. */
 declare const PINO: string;
 
-let logger: Logger | undefined;
-/** pino writes each line here, so that `jsonLine` can return it as a string. */
-let lastLine = '';
+type JsonFormatter = (level: LogLevel, fields: Fields, message: string) => string;
+
+let formatJson: JsonFormatter | undefined;
 
 /** Formats one JSON log line, including the newline. Undefined values are omitted. */
 function jsonLine(level: LogLevel, program: string, message: string, values: Fields): string {
-  logger ??= createLogger();
-  logger[level]({ program, ...values }, message);
-  return lastLine;
+  formatJson ??= createJsonFormatter();
+  return formatJson(level, { program, ...values }, message);
 }
 
-/** Creates a logger that writes to `lastLine`, with the same field names and levels as the server's JSON log. */
-function createLogger(): Logger {
+/** Uses the same field names and levels as the server's JSON log. */
+function createJsonFormatter(): JsonFormatter {
   const loaded = createRequire(import.meta.url)(PINO) as { readonly pino: typeof pino };
-  return loaded.pino(
-    {
-      base: null,
-      timestamp: () => `,"time":"${new Date().toISOString()}"`,
-      formatters: { level: (label) => ({ level: label.toUpperCase() }) },
-    },
-    {
-      write: (text) => {
-        lastLine = text;
-      },
-    },
-  );
+  const options: LoggerOptions = {
+    level: 'debug',
+    base: null,
+    timestamp: () => `,"time":"${new Date().toISOString()}"`,
+    formatters: { level: (label) => ({ level: label.toUpperCase() }) },
+  };
+  // pino can only write to a destination. It does so synchronously, so the line is buffered when the call returns.
+  const buffer: string[] = [];
+  const logger = loaded.pino(options, { write: (line) => buffer.push(line) });
+  return (level, fields, message) => {
+    logger[level](fields, message);
+    return buffer.splice(0).join('');
+  };
 }
 
 /**

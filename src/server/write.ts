@@ -1,8 +1,8 @@
 // Writes a plan's configuration files, myid and TLS stores, and logs one line for each file.
 
 import { accessSync, constants } from 'node:fs';
-import { ignoreErrors, readText, removeFile, writeFile } from '../base/files.ts';
-import { logInfo, logProblems } from '../base/log.ts';
+import { ignoreErrors, readText, removeFile, type WriteOutcome, writeFile } from '../base/files.ts';
+import { logDetail, logInfo, logProblems } from '../base/log.ts';
 import { exitCodes } from '../base/problem.ts';
 import { withChecksum } from '../config/conf-files.ts';
 import { makeStoreDirectory, renderStores, renewStores, writeStore } from '../tls/stores.ts';
@@ -25,7 +25,7 @@ export function writeConfiguration(
   if (stores.length > 0) makeStoreDirectory(confDir);
   for (const store of stores) {
     const result = writeStore(store);
-    if (logUnchanged || result !== 'unchanged') logInfo(program, `${store.path}: ${result}`);
+    if (logUnchanged || result !== 'unchanged') logResult(program, store.path, result);
   }
 }
 
@@ -40,8 +40,14 @@ export function writeFiles(
     const result = isRemoved
       ? removeFile(path)
       : writeFile(path, content, { isDurable: !isDisposable, mode, mayBeExposed });
-    if (logUnchanged || result !== 'unchanged') logInfo(program, `${path}: ${result}`);
+    if (logUnchanged || result !== 'unchanged') logResult(program, path, result);
   }
+}
+
+/** A removal or a write in place is unusual, so it appears even in the log of a healthy startup. */
+function logResult(program: string, path: string, result: WriteOutcome | 'removed'): void {
+  const log = result === 'written' || result === 'unchanged' ? logDetail : logInfo;
+  log(program, `${path}: ${result}`);
 }
 
 /** A read-only file from a release without checksums must not fail startup if only the checksum is missing. */

@@ -136,7 +136,7 @@ describe('a read-only configuration directory', () => {
     const command = ['zk-gen-config'];
     await runContainer({ image, env, hostname: 'zk-0', command, volumes: [`${volume.name}:${conf}`] });
     await using server = await startServing({ volumes: [`${volume.name}:${conf}:ro`] });
-    expect(await server.logs()).toContain(`${conf}/zoo.cfg: unchanged`);
+    expect(printedIds(await server.logs())).not.toContain('file-not-writable');
   });
 
   it('is ignored if ZK_CONF_DIR points elsewhere', async () => {

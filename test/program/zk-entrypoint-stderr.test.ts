@@ -62,8 +62,30 @@ describe('zk-entrypoint starts the server', () => {
 it('zk-entrypoint waits for a slow reader of stderr instead of dropping messages', async () => {
   using zk = createPod();
   const command = `{ head -c 65536 /dev/zero >&2; '${launcherPath('zk-entrypoint')}'; } 2>&1 >/dev/null | { sleep 0.5; cat; }`;
-  const { stdout } = await execa('sh', ['-c', command], { env: zk.environment, extendEnv: false });
+  const env = { ...zk.environment, ZK_LOG_LEVEL: 'DEBUG' };
+  const { stdout } = await execa('sh', ['-c', command], { env, extendEnv: false });
   expect(stdout).toContain(`${zk.directory}/conf/zoo.cfg: written`);
   expect(stdout).toContain('launching zkServer.sh');
   expect(statSync(zk.started).size).toBe(0);
+});
+
+describe('the lines about written files', () => {
+  const start = (zk: ReturnType<typeof createPod>, settings: Readonly<Record<string, string>>) =>
+    execa(launcherPath('zk-entrypoint'), { env: { ...zk.environment, ...settings }, extendEnv: false });
+
+  it('are omitted from a healthy startup and restart', async () => {
+    using zk = createPod();
+    for (const { stderr } of [await start(zk, {}), await start(zk, {})]) {
+      expect(stderr).toContain('launching zkServer.sh');
+      expect(stderr).not.toMatch(/: (?:written|unchanged)$/m);
+    }
+  });
+
+  it('have the debug level in a JSON log', async () => {
+    using zk = createPod();
+    const { stderr } = await start(zk, { ZK_LOG_LEVEL: 'debug', ZK_LOG_FORMAT: 'json' });
+    expect(stderr.split('\n').map((line) => JSON.parse(line))).toContainEqual(
+      expect.objectContaining({ level: 'DEBUG', msg: `${zk.directory}/conf/zoo.cfg: written` }),
+    );
+  });
 });
