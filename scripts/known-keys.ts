@@ -5,25 +5,25 @@ import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { execa } from 'execa';
 import { findOwningSetting } from '../src/compat/setting-keys.ts';
+import { releases } from '../src/tools/local/release/jars.ts';
 import { kindOf } from '../src/zookeeper/key-values.ts';
 import { knownKeys, lookUpKey } from '../src/zookeeper/known-keys.ts';
+import { isAtLeast } from '../src/zookeeper/version.ts';
 import { inferValueType } from './infer-value-type.ts';
 import { type JavaClass, readClasses } from './java-class.ts';
 
 const prereleases = ['3.5.0-alpha', '3.5.1-alpha', '3.5.2-alpha', '3.5.3-beta', '3.5.4-beta'];
 const patchReleases = (line: string, first: number, last: number) =>
   Array.from({ length: last - first + 1 }, (_, index) => `${line}.${first + index}`);
-const releasesWithJute = [
-  ...patchReleases('3.5', 5, 10),
-  ...patchReleases('3.6', 0, 4),
-  ...patchReleases('3.7', 0, 2),
-  ...patchReleases('3.8', 0, 7),
-  ...patchReleases('3.9', 0, 7),
-  ...patchReleases('3.10', 0, 0),
-];
+/** Every release up to the one that zk-local pins for its line. */
+const finalReleases = Object.keys(releases).flatMap((pinned) => {
+  const [, line = '', patch] = /^(.*)\.(\d+)$/.exec(pinned) ?? [];
+  // 3.5.0 to 3.5.4 were prereleases.
+  return patchReleases(line, line === '3.5' ? 5 : 0, Number(patch));
+});
 const artifacts: Readonly<Record<string, readonly string[]>> = {
-  zookeeper: [...patchReleases('3.4', 0, 14), ...prereleases, ...releasesWithJute],
-  'zookeeper-jute': releasesWithJute,
+  zookeeper: [...prereleases, ...finalReleases],
+  'zookeeper-jute': finalReleases.filter((release) => isAtLeast(release, '3.5.0')),
   // Maven Central has this artifact only for these releases.
   'zookeeper-prometheus-metrics': [
     '3.6.2',

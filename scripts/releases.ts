@@ -6,6 +6,7 @@ import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'n
 import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { releases } from '../src/tools/local/release/jars.ts';
+import { testedLines } from '../src/zookeeper/release-lines.ts';
 import { isAtLeast } from '../src/zookeeper/version.ts';
 
 const jarsFile = 'src/tools/local/release/jars.ts';
@@ -19,15 +20,14 @@ const snappy = 'org.xerial.snappy:snappy-java:1.1.10.5';
 const netty = ['netty-handler', 'netty-transport-classes-epoll'].map(
   (name) => `io.netty:${name}:4.1.138.Final`,
 );
-const extraArtifactsByLine: Readonly<Record<string, readonly string[]>> = {
-  '3.4': log4j,
-  '3.5': log4j,
-  '3.6': [...log4j, metrics, snappy],
-  '3.7': [...log4j, metrics, snappy],
-  '3.8': [logback, metrics, snappy],
-  '3.9': [logback, metrics, snappy],
-  '3.10': [logback, metrics, snappy, ...netty],
-};
+
+function listExtraArtifacts(version: string): readonly string[] {
+  return [
+    ...(isAtLeast(version, '3.8.0') ? [logback] : log4j),
+    ...(isAtLeast(version, '3.6.0') ? [metrics, snappy] : []),
+    ...(isAtLeast(version, '3.10.0') ? netty : []),
+  ];
+}
 
 /** Matches the JARs that only clients, compilers and Netty's native transport need. */
 const unneeded = /^(?:jline|jsr305|spotbugs|audience|log4j|slf4j-log4j12|netty-tcnative)|-native-epoll/;
@@ -93,15 +93,14 @@ const newest = findNewestReleases();
 const outdated = [...newest].filter(([, version]) => !(version in releases));
 if (process.argv[2] === '--check') {
   for (const [line, version] of outdated) console.error(`ZooKeeper ${line}: ${version} is out`);
-  if (outdated.length > 0)
-    console.error('fix: node scripts/releases.ts, then ZK_TEST_RELEASES=all npm run test:all');
+  if (outdated.length > 0) console.error('fix: follow "Add a ZooKeeper release" in CONTRIBUTING.md');
   process.exit(outdated.length > 0 ? 1 : 0);
 }
 const jars: Record<string, Readonly<Record<string, string>>> = {};
-for (const [line, extraArtifacts] of Object.entries(extraArtifactsByLine)) {
+for (const line of testedLines) {
   const version = newest.get(line);
   if (version === undefined) throw new Error(`expected a release of ZooKeeper ${line} in the repository`);
-  jars[version] = releases[version] ?? resolveJars(version, extraArtifacts);
+  jars[version] = releases[version] ?? resolveJars(version, listExtraArtifacts(version));
 }
 writeFileSync(
   jarsFile,

@@ -1,5 +1,7 @@
 // Lists the images of a release and their tags.
+
 import { chooseVersion } from '../../src/tools/local/release/versions.ts';
+import { testedLines } from '../../src/zookeeper/release-lines.ts';
 import type { Plan } from './plan.ts';
 
 export interface Image {
@@ -18,9 +20,12 @@ interface Variant {
   readonly line?: string;
 }
 
+/** The lines after the Dockerfile's default. */
+const newerLines = testedLines.slice(testedLines.indexOf('3.9') + 1);
+
 const variants: readonly Variant[] = [
   ...['final', 'compat', 'confluent', 'official', 'toolkit'].map((target) => ({ target })),
-  ...['final', 'compat', 'confluent'].map((target) => ({ target, line: '3.10' })),
+  ...newerLines.flatMap((line) => ['final', 'compat', 'confluent'].map((target) => ({ target, line }))),
 ];
 
 const nameOf = ({ target, line }: Variant): string => (line === undefined ? target : `${target}-${line}`);

@@ -354,4 +354,5 @@ export type ProblemId =
   | 'zoo-cfg-unprotected'
   | 'zoo-cfg-unreadable'
   | 'zookeeper-downgrade'
-  | 'zookeeper-not-found';
+  | 'zookeeper-not-found'
+  | 'zookeeper-not-tested';

@@ -1,7 +1,8 @@
 // Lists the zoo.cfg keys that each ZooKeeper version reads, and suggests a key for a misspelling. scripts/known-keys.ts
-// checks the table against the class files of every release from 3.4.0 to 3.10.0: the names that QuorumPeerConfig
+// checks the table against the class files of every release in the tested lines: the names that QuorumPeerConfig
 // compares, and the `zookeeper.KEY` system properties that a server reads.
 import { closestMatch } from '../base/suggest.ts';
+import { isNewerThanTested } from './release-lines.ts';
 import { isAtLeast, isKnownIn } from './version.ts';
 
 export interface KnownKeys {
@@ -200,9 +201,6 @@ for (const row of knownKeys) {
   for (const key of row.keys.trim().split(/\s+/)) rowsByKey.set(key, [...(rowsByKey.get(key) ?? []), row]);
 }
 
-/** The first release that the table does not cover. Its new keys could look like misspellings, so it gets no suggestions. */
-const firstUncoveredRelease = '3.11.0';
-
 /**
  * Reports how a ZooKeeper version treats a zoo.cfg key. If the version is unknown, a key that any version reads is known.
  * @param suggest whether to search for a similar key if the key is unknown
@@ -248,7 +246,8 @@ function supportedKeys(version: string | undefined): readonly string[] {
 
 /** Returns the most similar key that has the same prefix and works in the version. */
 function nearestKey(key: string, prefix: string, version: string | undefined): string | undefined {
-  if (version !== undefined && isAtLeast(version, firstUncoveredRelease)) return undefined;
+  // The table lacks the new keys of an untested release, which could look like misspellings.
+  if (isNewerThanTested(version)) return undefined;
   const names = supportedKeys(version);
   // A common mistake is to write the system property, such as `zookeeper.snapCount`, instead of the key.
   const unprefixedKey = key.replace(/^zookeeper\./, '');

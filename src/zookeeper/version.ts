@@ -29,7 +29,7 @@ export function isKnownIn(version: string, since: readonly string[]): boolean {
 /** Finds ZooKeeper's main jar, such as `zookeeper-3.9.4.jar`, among file names and returns its version. */
 export function versionFromJarNames(names: readonly string[]): string | undefined {
   for (const name of names) {
-    const version = /^zookeeper-(3\.\d+\.\d+(?:-(?:alpha|beta|rc)[\w.]*)?)\.jar$/.exec(name)?.[1];
+    const version = /^zookeeper-([3-9]\.\d+\.\d+(?:-(?:alpha|beta|rc)[\w.]*)?)\.jar$/.exec(name)?.[1];
     if (version) return version;
   }
   return undefined;

@@ -4,8 +4,9 @@
 
 import { quote } from '../../base/problem.ts';
 import { formatRemoval } from '../../settings/definition.ts';
-import { displayName, nativeName, type Settings } from '../../settings/resolve.ts';
+import { displayName, nativeName, type Settings, suggestSetting } from '../../settings/resolve.ts';
 import { settingEntries, settingsTable } from '../../settings/table.ts';
+import { isNewerThanTested, newestTestedLine } from '../../zookeeper/release-lines.ts';
 import { enforcesSchemes, isAtLeast, isKnownIn } from '../../zookeeper/version.ts';
 import type { ConfigContext } from '../context.ts';
 import { findJavaHomeScript } from '../jvm/scripts.ts';
@@ -81,6 +82,23 @@ export const versionRules = {
         ...checkAuthSchemes(context, version),
         ...checkJsonLogging(settings, version),
       ];
+    },
+  },
+  'zookeeper-not-tested': {
+    severity: 'warning',
+    reads: ['guard'],
+    withCustomConfig: 'unchanged',
+    find({ settings, version, installation }) {
+      // The guard follows the installed release, even if ZK_VERSION names another.
+      const release = installation.version ?? version;
+      // An operator who turns the guard off has accepted the risk, and can keep ZK_STRICT.
+      if (!isNewerThanTested(release) || settings.values.guard === 'off') return undefined;
+      const subject = `ZooKeeper ${release}`;
+      return {
+        subject,
+        message: `${subject} is newer than the tested releases, so the server guard is off: an ensemble member keeps running after a failed transaction log write, which can lose later writes, and lagging members sync from snapshots; misspelled zoo.cfg keys get no suggestion`,
+        fix: `upgrade zk-bootstrap, or use ZooKeeper ${newestTestedLine}; to accept the risk, set ${suggestSetting(settings, 'guard', 'off')}`,
+      };
     },
   },
 } as const satisfies Rules;

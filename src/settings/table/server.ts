@@ -1,6 +1,7 @@
 // Lists the settings for the server process: its JVM, logging, 4lw commands and additional zoo.cfg entries.
 
 import { directory, fourLetterCommands, heap, jvmFlags, keywordOr, oneOf } from '../../base/parsers.ts';
+import { newestTestedLine } from '../../zookeeper/release-lines.ts';
 import { type SettingGroup, zooCfg } from '../definition.ts';
 import { extraConfig } from '../extra-config.ts';
 
@@ -36,15 +37,14 @@ export const serverSettings = {
   // points JAVA_HOME at a wrapper script for `java`.
   guard: {
     env: 'ZK_GUARD',
-    description:
-      'Server guard, which exits after a failed transaction log write and syncs lagging servers from gapless logs; auto enables it for ensembles on ZooKeeper 3.6 to 3.10',
+    description: `Server guard, which exits after a failed transaction log write and syncs lagging servers from gapless logs; auto enables it for ensembles on ZooKeeper 3.6 to ${newestTestedLine}`,
     parser: oneOf('auto', 'off'),
     default: 'auto',
     writtenTo: { file: 'java.env', location: 'JAVA_HOME' },
   },
   logLevel: {
     env: 'ZK_LOG_LEVEL',
-    description: 'Server console log level',
+    description: 'Server console log level; DEBUG also makes zk-entrypoint log each file that it writes',
     parser: oneOf('OFF', 'FATAL', 'ERROR', 'WARN', 'INFO', 'DEBUG', 'TRACE', 'ALL'),
     default: 'INFO',
     // Here and in `logFormat`, "the console" is the console appender.

@@ -282,6 +282,12 @@ export const ruleCases: Readonly<Record<keyof typeof rules, RuleCase>> = {
     subject: 'ZK_PURGE_INTERVAL',
     passing: { ZK_PURGE_INTERVAL: '596' },
   },
+  'zookeeper-not-tested': {
+    failing: {},
+    machine: { version: '3.99.0' },
+    subject: 'ZooKeeper 3.99.0',
+    passing: { ZK_GUARD: 'off' },
+  },
   'shared-device': {
     failing: {},
     machine: { sharesDevice: true },
