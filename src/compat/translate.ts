@@ -3,7 +3,7 @@
 // later stages need not know where it came from. images/read-variables.ts has already detected the image.
 
 import { isProblem, type Problem } from '../base/problem.ts';
-import { type CustomZooCfg, translateZooCfg } from './custom-config/index.ts';
+import { type ParsedZooCfg, translateZooCfg } from './custom-config/index.ts';
 import { type ClientAuth, clientAuthWithZooCfg } from './images/bitnami-auth.ts';
 import type { ImageVariables } from './images/index.ts';
 import { translateVariables } from './images/index.ts';
@@ -14,7 +14,7 @@ import type { Translation } from './translation.ts';
 
 export function translate(
   image: ImageVariables,
-  zooCfg: CustomZooCfg | undefined,
+  zooCfg: ParsedZooCfg | undefined,
   machine: Machine,
 ): Translation {
   const translation = translateImage(image, zooCfg, machine);
@@ -25,7 +25,7 @@ export function translate(
 
 function translateImage(
   image: ImageVariables,
-  zooCfg: CustomZooCfg | undefined,
+  zooCfg: ParsedZooCfg | undefined,
   machine: Machine,
 ): Translation {
   const { dialect, problem: ambiguity } = image;
@@ -62,7 +62,7 @@ function translateNothing(problems: readonly Problem[]): Translation {
 function rejectClientAuth(
   translation: Translation,
   clientAuth: ClientAuth,
-  { path }: CustomZooCfg,
+  { path }: ParsedZooCfg,
 ): Translation {
   return { ...translation, problems: [clientAuthWithZooCfg(clientAuth, path), ...translation.problems] };
 }

@@ -5,7 +5,7 @@ import type { CustomConfig } from '../compat/custom-config/index.ts';
 import type { Settings } from '../settings/resolve.ts';
 import type { ClassArchive } from '../zookeeper/class-archive.ts';
 import type { Installation } from '../zookeeper/installation.ts';
-import type { MembershipMode } from '../zookeeper/startup-state.ts';
+import type { MembershipMode } from '../zookeeper/membership-mode.ts';
 import type { ConfFiles } from './conf-files.ts';
 import type { LoginModule } from './jaas.ts';
 import { commandLineJvmFlags, indirectJvmFlags, type JvmEnvironment, type JvmFlag } from './jvm/flags.ts';

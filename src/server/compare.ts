@@ -8,8 +8,9 @@ import { withoutChecksum } from '../config/conf-files.ts';
 import { dynamicConfigDirName } from '../volume/dynamic-config/directory.ts';
 import type { PlannedFile } from '../volume/next-state.ts';
 import { displayMyId } from '../volume/volume.ts';
-import { withoutStartupState } from '../zookeeper/startup-state.ts';
+import { withOnlyPublishedVoters } from '../zookeeper/published-state.ts';
 import { parseProperties } from '../zookeeper/zoo-cfg.ts';
+import { snapshotSyncFlags } from './recovery-flags.ts';
 import type { Plan } from './render.ts';
 
 export interface Comparison {
@@ -24,8 +25,6 @@ export function comparePlan({ files, volumeFiles }: Plan): readonly Comparison[]
   // With dynamic membership, ZooKeeper rewrites zoo.cfg, so it is on the data volume. The rest of `volumeFiles` is skipped.
   const storedZooCfg = volumeFiles.find(({ path }) => path.endsWith(`/${dynamicConfigDirName}/zoo.cfg`));
   return [
-    // java.env also records facts about one startup, such as whether the volume was empty. They can differ on the next
-    // startup although no setting has changed, so they are removed before the comparison.
     ...files.map((file) => compareFile(file, withoutStartupState)),
     ...(storedZooCfg
       ? [compareFile({ path: storedZooCfg.path, text: storedZooCfg.text }, stableEntries)]
@@ -58,6 +57,14 @@ function compareFile(
   // A diff would show the secrets that `redact` cannot find, so report only whether such a file differs.
   const hasUnrecognizedSecrets = redactedText !== undefined;
   return { path, state, lines: hasUnrecognizedSecrets ? [] : lines.map((line) => redactLine(path, line)) };
+}
+
+/**
+ * java.env also records facts about one startup, such as whether the volume was empty. They can differ on the next startup
+ * although no setting has changed.
+ */
+function withoutStartupState(text: string): string {
+  return withOnlyPublishedVoters(text.replace(` ${snapshotSyncFlags.join(' ')}`, ''));
 }
 
 /**

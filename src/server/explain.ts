@@ -6,7 +6,7 @@ import { describeDefault } from '../settings/defaults.ts';
 import type { SettingDefinition } from '../settings/definition.ts';
 import type { Origin } from '../settings/sources.ts';
 import { settingEntries } from '../settings/table.ts';
-import type { MembershipMode } from '../zookeeper/startup-state.ts';
+import type { MembershipMode } from '../zookeeper/membership-mode.ts';
 import type { DerivedSettings } from './derived-settings.ts';
 import type { Server } from './server.ts';
 

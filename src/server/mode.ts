@@ -1,15 +1,10 @@
-// Chooses a server's membership mode from ZK_MEMBERSHIP and the volume. The mode says where the member list comes from:
-//
-// - `static`: from the settings.
-// - `dynamic`: from the stored list, a versioned list that ZooKeeper maintains on the volume and zk-member changes at runtime.
-// - `kept`: from the stored list, which no longer changes. A dynamic ensemble ends up here with ZK_MEMBERSHIP=static.
-//
-// The mode belongs to the whole ensemble, so a server without a stored list may have to switch once it has queried its peers.
+// Chooses a server's membership mode (see `MembershipMode`) from ZK_MEMBERSHIP and the volume. The mode belongs to the whole
+// ensemble, so a server without a stored list may have to switch once it has queried its peers.
 
 import type { SettingValues } from '../settings/table.ts';
 import { isJustRestored } from '../volume/history.ts';
 import type { VolumeState } from '../volume/state.ts';
-import type { MembershipMode } from '../zookeeper/startup-state.ts';
+import type { MembershipMode } from '../zookeeper/membership-mode.ts';
 
 export interface ModeChoices {
   /** The mode before the peers have been queried. */

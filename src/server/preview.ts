@@ -6,7 +6,7 @@
 import { type Problem, redact } from '../base/problem.ts';
 import { dynamicConfigDirName } from '../volume/dynamic-config/directory.ts';
 import type { PlannedFile } from '../volume/next-state.ts';
-import type { StartupOutcome } from '../zookeeper/startup-state.ts';
+import type { StartupOutcome } from '../zookeeper/startup-outcome.ts';
 import { comparePlan } from './compare.ts';
 import { explainSettings, formatExplanations } from './explain.ts';
 import type { Plan } from './render.ts';

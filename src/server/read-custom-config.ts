@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import { byteOrderMark, readBytes } from '../base/files.ts';
-import type { CustomConfig, CustomZooCfg } from '../compat/custom-config/index.ts';
+import type { CustomConfig, ParsedZooCfg } from '../compat/custom-config/index.ts';
 import type { ImageVariables } from '../compat/images/index.ts';
 import { unknownMachine } from '../compat/machine.ts';
 import { translate } from '../compat/translate.ts';
@@ -12,8 +12,8 @@ import { type ConfigEntry, isGenerated, isReplaceable, parseProperties } from '.
 import { isMountPoint } from './read-conf-files.ts';
 import { tryReadText } from './read-setting-files.ts';
 
-/** A user-supplied zoo.cfg: its text (`CustomConfig`), and its parsed entries (`CustomZooCfg`). */
-export type CustomConfigFile = CustomConfig & CustomZooCfg;
+/** A user-supplied zoo.cfg: its text (`CustomConfig`), and its parsed entries (`ParsedZooCfg`). */
+export type CustomConfigFile = CustomConfig & ParsedZooCfg;
 
 /** Returns undefined if startup is to generate zoo.cfg, because there is none or the user did not write it. */
 export function readCustomConfig(confDir: string, image: ImageVariables): CustomConfigFile | undefined {
@@ -36,7 +36,7 @@ export function readCustomConfig(confDir: string, image: ImageVariables): Custom
   return isOutdated ? undefined : zooCfg;
 }
 
-function conflictsWithSettings(zooCfg: CustomZooCfg, image: ImageVariables): boolean {
+function conflictsWithSettings(zooCfg: ParsedZooCfg, image: ImageVariables): boolean {
   return translate(image, zooCfg, unknownMachine).problems.some(({ id }) => id === 'existing-zoo-cfg');
 }
 
@@ -48,7 +48,7 @@ function hasHarmfulByteOrderMark(path: string, text: string): boolean {
 }
 
 /** Reads the file that the dynamicConfigFile key names, which then holds the members. */
-function readDynamicConfigFile(zooCfgEntries: readonly ConfigEntry[]): CustomZooCfg['dynamic'] {
+function readDynamicConfigFile(zooCfgEntries: readonly ConfigEntry[]): ParsedZooCfg['dynamic'] {
   const path = new Map(zooCfgEntries).get('dynamicConfigFile')?.trim();
   if (!path) return undefined;
   const file = tryReadText(path);

@@ -8,8 +8,14 @@
 
 import { identityAfter } from '../volume/next-state.ts';
 import { epochOf } from '../zookeeper/data/zxid.ts';
-import { type StartupOutcome, snapshotSyncFlags } from '../zookeeper/startup-state.ts';
+import type { StartupOutcome } from '../zookeeper/startup-outcome.ts';
 import type { Server } from './server.ts';
+
+/** The first flag makes the leader send snapshots. The second makes the server guard clear the first at the first write. */
+export const snapshotSyncFlags: readonly string[] = [
+  '-Dzookeeper.forceSnapshotSync=true',
+  '-Dzkbootstrap.guard.snapshotSyncUntilWrite=true',
+];
 
 export function recoveryFlags(
   { isStandalone, volume, volumeState }: Server,

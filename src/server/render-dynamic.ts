@@ -24,7 +24,7 @@ import {
   withoutClientAddress,
 } from '../zookeeper/member-list.ts';
 import { observersHintKey } from '../zookeeper/server-line.ts';
-import type { StartupOutcome } from '../zookeeper/startup-state.ts';
+import type { StartupOutcome } from '../zookeeper/startup-outcome.ts';
 import type { ConfigEntry } from '../zookeeper/zoo-cfg.ts';
 import type { MemberServer } from './server.ts';
 

@@ -21,7 +21,7 @@ import {
 } from '../volume/next-state.ts';
 import { renderMyId } from '../volume/rules/myid-file.ts';
 import { canReplayWithoutSnapshot } from '../volume/state.ts';
-import type { StartupOutcome } from '../zookeeper/startup-state.ts';
+import type { StartupOutcome } from '../zookeeper/startup-outcome.ts';
 import type { ConfigEntry } from '../zookeeper/zoo-cfg.ts';
 import { renderDynamicVolume, type VolumePlan } from './render-dynamic.ts';
 import { renderLaunch, type ValidConfiguration } from './render-launch.ts';

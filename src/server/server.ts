@@ -15,7 +15,7 @@ import type { DynamicConfigState } from '../volume/dynamic-config/directory.ts';
 import type { OtherDirectory } from '../volume/rules/other-directories.ts';
 import { resolveVolumeState, type VolumeState } from '../volume/state.ts';
 import type { UnreadablePath, Volume } from '../volume/volume.ts';
-import type { MembershipMode } from '../zookeeper/startup-state.ts';
+import type { MembershipMode } from '../zookeeper/membership-mode.ts';
 import type { NameCheck } from '../zookeeper/version.ts';
 import { findModeChoices, type ModeChoices } from './mode.ts';
 import type { SuperUser } from './runtime-files.ts';

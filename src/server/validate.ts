@@ -11,7 +11,7 @@ import { checkMembers } from '../volume/dynamic-config/check.ts';
 import { checkReadable } from '../volume/rules/files.ts';
 import { checkVolume } from '../volume/rules/index.ts';
 import { checkOtherDirectories } from '../volume/rules/other-directories.ts';
-import type { StartupOutcome } from '../zookeeper/startup-state.ts';
+import type { StartupOutcome } from '../zookeeper/startup-outcome.ts';
 import { type DerivedSettings, deriveSettings } from './derived-settings.ts';
 import { type Plan, type RenderOptions, renderPlan } from './render.ts';
 import { hasEnsemble, type MemberServer, type Server } from './server.ts';

@@ -1,6 +1,6 @@
 // Startup stage: queries the peers, and waits for them if necessary, until the rules in decision/ reach a decision.
 
-import type { StartupOutcome } from '../zookeeper/startup-state.ts';
+import type { StartupOutcome } from '../zookeeper/startup-outcome.ts';
 import type { Configured } from './configure.ts';
 import type { RerunPipelineDecision } from './decision/decision.ts';
 import type { PeerStates } from './decision/peer-state.ts';

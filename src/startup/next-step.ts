@@ -4,7 +4,7 @@
 
 import type { Server } from '../server/server.ts';
 import type { Prerequisite } from '../volume/next-state.ts';
-import type { StartupOutcome } from '../zookeeper/startup-state.ts';
+import type { StartupOutcome } from '../zookeeper/startup-outcome.ts';
 import { decide } from './decision/decide.ts';
 import { buildOutcome, proposeIdentity } from './decision/outcome.ts';
 import { hasAnyMemberStarted } from './decision/own-quorum.ts';

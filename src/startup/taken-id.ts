@@ -8,7 +8,7 @@ import { isSameHost } from '../settings/ownership.ts';
 import type { Member } from '../zookeeper/member.ts';
 import { toMembers } from '../zookeeper/member-list.ts';
 import { electionProbeMs, probePeerPort } from '../zookeeper/peer-ports.ts';
-import type { StartupOutcome } from '../zookeeper/startup-state.ts';
+import type { StartupOutcome } from '../zookeeper/startup-outcome.ts';
 import { createPeerIo } from './survey.ts';
 
 /** @throws {OperationalError} if the list that the peers reported has this server's ID at another server's address */

@@ -13,7 +13,7 @@ import type { MemberServer } from '../server/server.ts';
 import { buildPlan } from '../server/validate.ts';
 import { writeFiles } from '../server/write.ts';
 import { zooCfgPath } from '../volume/dynamic-config/directory.ts';
-import type { StartupOutcome } from '../zookeeper/startup-state.ts';
+import type { StartupOutcome } from '../zookeeper/startup-outcome.ts';
 import { mustListenOnAllAddresses } from './bind-address.ts';
 import type { Configured } from './configure.ts';
 import { rejectTakenId } from './taken-id.ts';

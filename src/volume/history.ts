@@ -4,7 +4,7 @@
 
 import { parseIdentity } from '../zookeeper/ensemble-id.ts';
 import { buildMemberList, type MemberList } from '../zookeeper/member-list.ts';
-import type { MembershipMode } from '../zookeeper/startup-state.ts';
+import type { MembershipMode } from '../zookeeper/membership-mode.ts';
 import { emptyFingerprint, type VolumeFingerprint } from './volume.ts';
 
 export const origins = ['bootstrapped', 'joined', 'adopted', 'restored'] as const;

@@ -5,7 +5,7 @@ import type { Ensemble } from '../settings/members.ts';
 import type { Settings } from '../settings/resolve.ts';
 import { type EnsembleIdentity, renderIdentity } from '../zookeeper/ensemble-id.ts';
 import { type MemberList, toMemberList } from '../zookeeper/member-list.ts';
-import type { StartupOutcome } from '../zookeeper/startup-state.ts';
+import type { StartupOutcome } from '../zookeeper/startup-outcome.ts';
 import { isAtLeast } from '../zookeeper/version.ts';
 import { buildLostHistory, type History, type RecordedStart } from './history.ts';
 import { renderHistory } from './history-json.ts';

@@ -6,7 +6,7 @@ import { existsSync, readdirSync, renameSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import { attemptWrite, readText, removeFile, syncDirectory, writeFile } from '../base/files.ts';
 import { logInfo } from '../base/log.ts';
-import type { MembershipMode } from '../zookeeper/startup-state.ts';
+import type { MembershipMode } from '../zookeeper/membership-mode.ts';
 import { dynamicConfigDir } from './dynamic-config/directory.ts';
 import { removeGuardRecord } from './guard-record.ts';
 import { buildLostHistory } from './history.ts';

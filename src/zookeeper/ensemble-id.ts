@@ -128,7 +128,7 @@ export function distinctIds(identities: readonly (EnsembleIdentity | undefined)[
 
 /**
  * Encodes an identity for files on the volume and for peers. Peers read it from the server's class path (see
- * startup-state.ts), so it contains no colon or slash.
+ * published-state.ts), so it contains no colon or slash.
  */
 export function renderIdentity(identity: EnsembleIdentity): string {
   const { id, createdMs, epoch, ancestors, forkZxid, restoredFrom } = identity;

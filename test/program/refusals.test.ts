@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import { type EnsembleIdentity, renderIdentity } from '../../src/zookeeper/ensemble-id.ts';
-import { publishedPath } from '../../src/zookeeper/startup-state.ts';
+import { publishedPath } from '../../src/zookeeper/published-state.ts';
 import { writeData } from '../support/data-files/data-directories.ts';
 import { fakeMember } from '../support/fakes/fake-member.ts';
 import { closedPort, fakeServer } from '../support/fakes/fake-server.ts';

@@ -1,6 +1,7 @@
-// zk-bootstrap never modifies a user-supplied zoo.cfg, so a variable such as ZK_TICK_TIME or ZOO_TICK_TIME cannot take
-// effect alongside that file. A "native" value, from zk-bootstrap's own flags and ZK_ variables, is an error if it differs
-// from the file's value. The variables of the image that zk-bootstrap replaces are mostly just listed in a note.
+// Reports the flags and variables that a user-supplied zoo.cfg leaves without effect.
+//
+// - A native value (zk-bootstrap's own flag or variable, such as ZK_TICK_TIME) that differs from the file's is an error.
+// - Another image's variable, such as ZOO_TICK_TIME, gets only a note, because that image ignored it too.
 
 import { isProblem, type Problem } from '../../base/problem.ts';
 import { formatAssignment, type SettingDefinition } from '../../settings/definition.ts';
@@ -18,10 +19,7 @@ const omittedFiles = ['zoo.cfg', 'jaas.conf', 'java.security'];
 /** These settings still work, because their keys (db.autocreate and snapshot.trust.empty) are passed as JVM flags. */
 const passedAsFlags: readonly SettingName[] = ['ensembleState', 'snapshotTrustEmpty'];
 
-/**
- * The settings whose native value cannot take effect, because they are written to one of `omittedFiles`. Only the
- * user's zoo.cfg can supply their values. A setting that zoo.cfg cannot express, such as a JAAS password, is unavailable.
- */
+/** The settings that would be written to one of `omittedFiles`, so that only the user's zoo.cfg can supply their values. */
 export const fileControlledSettings: ReadonlySet<SettingName> = new Set(
   settingEntries
     .filter(
@@ -31,7 +29,7 @@ export const fileControlledSettings: ReadonlySet<SettingName> = new Set(
     .map(([name]) => name),
 );
 
-/** The settings that have no zoo.cfg key, so that the replaced image's variables, such as ZOO_MY_ID, still set them. */
+/** The settings without a zoo.cfg key. Another image's variables, such as ZOO_MY_ID, still supply their values. */
 export const variableControlledSettings: readonly SettingName[] = [
   'myId',
   'confDir',

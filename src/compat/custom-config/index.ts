@@ -5,11 +5,7 @@
 // 2. `checkCustomConfig` checks the remaining keys, once the ZooKeeper version is known.
 // 3. `customConfigFlags` passes the keys that zk-bootstrap depends on as JVM flags.
 
-export {
-  type CustomConfig,
-  checkCustomConfig,
-  customConfigFlags,
-  flagsNotPassed,
-  toCustomConfigErrors,
-} from './checks.ts';
-export { type CustomZooCfg, translateZooCfg } from './translate-zoo-cfg.ts';
+export { checkCustomConfig } from './check-version.ts';
+export type { CustomConfig, ParsedZooCfg } from './file.ts';
+export { customConfigFlags, flagsNotPassed } from './jvm-flags.ts';
+export { translateZooCfg } from './translate-zoo-cfg.ts';

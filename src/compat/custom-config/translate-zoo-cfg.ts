@@ -1,14 +1,13 @@
-// If the user supplies a zoo.cfg, the server runs with that file, and zk-bootstrap never modifies it. This file translates it
-// into settings, so that validation and the startup checks see the values that the server will use. The file takes
-// precedence over ZK_ variables, and over the variables of the image that zk-bootstrap replaces, as it did in that image.
+// Translates a user-supplied zoo.cfg into settings, and collects the problems in it. The file takes precedence over ZK_ variables
+// and over another image's variables, which still supply the few settings that have no zoo.cfg key.
 
-import type { ConfigEntry } from '../../zookeeper/zoo-cfg.ts';
 import { buildServerEnvironment } from '../images/jvm-variables.ts';
 import type { ImageVariables } from '../images/read-variables.ts';
 import type { Machine } from '../machine.ts';
 import type { Origins } from '../origins.ts';
 import { mapSettingsToVariables } from '../setting-keys.ts';
 import type { Translation } from '../translation.ts';
+import { checkEntries, checkValues } from './check-entries.ts';
 import {
   checkConflicts,
   conflictsWithImage,
@@ -16,28 +15,18 @@ import {
   usedUnchangedNote,
   variableControlledSettings,
 } from './conflicts.ts';
-import { checkEntries, checkValues } from './entries.ts';
-import { displayNamesInFile, type EffectiveZooCfg, isMembershipEntry, readFileSettings } from './settings.ts';
+import { type EffectiveZooCfg, mergeDynamicConfig, type ParsedZooCfg } from './file.ts';
+import { displayNamesInFile, readFileSettings } from './read-settings.ts';
 
-export interface CustomZooCfg {
-  readonly path: string;
-  readonly entries: readonly ConfigEntry[];
-  /** The file that dynamicConfigFile points to, which then holds the members, or the error code from reading it. */
-  readonly dynamic?:
-    | { readonly path: string; readonly entries: readonly ConfigEntry[] }
-    | { readonly path: string; readonly code: string }
-    | undefined;
-}
-
-export function translateZooCfg(file: CustomZooCfg, image: ImageVariables, machine: Machine): Translation {
+export function translateZooCfg(file: ParsedZooCfg, image: ImageVariables, machine: Machine): Translation {
   const { path } = file;
   const { dialect } = image;
   const { settings, errors, problems } = readAndCheck(mergeDynamicConfig(file), image, machine);
-  // If the image always overwrote zoo.cfg, the file may be a leftover, so its content is not worth reporting on.
+  // An image that generates zoo.cfg at every startup never used this file. Report that conflict instead of the file's content.
   const fileProblems = dialect?.overwritesConfig
     ? [conflictsWithImage(path, dialect, image.evidence)]
     : problems;
-  // The server ID has no zoo.cfg key, so messages keep calling it by the image's variable.
+  // Messages name each setting by its key in the file. The server ID has no key, so it keeps a name such as ZOO_MY_ID.
   const idVariable = dialect && { myId: mapSettingsToVariables(dialect).myId };
   return {
     dialectName: dialect?.name,
@@ -48,18 +37,6 @@ export function translateZooCfg(file: CustomZooCfg, image: ImageVariables, machi
     problems: [...image.unsupportedErrors, ...fileProblems],
     serverEnvironment: dialect ? buildServerEnvironment(dialect, image.configuredVariables) : {},
   };
-}
-
-/** A dynamic configuration file replaces the members in zoo.cfg. */
-function mergeDynamicConfig({ path, entries, dynamic }: CustomZooCfg): EffectiveZooCfg {
-  if (dynamic === undefined) return { path, entries: trimEntries(entries) };
-  const staticEntries = entries.filter((entry) => !isMembershipEntry(entry));
-  if ('code' in dynamic) return { path, entries: trimEntries(staticEntries), unreadableDynamicFile: dynamic };
-  return { path, entries: trimEntries([...staticEntries, ...dynamic.entries.filter(isMembershipEntry)]) };
-}
-
-function trimEntries(entries: readonly ConfigEntry[]): readonly ConfigEntry[] {
-  return entries.map(([key, text]) => [key.trim(), text.trim()]);
 }
 
 function readAndCheck(

@@ -7,17 +7,14 @@ import type { DataDirectory } from '../machine.ts';
 import { withImage } from '../origins.ts';
 
 export interface ServerId {
-  /** The ID in effect; undefined if it is unset or invalid. */
+  /** The first of ZK_MY_ID, the image's variable and the myid file; undefined if that is invalid, or none is set. */
   readonly value: number | undefined;
-  /** The ID from the image's variable or the myid file. Like any translated value, it yields to ZK_MY_ID later. */
+  /** The first of the image's variable and the myid file. It omits ZK_MY_ID, which `resolveSettings` applies itself. */
   readonly translated: Origin | undefined;
   readonly problems: readonly Problem[];
 }
 
-/**
- * The precedence is ZK_MY_ID, the image's variable, the myid file.
- * @param variable the image's variable, such as ZOO_MY_ID
- */
+/** @param variable the image's variable, such as ZOO_MY_ID */
 export function translateServerId(
   sources: SettingSources,
   variable: Origin | undefined,
@@ -27,7 +24,7 @@ export function translateServerId(
   const file = parseMyIdFile(dataDir, imageTitle);
   const translated = variable ?? file;
   const native = findNativeOrigin('myId', sources);
-  // Startup compares ZK_MY_ID with the myid file when it checks the volume.
+  // ZK_MY_ID overrides the image's variable, so a mismatch of that variable is harmless. volume/rules checks ZK_MY_ID.
   if (native && !isProblem(native)) return { value: parseId(native.text), translated, problems: [] };
   return { value: parseId(translated?.text), translated, problems: checkSameId(variable, file, imageTitle) };
 }

@@ -3,7 +3,6 @@
 
 import type { Problem } from '../../base/problem.ts';
 import type { ProblemId } from '../../base/problem-ids.ts';
-import { toCustomConfigErrors } from '../../compat/custom-config/index.ts';
 import type { Ensemble } from '../../settings/members.ts';
 import type { ConfigContext } from '../context.ts';
 import type { ServerHeap } from '../jvm/heap.ts';
@@ -83,7 +82,8 @@ function runRule<S extends ConfigContext>(id: ProblemId, rule: Rule<S>, context:
   const findings = [rule.find(context) ?? []].flat();
   const problems = findings.map((finding) => ({ id, severity: rule.severity, ...finding }));
   if (!customConfig || rule.withCustomConfig === 'unchanged') return problems;
-  // The user supplied zoo.cfg (`customConfig`), and the rule does not say how to handle that. Its fixes name settings, which
-  // cannot change that file, so report only the errors, and tell the operator to correct the file.
-  return toCustomConfigErrors(customConfig, problems);
+  // The rule's fixes name settings, which cannot change a user-supplied zoo.cfg. Keep only the errors, and point to that file.
+  return problems
+    .filter(({ severity }) => severity === 'error')
+    .map((problem) => ({ ...problem, fix: `correct ${customConfig.path}, which is used as it is` }));
 }

@@ -1,7 +1,7 @@
 // Queries all members of an ensemble in parallel with four-letter commands, for one poll of zk-ok.
 
 import { addressText } from '../../zookeeper/address.ts';
-import { parsePublishedState } from '../../zookeeper/startup-state.ts';
+import { parsePublishedState } from '../../zookeeper/published-state.ts';
 import { parseMntr } from '../../zookeeper/status.ts';
 import { commandForLevel, evaluateReply } from '../check.ts';
 import type { TargetResponse } from '../query.ts';

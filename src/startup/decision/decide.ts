@@ -23,7 +23,17 @@ import { waitForServedRecord } from './served-record.ts';
 import { yieldToLaterEnsemble } from './sole-voter.ts';
 import type { LocalState } from './state.ts';
 
-/** Returns the decision of the first rule that applies. */
+/**
+ * Returns the decision of the first rule that applies. Each group of rules may assume that the earlier groups have passed:
+ *
+ * 1. Settle what this volume holds. An expired restore, a recovery that the server ran through, or a peer's restore changes
+ *    its data or identity, which every later rule compares. These rules also need the peers that the others ignore.
+ * 2. Fail on data that can never be combined. One reply proves that, so the server need not wait for more.
+ * 3. Wait for every peer's first reply, so that a fast reply cannot start the server before a slow reply forbids it.
+ * 4. Keep away from other ensembles. This precedes 5, so that the server never adopts another ensemble's mode.
+ * 5. Match the peers' membership mode, which determines the member list whose quorums the last rules count.
+ * 6. Recover, bootstrap, join or wait.
+ */
 export function decide(self: LocalState, allPeers: PeerStates): Decision {
   const peers = hideIgnoredPeers(self, allPeers);
   return (

@@ -1,7 +1,8 @@
 // Defines the possible results of the startup decision (decide.ts), and builds the decisions to wait.
 
 import type { EnsembleIdentity } from '../../zookeeper/ensemble-id.ts';
-import type { MembershipMode, ReportedConfiguration } from '../../zookeeper/startup-state.ts';
+import type { MembershipMode } from '../../zookeeper/membership-mode.ts';
+import type { ReportedConfiguration } from '../../zookeeper/startup-outcome.ts';
 import { type Blocker, describeBlocker } from './blocker.ts';
 import type { PeerStates } from './peer-state.ts';
 import type { WaitingPeer } from './state.ts';

@@ -5,8 +5,9 @@
 // election forever when its peers have a versioned list, and a dynamic server cannot be added to a static ensemble.
 
 import { maxZxid } from '../../zookeeper/data/zxid.ts';
+import type { MembershipMode } from '../../zookeeper/membership-mode.ts';
 import { distance } from '../../zookeeper/quorum.ts';
-import type { MembershipMode, StartupOutcome } from '../../zookeeper/startup-state.ts';
+import type { StartupOutcome } from '../../zookeeper/startup-outcome.ts';
 import type { Decision } from './decision.ts';
 import { type PeerState, type PeerStates, reportedVoterIds } from './peer-state.ts';
 import { hasAcceptedRecovery, type LocalState, wasStandalone } from './state.ts';

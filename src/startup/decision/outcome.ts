@@ -9,7 +9,7 @@ import {
   idOf,
   newIdentity,
 } from '../../zookeeper/ensemble-id.ts';
-import type { StartupOutcome } from '../../zookeeper/startup-state.ts';
+import type { StartupOutcome } from '../../zookeeper/startup-outcome.ts';
 import type { StartDecision } from './decision.ts';
 import { hideIgnoredPeers } from './ignored-peers.ts';
 import { findServingEnsemble, hasInheritedAllWrites } from './lineage.ts';

@@ -1,7 +1,9 @@
 // Describes what a query reveals about a peer. The startup decision knows its peers only through these states.
 
 import type { EnsembleIdentity } from '../../zookeeper/ensemble-id.ts';
-import type { MembershipMode, ReportedConfiguration, StartedAs } from '../../zookeeper/startup-state.ts';
+import type { MembershipMode } from '../../zookeeper/membership-mode.ts';
+import type { StartedAs } from '../../zookeeper/published-state.ts';
+import type { ReportedConfiguration } from '../../zookeeper/startup-outcome.ts';
 import type { LocalState, WaitingPeer } from './state.ts';
 
 export type PeerState =

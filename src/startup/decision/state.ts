@@ -3,8 +3,8 @@
 
 import type { ModeChoices } from '../../server/mode.ts';
 import type { DataProvenance, EnsembleIdentity } from '../../zookeeper/ensemble-id.ts';
+import type { MembershipMode } from '../../zookeeper/membership-mode.ts';
 import { isSameQuorum, type QuorumConfig, without } from '../../zookeeper/quorum.ts';
-import type { MembershipMode } from '../../zookeeper/startup-state.ts';
 
 export interface WaitingPeer extends VolumeReport, MemberLists, BootstrapProgress, RecoveryProgress {
   readonly id: number;

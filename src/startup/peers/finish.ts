@@ -4,7 +4,7 @@
 import { infoEntry } from '../../base/log.ts';
 import { exitCodes, OperationalError } from '../../base/problem.ts';
 import type { EnsembleIdentity } from '../../zookeeper/ensemble-id.ts';
-import type { StartupOutcome } from '../../zookeeper/startup-state.ts';
+import type { StartupOutcome } from '../../zookeeper/startup-outcome.ts';
 import type { RejectDecision, RerunPipelineDecision, StartDecision } from '../decision/decision.ts';
 import { buildOutcome } from '../decision/outcome.ts';
 import { hasAnyMemberStarted } from '../decision/own-quorum.ts';

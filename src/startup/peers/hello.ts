@@ -6,8 +6,8 @@
 import { zxidFromHex, zxidToHex } from '../../zookeeper/data/zxid.ts';
 import { parseIdentity, renderIdentity } from '../../zookeeper/ensemble-id.ts';
 import { formatMemberList, type MemberList, parseMemberList } from '../../zookeeper/member-list.ts';
+import { type MembershipMode, membershipModes } from '../../zookeeper/membership-mode.ts';
 import { toQuorumConfig } from '../../zookeeper/quorum.ts';
-import { type MembershipMode, membershipModes } from '../../zookeeper/startup-state.ts';
 import type { WaitingPeer } from '../decision/state.ts';
 
 /** The wire format. `WaitingPeer` explains the fields, and `toWaitingPeer` maps their names. */

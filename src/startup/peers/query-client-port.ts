@@ -10,8 +10,9 @@
 
 import type { EnsembleIdentity } from '../../zookeeper/ensemble-id.ts';
 import { parseMemberList } from '../../zookeeper/member-list.ts';
+import { parsePublishedState } from '../../zookeeper/published-state.ts';
 import { toQuorumConfig } from '../../zookeeper/quorum.ts';
-import { parsePublishedState, type ReportedConfiguration } from '../../zookeeper/startup-state.ts';
+import type { ReportedConfiguration } from '../../zookeeper/startup-outcome.ts';
 import {
   lastTransaction,
   parsePartialSrvr,

@@ -20,7 +20,7 @@ import {
   withClientAddress,
   withoutClientAddress,
 } from '../../zookeeper/member-list.ts';
-import { parsePublishedState } from '../../zookeeper/startup-state.ts';
+import { parsePublishedState } from '../../zookeeper/published-state.ts';
 import { readEnviVersion } from '../../zookeeper/status.ts';
 import { commandName, defineSubcommand, log, timeoutOption } from './command.ts';
 import { type LocalMember, resolveMember, withSyncedSession } from './local-member.ts';

@@ -9,8 +9,8 @@ import {
 import { epochOf } from '../../zookeeper/data/zxid.ts';
 import type { Member } from '../../zookeeper/member.ts';
 import type { MemberList } from '../../zookeeper/member-list.ts';
+import { parsePublishedState } from '../../zookeeper/published-state.ts';
 import type { ServerLine } from '../../zookeeper/server-line.ts';
-import { parsePublishedState } from '../../zookeeper/startup-state.ts';
 import { lastTransaction, parseSrvr, type Reply, readServerId } from '../../zookeeper/status.ts';
 import { type LocalMember, resolveMember } from './local-member.ts';
 import type { ServerReport, ServerReports } from './server-report.ts';

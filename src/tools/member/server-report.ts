@@ -4,7 +4,7 @@
 // change but keeps the old list, so a quorum of such voters could later elect a second leader.
 
 import type { MemberList } from '../../zookeeper/member-list.ts';
-import type { PublishedState } from '../../zookeeper/startup-state.ts';
+import type { PublishedState } from '../../zookeeper/published-state.ts';
 
 /** A field is undefined if the server did not answer that query. */
 export interface ServerReport {

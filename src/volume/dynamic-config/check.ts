@@ -3,7 +3,7 @@ import type { Problem } from '../../base/problem.ts';
 import type { Ensemble } from '../../settings/members.ts';
 import { nativeName, type Settings } from '../../settings/resolve.ts';
 import type { ListedServer, Servers } from '../../zookeeper/member-list.ts';
-import type { MembershipMode } from '../../zookeeper/startup-state.ts';
+import type { MembershipMode } from '../../zookeeper/membership-mode.ts';
 import { membersSettingName } from '../rules/rule.ts';
 import { matchLineFormat } from './client-addresses.ts';
 import { comparableAddress, listMembers, toDynamicServer } from './format.ts';

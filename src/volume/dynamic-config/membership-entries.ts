@@ -1,7 +1,7 @@
 // Builds the zoo.cfg entries for a server whose member list is stored on its volume. Reconfiguration is enabled only with
 // dynamic membership, and not for an ensemble that has returned to static membership but keeps its stored list.
 
-import type { MembershipMode } from '../../zookeeper/startup-state.ts';
+import type { MembershipMode } from '../../zookeeper/membership-mode.ts';
 import type { ConfigEntry } from '../../zookeeper/zoo-cfg.ts';
 
 /** @param superDigest the digest of the superuser password that this startup generated */

@@ -3,7 +3,7 @@
 import { zooCfgFile } from '../../config/zoo-cfg.ts';
 import { epochOf } from '../../zookeeper/data/zxid.ts';
 import type { MemberList } from '../../zookeeper/member-list.ts';
-import type { ReportedConfiguration } from '../../zookeeper/startup-state.ts';
+import type { ReportedConfiguration } from '../../zookeeper/startup-outcome.ts';
 import type { ConfigEntry } from '../../zookeeper/zoo-cfg.ts';
 import type { PlannedFile } from '../next-state.ts';
 import {

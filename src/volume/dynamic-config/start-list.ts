@@ -9,7 +9,7 @@ import {
   type Servers,
   withRole,
 } from '../../zookeeper/member-list.ts';
-import type { StartupOutcome } from '../../zookeeper/startup-state.ts';
+import type { StartupOutcome } from '../../zookeeper/startup-outcome.ts';
 import { matchLineFormat } from './client-addresses.ts';
 
 export interface StartInputs {

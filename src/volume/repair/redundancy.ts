@@ -1,7 +1,7 @@
 // Determines where a server can get its data back from, so that a fix fits the number of voters.
 import type { Ensemble } from '../../settings/members.ts';
+import type { MembershipMode } from '../../zookeeper/membership-mode.ts';
 import { configuredQuorum, hasQuorum, toQuorumConfig, without } from '../../zookeeper/quorum.ts';
-import type { MembershipMode } from '../../zookeeper/startup-state.ts';
 import type { DynamicConfigState } from '../dynamic-config/directory.ts';
 
 /** The other voters: enough to serve without this server, too few for that (as in an ensemble of two), or none. */

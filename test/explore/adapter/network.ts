@@ -10,7 +10,7 @@ import { buildSurveyInput } from '../../../src/startup/survey-input.ts';
 import type { MemberIdAndRole } from '../../../src/volume/dynamic-config/format.ts';
 import { newIdentity } from '../../../src/zookeeper/ensemble-id.ts';
 import { parseMemberList } from '../../../src/zookeeper/member-list.ts';
-import { parsePublishedState } from '../../../src/zookeeper/startup-state.ts';
+import { parsePublishedState } from '../../../src/zookeeper/published-state.ts';
 import { memoize } from '../model/intern.ts';
 import {
   type Deployment,

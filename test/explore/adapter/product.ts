@@ -12,7 +12,7 @@ import { parseHistory, renderHistory } from '../../../src/volume/history-json.ts
 import { renderRequest } from '../../../src/volume/marker.ts';
 import { lastSyncToken } from '../../../src/volume/volume.ts';
 import { idOf } from '../../../src/zookeeper/ensemble-id.ts';
-import { parsePublishedState, publishedPath } from '../../../src/zookeeper/startup-state.ts';
+import { parsePublishedState, publishedPath } from '../../../src/zookeeper/published-state.ts';
 import { memoize } from '../model/intern.ts';
 import type { Product } from '../model/product.ts';
 import type { Configuration } from '../model/state.ts';

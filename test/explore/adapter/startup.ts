@@ -14,7 +14,7 @@ import { findExpiryReason } from '../../../src/volume/expiry.ts';
 import { buildLostHistory } from '../../../src/volume/history.ts';
 import { renderHistory } from '../../../src/volume/history-json.ts';
 import { findPrerequisite, type WaitProgress } from '../../../src/volume/next-state.ts';
-import type { StartupOutcome } from '../../../src/zookeeper/startup-state.ts';
+import type { StartupOutcome } from '../../../src/zookeeper/startup-outcome.ts';
 import { intern, memoize } from '../model/intern.ts';
 import type { Startup } from '../model/product.ts';
 import { type Deployment, type Disk, emptyDisk, type Server, type State } from '../model/state.ts';

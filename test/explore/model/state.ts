@@ -1,6 +1,6 @@
 // Defines a state of the model: the deployment, and each server's process and volume.
 
-import type { MembershipMode } from '../../../src/zookeeper/startup-state.ts';
+import type { MembershipMode } from '../../../src/zookeeper/membership-mode.ts';
 import { intern } from './intern.ts';
 
 /** The pod template. A pod keeps the template that it was started with. */

@@ -1,5 +1,5 @@
 // Cases that trigger the problems of src/compat: other images' variables and user-supplied zoo.cfg files.
-import { flagsNotPassed } from '../../../src/compat/custom-config/checks.ts';
+import { flagsNotPassed } from '../../../src/compat/custom-config/index.ts';
 import { checkDirectStart } from '../../../src/config/user-files.ts';
 import { buildPlan } from '../../../src/server/validate.ts';
 import { rejectUnprotectedBootstrap } from '../../../src/startup/root-acl.ts';

@@ -4,7 +4,7 @@ import { describe, expect, it } from 'vitest';
 import { type JvmLaunch, javaEnvVariables, renderJavaEnv } from '../../../src/config/java-env.ts';
 import { commandLineJvmFlags, type JvmEnvironment } from '../../../src/config/jvm/flags.ts';
 import { heapFlags, resolveHeap } from '../../../src/config/jvm/heap.ts';
-import { publishedPath } from '../../../src/zookeeper/startup-state.ts';
+import { publishedPath } from '../../../src/zookeeper/published-state.ts';
 import { buildSettings } from '../../support/fixtures/settings.ts';
 
 const launch: JvmLaunch = {

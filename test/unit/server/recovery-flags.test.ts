@@ -1,7 +1,6 @@
 import { expect, it } from 'vitest';
-import { recoveryFlags } from '../../../src/server/recovery-flags.ts';
+import { recoveryFlags, snapshotSyncFlags } from '../../../src/server/recovery-flags.ts';
 import { emptyVolume, type Volume } from '../../../src/volume/volume.ts';
-import { snapshotSyncFlags } from '../../../src/zookeeper/startup-state.ts';
 import { originalIdentity, recoveredIdentity } from '../../support/fixtures/peer-states.ts';
 import { buildHost, buildServer } from '../../support/fixtures/settings.ts';
 

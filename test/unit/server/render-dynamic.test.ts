@@ -13,7 +13,7 @@ import type { History } from '../../../src/volume/history.ts';
 import { renderHistory } from '../../../src/volume/history-json.ts';
 import { emptyFingerprint, emptyVolume } from '../../../src/volume/volume.ts';
 import { formatMemberList, parseMemberList } from '../../../src/zookeeper/member-list.ts';
-import type { StartupOutcome } from '../../../src/zookeeper/startup-state.ts';
+import type { StartupOutcome } from '../../../src/zookeeper/startup-outcome.ts';
 import { parseProperties } from '../../../src/zookeeper/zoo-cfg.ts';
 import { buildHost, buildServer } from '../../support/fixtures/settings.ts';
 

@@ -14,7 +14,7 @@ import { historyPath } from '../../../volume/volume.ts';
 import type { SessionServer } from '../../../zookeeper/client.ts';
 import type { Credentials } from '../../../zookeeper/connection.ts';
 import { sendCommand } from '../../../zookeeper/four-letter.ts';
-import { parsePublishedState } from '../../../zookeeper/startup-state.ts';
+import { parsePublishedState } from '../../../zookeeper/published-state.ts';
 import { parseProvenance } from '../archive/description.ts';
 import { resolveDataDirs } from '../directories.ts';
 import { invalidFlag } from '../options.ts';

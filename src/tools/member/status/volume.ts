@@ -7,7 +7,7 @@ import { readResyncRequest } from '../../../volume/resync-request.ts';
 import { resolveVolumeState } from '../../../volume/state.ts';
 import type { DataDirs, Volume } from '../../../volume/volume.ts';
 import { currentIdentities, type DataProvenance, distinctIds } from '../../../zookeeper/ensemble-id.ts';
-import { parsePublishedState } from '../../../zookeeper/startup-state.ts';
+import { parsePublishedState } from '../../../zookeeper/published-state.ts';
 import type { LocalMember } from '../local-member.ts';
 import { type QueryTarget, queryMember, type ServingState } from '../query.ts';
 

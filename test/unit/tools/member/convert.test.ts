@@ -8,7 +8,7 @@ import type { SubcommandContext } from '../../../../src/tools/member/command.ts'
 import { convert } from '../../../../src/tools/member/convert.ts';
 import type { LocalMember } from '../../../../src/tools/member/local-member.ts';
 import { sendCommand } from '../../../../src/zookeeper/four-letter.ts';
-import { publishedPath } from '../../../../src/zookeeper/startup-state.ts';
+import { publishedPath } from '../../../../src/zookeeper/published-state.ts';
 import type { Reply } from '../../../../src/zookeeper/status.ts';
 import { fakeMember } from '../../../support/fakes/fake-member.ts';
 import { buildHost, buildSettings } from '../../../support/fixtures/settings.ts';

@@ -4,7 +4,7 @@ import { hasAdopted } from '../../../../src/tools/member/cut-over/apply.ts';
 import { type CutOver, checkCutOver, checkTrial } from '../../../../src/tools/member/cut-over/check.ts';
 import type { ServerReport } from '../../../../src/tools/member/server-report.ts';
 import { parseMemberList } from '../../../../src/zookeeper/member-list.ts';
-import { parsePublishedState, publishedPath } from '../../../../src/zookeeper/startup-state.ts';
+import { parsePublishedState, publishedPath } from '../../../../src/zookeeper/published-state.ts';
 
 const current = parseMemberList(['server.1=old-0:2888:3888', 'server.2=old-1:2888:3888:observer'], 9n);
 const next = parseMemberList(['server.11=zk-0:2888:3888', 'server.12=zk-1:2888:3888:observer'], 9n);

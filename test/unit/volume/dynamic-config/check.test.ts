@@ -4,7 +4,7 @@ import { expect, it } from 'vitest';
 import { resolveEnsemble } from '../../../../src/settings/members.ts';
 import { checkMembers } from '../../../../src/volume/dynamic-config/check.ts';
 import { indexById, parseListedServer, type Servers } from '../../../../src/zookeeper/member-list.ts';
-import type { MembershipMode } from '../../../../src/zookeeper/startup-state.ts';
+import type { MembershipMode } from '../../../../src/zookeeper/membership-mode.ts';
 import { buildHost, buildSettings } from '../../../support/fixtures/settings.ts';
 
 /** Builds a stored member list for pods, in the specified order. */

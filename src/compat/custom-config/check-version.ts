@@ -1,6 +1,5 @@
-// zk-bootstrap normally generates zoo.cfg, but uses a user-supplied one unchanged. This file reports the lines in it that
-// the ZooKeeper version rejects or ignores. It also builds JVM flags for the few keys that zk-bootstrap depends on, because
-// they cannot be added to the file. By now, the file has been parsed into `Settings` (translate-zoo-cfg.ts).
+// Reports the lines of a user-supplied zoo.cfg that the installed ZooKeeper version rejects or ignores. The version is itself a
+// setting, so this check runs after the file has been translated into settings.
 
 import type { Problem } from '../../base/problem.ts';
 import type { ExtraLine } from '../../settings/extra-config.ts';
@@ -9,15 +8,8 @@ import { settingsTable } from '../../settings/table.ts';
 import { checkValue } from '../../zookeeper/key-values.ts';
 import { lookUpKey } from '../../zookeeper/known-keys.ts';
 import { isAtLeast } from '../../zookeeper/version.ts';
+import type { CustomConfig } from './file.ts';
 
-export interface CustomConfig {
-  readonly path: string;
-  readonly text: string;
-  /** True if the file starts with a byte order mark, which ZooKeeper would read as part of the first key. */
-  readonly hasByteOrderMark?: boolean;
-}
-
-/** Reports keys and values that this ZooKeeper version does not accept. */
 export function checkCustomConfig(
   { path, hasByteOrderMark }: CustomConfig,
   settings: Settings,
@@ -58,44 +50,6 @@ function unsupportedEncoding(path: string): Problem {
     subject: path,
     message: `${path} is in UTF-16, or begins with a byte-order mark, as Windows saves files; the server would not find its keys`,
     fix: 'save it as UTF-8 without a byte-order mark (in PowerShell: Set-Content -Encoding ascii)',
-  };
-}
-
-/**
- * Returns the JVM flags that stand in for lines of a generated zoo.cfg; a line in the user's file overrides its flag.
- * db.autocreate=false stops a server with an empty volume from voting, and the whitelist allows the probes' commands.
- * A file with db.autocreate=true would defeat the first flag, so entries.ts reports that line as an error.
- */
-export function customConfigFlags({ values, origins }: Settings): readonly string[] {
-  const commands = settingsTable.commandWhitelist.default.replaceAll(' ', '');
-  const flags = ['-Dzookeeper.db.autocreate=false'];
-  if (values.snapshotTrustEmpty === true) flags.push('-Dzookeeper.snapshot.trust.empty=true');
-  if (origins.commandWhitelist?.source === 'default')
-    flags.push(`-Dzookeeper.4lw.commands.whitelist=${commands}`);
-  return flags;
-}
-
-/**
- * Adapts problems that were worded for a generated zoo.cfg. Their fixes say to change a ZK_ variable, which has no effect on
- * a user-supplied file, so each error now says to correct the file. Only errors are kept.
- */
-export function toCustomConfigErrors(
-  { path }: CustomConfig,
-  problems: readonly Problem[],
-): readonly Problem[] {
-  return problems
-    .filter(({ severity }) => severity === 'error')
-    .map((problem) => ({ ...problem, fix: `correct ${path}, which is used as it is` }));
-}
-
-/** Warns that zk-gen-config cannot pass `customConfigFlags`: it neither starts the server nor edits the user's files. */
-export function flagsNotPassed(path: string): Problem {
-  return {
-    id: 'flags-not-given',
-    severity: 'warning',
-    subject: path,
-    message: `${path} is user-supplied, so zk-gen-config cannot pass -Dzookeeper.db.autocreate=false; a server that lost its volume could vote`,
-    fix: 'start the server with zk-entrypoint instead',
   };
 }
 

@@ -1,6 +1,5 @@
-// Checks the entries of a user-supplied zoo.cfg while it is translated into settings: that the required keys are present,
-// and that each key with a zk-bootstrap setting has a valid value. checks.ts checks the other keys later,
-// once the ZooKeeper version is known.
+// Checks that a user-supplied zoo.cfg has the required keys, and a valid value for each key that corresponds to a setting.
+// check-version.ts checks the other keys.
 
 import { findIntendedValue } from '../../base/intended-value.ts';
 import { invalidValue, type Parser } from '../../base/parsers.ts';
@@ -12,7 +11,7 @@ import { memberList } from '../../zookeeper/member.ts';
 import type { ConfigEntry } from '../../zookeeper/zoo-cfg.ts';
 import type { Origins } from '../origins.ts';
 import { findOwningSetting } from '../setting-keys.ts';
-import type { EffectiveZooCfg } from './settings.ts';
+import type { EffectiveZooCfg, UnreadableFile } from './file.ts';
 
 /**
  * Reports missing keys, an unreadable dynamic configuration file, and a line that disables data loss protection.
@@ -62,10 +61,7 @@ const exampleByKey: Readonly<Record<string, string>> = {
   'server.1': 'localhost:2888:3888',
 };
 
-function dynamicConfigUnreadable(
-  subject: string,
-  { path, code }: { readonly path: string; readonly code: string },
-): Problem {
+function dynamicConfigUnreadable(subject: string, { path, code }: UnreadableFile): Problem {
   return {
     id: 'file-unreadable',
     severity: 'error',
@@ -85,12 +81,15 @@ function autocreateEnabled(path: string): Problem {
   };
 }
 
-/**
- * Reports invalid values, such as tickTime=fast. The caller stores each error of `errorBySetting` in place of the setting's
- * value, so that the value is not parsed and reported again. That leaves room for one error per setting. If server.1 and
- * server.2 are both invalid, the setting `members` gets the last error, and the first is returned in `otherErrors`.
- */
-export function checkValues({ path, entries }: EffectiveZooCfg) {
+interface ValueErrors {
+  /** The last error of each setting. It takes the place of the setting's value, which is then not parsed and reported again. */
+  readonly errorBySetting: ReadonlyMap<SettingName, Problem>;
+  /** The earlier errors of a setting that has several lines, such as the members. */
+  readonly otherErrors: readonly Problem[];
+}
+
+/** Reports invalid values, such as tickTime=fast. */
+export function checkValues({ path, entries }: EffectiveZooCfg): ValueErrors {
   // The Map keeps the last line of a repeated key, as ZooKeeper does.
   const errors = [...new Map(entries)].flatMap(([key, text]) => {
     const setting = key.startsWith('server.') ? 'members' : findOwningSetting(key);

@@ -1,6 +1,6 @@
 // Tests the startup state that a server publishes as a fake class path entry, which its peers read with `envi`.
 import { expect, it } from 'vitest';
-import { parsePublishedState, publishedPath } from '../../../src/zookeeper/startup-state.ts';
+import { parsePublishedState, publishedPath } from '../../../src/zookeeper/published-state.ts';
 import { recoveredIdentity } from '../../support/fixtures/peer-states.ts';
 
 // `changed` means that the server started with data, and with a different member list than it last served with.

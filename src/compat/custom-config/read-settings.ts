@@ -13,13 +13,7 @@ import { linesToSettings } from '../lines/to-settings.ts';
 import { deriveLogDirectory, type Machine } from '../machine.ts';
 import { defaultOrigin, type Origins } from '../origins.ts';
 import { findOwningSetting } from '../setting-keys.ts';
-
-/** A user-supplied zoo.cfg as ZooKeeper sees it: trimmed, and with the members from its dynamicConfigFile, if it has one. */
-export interface EffectiveZooCfg {
-  readonly path: string;
-  readonly entries: readonly ConfigEntry[];
-  readonly unreadableDynamicFile?: { readonly path: string; readonly code: string };
-}
+import { type EffectiveZooCfg, isMembershipEntry } from './file.ts';
 
 /** @param fromVariables the settings outside zoo.cfg that another image's variables supply, such as the server ID */
 export function readFileSettings(
@@ -45,9 +39,8 @@ export function readFileSettings(
 }
 
 /**
- * The values for keys that the file omits. Without them, validation would see zk-bootstrap's defaults, which apply only to
- * a generated file. They are ZooKeeper's defaults, except for initLimit and syncLimit, which have none. Those two are
- * placeholders: a standalone server does not use them, and an ensemble without them is rejected.
+ * ZooKeeper's defaults, which replace zk-bootstrap's defaults for the keys that the file omits. initLimit and syncLimit are
+ * only placeholders: a standalone server does not use them, and check-entries.ts rejects an ensemble without them.
  */
 const defaultEntries: readonly ConfigEntry[] = [
   ['tickTime', '3000'],
@@ -83,18 +76,14 @@ function canBecomeSetting([key, text]: ConfigEntry): boolean {
   return isRepresentable && key !== 'db.autocreate' && key !== 'version';
 }
 
-/** Members and extra keys are merged into multi-line settings, so their display name is just the path. */
+/** Returns a name such as `tickTime in /conf/zoo.cfg`, or only the path if several lines make up one setting. */
 function entryDisplayName(entry: ConfigEntry, path: string): string {
   const [key] = entry;
   const isMerged = isMembershipEntry(entry) || findOwningSetting(key) === undefined;
   return isMerged ? path : `${key} in ${path}`;
 }
 
-export function isMembershipEntry([key]: ConfigEntry): boolean {
-  return /^(?:server\.|group|weight)/.test(key);
-}
-
-/** Adds the defaults that are not a constant line of zoo.cfg. */
+/** Adds the defaults that `defaultEntries` cannot express as a fixed line. */
 function withZooKeeperDefaults(origins: Origins): Origins {
   const completed = new Map(origins);
   const setDefault = (name: SettingName, text: string | undefined) => {
@@ -108,8 +97,8 @@ function withZooKeeperDefaults(origins: Origins): Origins {
 }
 
 /**
- * Makes messages point at the file. The conversion is shared with environment variables, so a line of the file arrives with
- * the source `variable`, and an omitted tickTime with the name ZK_TICK_TIME instead of "tickTime in /conf/zoo.cfg".
+ * Makes messages point at the file. `linesToSettings` assumes that lines come from variables: it marks each value as a
+ * `variable`, and names each default after its ZK_ variable.
  */
 function attributeToFile(name: SettingName, origin: Origin, path: string): Origin {
   if (origin.source === 'default')
@@ -123,7 +112,7 @@ function attributeToFile(name: SettingName, origin: Origin, path: string): Origi
 export function displayNamesInFile(path: string): Readonly<Partial<Record<SettingName, string>>> {
   return Object.fromEntries(
     settingEntries.flatMap(([name, { writtenTo }]) => {
-      // ZK_ENSEMBLE_STATE is listed with the key db.autocreate, but is never read from that line, so it keeps its name.
+      // ZK_ENSEMBLE_STATE still comes from its variable, although it is written to zoo.cfg as db.autocreate.
       if (writtenTo?.file !== 'zoo.cfg' || name === 'ensembleState') return [];
       return [[name, 'key' in writtenTo ? `${writtenTo.key} in ${path}` : path]];
     }),

@@ -1,0 +1,29 @@
+// Passes the few zoo.cfg keys that zk-bootstrap depends on as JVM flags, because it cannot add them to a user-supplied file.
+// A line in that file takes precedence over the flag.
+
+import type { Problem } from '../../base/problem.ts';
+import type { Settings } from '../../settings/resolve.ts';
+import { settingsTable } from '../../settings/table.ts';
+
+export function customConfigFlags({ values, origins }: Settings): readonly string[] {
+  // Stops a server with an empty volume from voting. check-entries.ts rejects a file that overrides it.
+  const flags = ['-Dzookeeper.db.autocreate=false'];
+  if (values.snapshotTrustEmpty === true) flags.push('-Dzookeeper.snapshot.trust.empty=true');
+  // ZooKeeper's default whitelist lacks the commands that the probes send.
+  if (origins.commandWhitelist?.source === 'default') {
+    const commands = settingsTable.commandWhitelist.default.replaceAll(' ', '');
+    flags.push(`-Dzookeeper.4lw.commands.whitelist=${commands}`);
+  }
+  return flags;
+}
+
+/** Warns that zk-gen-config cannot pass `customConfigFlags`: it neither starts the server nor edits the user's files. */
+export function flagsNotPassed(path: string): Problem {
+  return {
+    id: 'flags-not-given',
+    severity: 'warning',
+    subject: path,
+    message: `${path} is user-supplied, so zk-gen-config cannot pass -Dzookeeper.db.autocreate=false; a server that lost its volume could vote`,
+    fix: 'start the server with zk-entrypoint instead',
+  };
+}
