@@ -1,5 +1,5 @@
 // Chooses what startup does next, once the volume has passed validation: start ZooKeeper, query the peers, wait for them,
-// or change the volume first. pipeline.ts performs the step. This file must stay free of I/O, because the simulation
+// or change the volume first. decide-startup.ts performs the step. This file must stay free of I/O, because the simulation
 // tests in test/explore run it against simulated peers.
 
 import type { Server } from '../server/server.ts';
@@ -49,7 +49,7 @@ export function chooseNextStep(progress: StartupProgress, rules = { decide, buil
   const needsRecord = self.mayHaveServed && self.content === 'empty' && self.queriedIds.length === 0;
   if (!needsPeers && !needsRecord) return decideWithoutPeers(progress);
 
-  // The record outlasts the setting, whose removal would otherwise bootstrap an empty ensemble.
+  // ZK_JOIN_SERVERS names an existing ensemble. Note that on the volume, so that removing the setting cannot cause a bootstrap.
   if (self.foreignIds && self.content === 'empty') return { kind: 'forbid-bootstrap' };
 
   const waitForPeers: NextStep = { kind: 'wait-for-peers', addsVotersToRequest: self.isRecoverySource };

@@ -8,7 +8,7 @@ import { checkout } from './namespace.ts';
 import { readMeasurements, recordsDirectory, type Scenario, scenarios } from './report.ts';
 
 const reportFile = join(checkout, 'bench/CLUSTER.md');
-const headers = ['Scenario', 'Date', 'Acknowledged writes', 'Write pause (s)', 'Read pause (s)', 'Notes'];
+const headers = ['Scenario', 'Acknowledged writes', 'Write pause (s)', 'Read pause (s)', 'Notes'];
 
 export function setup(): void {
   rmSync(recordsDirectory, { recursive: true, force: true });
@@ -34,12 +34,13 @@ export async function teardown(): Promise<void> {
 
 ${await describeVersions()}
 
-The scenarios in [test/cluster](../test/cluster) run the documented commands. In those with figures, one writer and one
-reader connect through the Service from a pod, and wait 5 ms between requests. A scenario fails if any server lacks an
-acknowledged write afterwards. A pause is the longest time between two successful requests; the clients abandon a request
-or a connection attempt after 2 seconds. The Bitnami and incubator charts are stand-ins with the same names, probes and
-volume layout. The table has the latest result of ${rows.length} of the ${ids.length} scenarios. Other programs may have used the
-machine, which lengthens the times. A cut-over has only a writer, which keeps its session and waits 20 ms between requests.
+The scenarios in [test/cluster](../test/cluster) run the documented commands, and fail if any server lacks an acknowledged
+write afterwards. The table has the latest result of ${rows.length} of the ${ids.length} scenarios; a run replaces only the rows of its own scenarios.
+
+- A pause is the longest time between two successful requests. Other programs may have used the machine, which lengthens it.
+- One writer and one reader connect through the Service from a pod. They wait 5 ms between requests, and abandon a request or a
+  connection attempt after 2 seconds. A cut-over has only a writer, which keeps its session and waits 20 ms.
+- The Bitnami and incubator charts are stand-ins with the same names, probes and volume layout.
 
 ${formatTable(headers, rows)}
 `;
@@ -51,7 +52,7 @@ function formatRow(id: Scenario): readonly string[] | undefined {
   if (measurements === undefined) return undefined;
   const { writes, writeGapMs, readGapMs, note = '' } = measurements;
   const pauses = [writeGapMs, readGapMs].map((ms) => (ms === undefined ? '' : (ms / 1000).toFixed(1)));
-  return [scenarios[id], new Date().toISOString().slice(0, 10), String(writes ?? ''), ...pauses, note];
+  return [scenarios[id], String(writes ?? ''), ...pauses, note];
 }
 
 async function describeVersions(): Promise<string> {

@@ -41,7 +41,6 @@ export const exampleTests: Readonly<Record<string, Readonly<Record<string, reado
   'deploy/helm/zk-bootstrap/README.md': { '': [clientSide] },
   'deploy/monitoring/README.md': {
     'Set up': ['edits files in the clone', clientSide, clientSide],
-    'Develop the rules and dashboard': ['runs the generator and the tests'],
   },
   'docs/backup.md': {
     'Back up': [plain],
