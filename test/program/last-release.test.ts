@@ -20,18 +20,7 @@ interface IntentionalChange {
   readonly reason: string;
 }
 
-const intentionalChanges: readonly IntentionalChange[] = [
-  {
-    use: /./,
-    fact: /\/zk-bootstrap\/voters\/.*\/dynamic/,
-    reason: 'The class path entry has one more segment, which earlier releases ignore.',
-  },
-  {
-    use: /^dynamic membership$/,
-    fact: /^stdout: "TIME"$/,
-    reason: 'The history has one more key, so a comma follows the time.',
-  },
-];
+const intentionalChanges: readonly IntentionalChange[] = [];
 
 const isIntentional = (name: string, text: string) =>
   intentionalChanges.some(({ use, fact }) => use.test(name) && fact.test(text));
