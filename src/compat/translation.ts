@@ -8,7 +8,7 @@ export interface Translation extends TranslatedSettings {
   /** The dialect that translated the variables, if any. */
   readonly dialectName: DialectName | undefined;
   readonly problems: readonly Problem[];
-  /** The variable, if set, because of which the image would restrict the root znode of a new ensemble. */
+  /** Set to ZOO_ENABLE_AUTH if Bitnami's image would restrict the root znode of a new ensemble (startup/root-acl.ts). */
   readonly rootAclVariable?: string | undefined;
   /** Changes to the environment of zkServer.sh. An undefined value unsets the variable. */
   readonly serverEnvironment: Readonly<Record<string, string | undefined>>;

@@ -7,8 +7,8 @@ export interface ClientPort {
 }
 
 /**
- * Returns the first port that is set: `clientPort`, `secureClientPort`, the client port in this server's `server.N`
- * line, or the client port that all server lines share.
+ * Returns the first port that is set: `clientPort`, `secureClientPort`, the client port in this server's `server.N` line or
+ * `zkBootstrap.client` entry, or the client port that all server lines share.
  *
  * @param localId this server's ID, if it is known
  */
@@ -20,7 +20,8 @@ export function findClientPort(
   if (plaintextPort !== undefined) return { port: plaintextPort, isTls: false };
   const securePort = parsePort(configuration.get('secureClientPort'));
   if (securePort !== undefined) return { port: securePort, isTls: true };
-  // An attached or retired server has no line.
+  // During a move between deployments, this server may have no server line. Its port is then only in the `zkBootstrap.client`
+  // entries that the toolkit adds to zoo.cfg.
   const hint = configuration.get(`${clientHintKey}.${localId}`) ?? configuration.get(clientHintKey);
   const localPort = parseLineClientPort(
     configuration.get(`server.${localId}`) ?? (localId && hint && `;${hint}`),

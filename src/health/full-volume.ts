@@ -47,7 +47,6 @@ function findFullServerVolume(port: number, configuration: ReadonlyMap<string, s
   ];
   const dataDir = configuration.get('dataDir')?.trim();
   if (!dataDir || !ports.includes(port)) return undefined;
-  // Pass isRoot=false even if this probe runs as root. The server may not, and then cannot use the blocks reserved for
-  // root.
+  // The server may not run as root even if this probe does, so the blocks that are reserved for root do not count as free.
   return findFullVolume({ dataDir, dataLogDir: configuration.get('dataLogDir')?.trim() || dataDir }, false);
 }

@@ -1,4 +1,5 @@
-// Checks the server in this container. Its files can explain a missing reply, which from elsewhere is simply a failure.
+// Checks the server in this container. Unlike a remote check, it can use the server's files to explain a missing reply: the
+// server may still be starting, be at its connection limit, or have a full volume.
 
 import { dirname } from 'node:path';
 import type { Environment } from '../settings/sources.ts';
@@ -37,8 +38,9 @@ export async function checkLocalServer(
 }
 
 /**
- * Only a running JVM closes a connection; a frozen one leaves it in the backlog. That proves liveness if the port is the
- * server's own, with the right protocol. A restart would only move the clients to the next server.
+ * True if the server's own client port closed the connection without a reply, as ZooKeeper does at its connection limit. That
+ * proves liveness, because a frozen JVM would leave the connection in the backlog. A restart would not help: it would only
+ * move the clients to the next server. A mismatch between TLS and plaintext also closes the connection, so it is excluded.
  */
 function isAtConnectionLimit({ reply, port, tls }: TargetResponse, environment: Environment): boolean {
   if (reply.kind !== 'closed') return false;

@@ -34,7 +34,7 @@ export function writeStartRecord({ settings, customConfig }: Server): void {
   );
   ignoreErrors(() => {
     rmSync(path, { force: true });
-    // An exclusive creation follows no symbolic link.
+    // The flag `wx` does not follow a symbolic link that another user may have put at this path.
     writeFileSync(path, `${numbers.join(' ')}\n`, { flag: 'wx' });
   });
 }

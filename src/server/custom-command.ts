@@ -1,5 +1,6 @@
-// Inspects a custom command before zk-entrypoint executes it. The official image generates zoo.cfg before any command, but
-// zk-entrypoint does so only when it starts the server itself, because only then can it check the volume and the peers.
+// Warns if a custom container command will run zkServer.sh without a zoo.cfg. That works in the official image, which
+// generates zoo.cfg before any command. zk-entrypoint generates it only when it starts the server itself, because only then
+// can it check the volume and the peers.
 
 import { existsSync, statSync } from 'node:fs';
 import { basename } from 'node:path';
@@ -15,7 +16,7 @@ const providesConfiguration =
   /zk-entrypoint|zk-gen-config|zkGenConfig|entrypoint\.sh|setup\.sh|docker\/configure|\.cfg\b|ZOOCFG/;
 const maxScriptBytes = 64 * 1024;
 
-/** Warns about a command that will run zkServer.sh without a zoo.cfg. This is a guess, so the command runs regardless. */
+/** The check only searches the command's text, so it can be wrong, and the command runs regardless. */
 export function checkCustomCommand(
   command: readonly [string, ...string[]],
   environment: NodeJS.ProcessEnv,
@@ -26,7 +27,7 @@ export function checkCustomCommand(
   const confDir = configArgument
     ?.replace(/["']/g, '')
     .replace(/\$\{?(\w+)\}?/g, (text, name) => environment[name] ?? text);
-  // The command may change its directory, or define a variable itself.
+  // A relative path or an unknown variable cannot be resolved here, because the command may change or define it.
   if (confDir !== undefined && !/^\/[^$`]*$/.test(confDir)) return undefined;
   const { settings } = readSettings(new Map(), environment, readHost(environment));
   const zooCfg = `${confDir || environment.ZOOCFGDIR || settings.values.confDir}/${environment.ZOOCFG || 'zoo.cfg'}`;
@@ -45,7 +46,7 @@ function readScript([name, ...args]: readonly [string, ...string[]], { PATH }: N
   const isShell = /^(?:ba|da)?sh$/.test(basename(name));
   const operand = isShell ? args.find((arg) => !arg.startsWith('-'))?.replace(/^exec /, '') : name;
   const script = operand?.split(' ')[0];
-  // zkServer.sh mentions zoo.cfg itself.
+  // Skip zkServer.sh itself. Its text mentions zoo.cfg, so it would seem to provide a configuration.
   if (!script || basename(script) === 'zkServer.sh') return '';
   const path = findExecutable(script, PATH) ?? script;
   const stats = ignoreErrors(() => statSync(path));

@@ -1,4 +1,4 @@
-// Finds the plaintext client address that commands in the server's container use.
+// Finds the address at which commands in the server's container, such as zk-member, reach its plaintext client port.
 
 import type { SettingValues } from '../settings/table.ts';
 import { isWildcard } from '../zookeeper/address.ts';

@@ -52,7 +52,7 @@ export function renderDynamicVolume(
   switch (outcome?.kind) {
     case undefined:
       return isRestart(server) ? planStartup(server, zooCfg, { kind: 'joined' }) : undecidedPlan;
-    // A preview requests the bootstrap plan of every server.
+    // A preview requests this plan even for a server that cannot bootstrap.
     case 'bootstrapped':
       return mayBootstrap(server) ? planStartup(server, zooCfg, outcome) : undecidedPlan;
     case 'joined':
@@ -137,20 +137,24 @@ function chooseList(
   outcome: StartupOutcome,
 ): StartList {
   const myServer = localServerLine(ensemble, settings);
-  // Without reconfiguration, a server cannot adopt its peers' list, and restarts its election forever if a line differs. Peers
-  // report no list during an election, so a volume from another image takes the client addresses from its own data.
+  // In `kept` mode, a server cannot adopt its peers' list, and restarts its election forever if any line differs, even in the
+  // client address. Peers report no list during an election. A volume from another image therefore takes those addresses from
+  // the copy of /zookeeper/config in its own data.
   const listInData = parseMemberList(mode === 'kept' ? (volume.membersInData ?? []) : []);
   const configured = withClientAddressesOf(configuredServers(ensemble, settings), listInData.servers);
   return chooseStartList({ myServer, storedList, configured, outcome });
 }
 
-/** List files are leftovers on a volume without dynamic data. A volume without writes yields to the peers' list. */
+/**
+ * False if the volume last ran without a stored list, so that any list files are leftovers. Also false if the volume has no
+ * writes and the peers report a list, which then takes precedence.
+ */
 function isStoredListValid({ volumeState }: MemberServer, { configuration }: StartupOutcome): boolean {
   const yieldsToPeers = volumeState.hasOnlyInitialSnapshot && configuration !== undefined;
   return volumeState.hasStoredList && !yieldsToPeers;
 }
 
-/** Fits the entries to this server's line, and adds the hints that zk-ok reads and ZooKeeper ignores. */
+/** Drops a client port that this server's line already has, and adds the hints that zk-ok reads and ZooKeeper ignores. */
 function completeZooCfg(
   { ensemble, settings: { values } }: MemberServer,
   servers: Servers,

@@ -25,7 +25,7 @@ export interface ServerInputs extends MachineInputs {
   readonly host: Host;
   /** Problems with unknown variables and with another image's variables. */
   readonly variableProblems: readonly Problem[];
-  /** The variable, if set, because of which another image would restrict the root znode of a new ensemble. */
+  /** Set to ZOO_ENABLE_AUTH if Bitnami's image would restrict the root znode of a new ensemble (startup/root-acl.ts). */
   readonly rootAclVariable?: string | undefined;
   /** Extra variables for zkServer.sh. A variable whose value is undefined is removed. */
   readonly serverEnvironment: Readonly<Record<string, string | undefined>>;
@@ -113,7 +113,7 @@ export function withEnsemble(server: Server, ensemble: Ensemble): MemberServer {
 function resolveModes(contextWithoutMode: ServerInputs & Omit<ConfigContext, 'mode'>): ModeChoices {
   const { settings, volume, startsServer, customConfig } = contextWithoutMode;
   const { membership, joinServers } = settings.values;
-  // An attached server needs a stored list, even if its source is static.
+  // A server that joins another deployment's ensemble needs a stored list, even if that ensemble is static.
   if (membership === 'auto' && joinServers !== undefined) return { initial: 'dynamic' };
   const otherSettingsRequireStatic =
     membership === 'auto' && findDynamicConflicts({ ...contextWithoutMode, mode: 'dynamic' }).length > 0;

@@ -1,10 +1,10 @@
-// Shares the variables that place a server in its ensemble with later commands in its container. A start script may export
-// them, and `kubectl exec` or a preStop hook would then take a member for a standalone server.
+// Saves the variables that place a server in its ensemble, for later commands in its container. If a start script exports
+// ZK_SERVERS, a command under `kubectl exec` or in a preStop hook does not inherit it, and would assume a standalone server.
 
 import { makeDirectory } from '../base/directories.ts';
 import { ignoreErrors, readText, writeFile } from '../base/files.ts';
-import { dialects } from '../compat/images/index.ts';
 import { mapSettingsToVariables } from '../compat/setting-keys.ts';
+import { dialects } from '../compat/variablesByDialect/index.ts';
 import type { Settings } from '../settings/resolve.ts';
 import { type SettingName, settingsTable } from '../settings/table.ts';
 import { runtimeDirectory } from './runtime-files.ts';
@@ -29,10 +29,10 @@ const sharedSettings: readonly SettingName[] = [
 ];
 
 function listSharedVariables(): readonly string[] {
-  const images = dialects.map(mapSettingsToVariables);
+  const variablesByDialect = dialects.map(mapSettingsToVariables);
   return sharedSettings.flatMap((name) => [
     settingsTable[name].env,
-    ...images.flatMap((variables) => variables[name] ?? []),
+    ...variablesByDialect.flatMap((variables) => variables[name] ?? []),
   ]);
 }
 
@@ -53,8 +53,9 @@ export function writeStartupVariables(settings: Settings, environment: NodeJS.Pr
  */
 export function inheritStartupVariables(settings: Settings, environment: NodeJS.ProcessEnv): boolean {
   const stored = ignoreErrors(() => Object.entries(JSON.parse(readText(variablesPath(settings))))) ?? [];
-  // The server's user can write the file, and the command may run as root.
+  // Accept only the known names. The server's user can write the file, and this command may run as root.
   const variables = new Map(stored.filter(([name]) => listSharedVariables().includes(name)));
+  // If the command has its own member list or any conflicting value, mixing in the server's would describe neither.
   const hasOtherList = listSettings.some((name) => {
     const origin = settings.origins[name];
     return origin?.source === 'variable' && !variables.has(origin.displayName);

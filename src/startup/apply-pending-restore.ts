@@ -1,4 +1,4 @@
-// Applies a restore that zk-restore staged while the server was running.
+// Startup stage: applies a pending restore. zk-restore has unpacked that backup on the volume while the server was running.
 
 import { spawnSync } from 'node:child_process';
 import { exitCodes, OperationalError } from '../base/problem.ts';
@@ -7,8 +7,10 @@ import type { Server } from '../server/server.ts';
 import type { StartupProcess } from './startup-process.ts';
 
 /**
- * Returns true if the server must be loaded again. zk-restore holds the volume's lock until its process exits, so it runs as
- * a child, and only before this process has taken that lock. Validation reports a restore that is still pending afterward.
+ * Returns true if the volume has changed, so that the server must be loaded again.
+ *
+ * zk-restore does the work in a child process, which needs the volume's lock. It can therefore run only before this process
+ * takes that lock. If a restore is still pending afterward, validation reports it.
  * @throws {OperationalError} with the exit code of zk-restore, which has logged its own problems
  */
 export function applyPendingRestore(startup: StartupProcess, { volume, startsServer }: Server): boolean {

@@ -1,5 +1,5 @@
-// Lets an empty server ignore the data in other directories if its ensemble is serving. The server then copies the current
-// data from the leader, so the other data is only an old copy.
+// Startup stage: lets an empty server start although another directory has ZooKeeper data, which is normally an error. If the
+// ensemble is serving, the server copies the current data from the leader, so the other data is only an old copy.
 
 import { logInfo } from '../base/log.ts';
 import { findMount, isPersistent } from '../base/mounts.ts';
@@ -14,7 +14,7 @@ export async function ignoreOldCopies(program: string, server: Server): Promise<
   const paths = findVolumeErrors(server).flatMap(({ id, subject }) =>
     id === 'data-in-other-folder' ? subject : [],
   );
-  if (paths.length === 0 || wouldLeaveVolume(server, paths) || hasConfigurationErrors(server))
+  if (paths.length === 0 || abandonsPersistentStorage(server, paths) || hasConfigurationErrors(server))
     return undefined;
   const { peers } = await surveyMembers(server);
   const isServing = [...peers.values()].some((peer) => peer.kind === 'serving' && peer.mode === 'leader');
@@ -23,8 +23,11 @@ export async function ignoreOldCopies(program: string, server: Server): Promise<
   return { ...server, otherDirectoriesWithData: [] };
 }
 
-/** A rolling update with such a mistake would move every replica to storage that is lost with its container. */
-function wouldLeaveVolume({ containerMounts, settings }: Server, paths: readonly string[]): boolean {
+/**
+ * True if the old data is on a volume and the configured directory is not. That is probably a mistake, and a rolling update
+ * would repeat it on every server, until all data is lost with the containers.
+ */
+function abandonsPersistentStorage({ containerMounts, settings }: Server, paths: readonly string[]): boolean {
   const isOnVolume = (path: string): boolean => isPersistent(findMount(path, containerMounts));
   return paths.some(isOnVolume) && !isOnVolume(settings.values.dataDir);
 }

@@ -1,5 +1,8 @@
-// Answers liveness checks on the AdminServer port and the secure client port until ZooKeeper starts, as ZooKeeper does when it
-// has no quorum. Swarm and OrderedReady withhold the peers until such a check passes, so a closed port would be a deadlock.
+// Answers liveness checks on the AdminServer port and the secure client port until ZooKeeper starts, as ZooKeeper does when
+// it has no quorum.
+//
+// Docker Swarm publishes a name, and an OrderedReady StatefulSet creates the next pod, only after such a check passes. With
+// closed ports, this server would wait forever for its peers.
 
 import type { Socket } from 'node:net';
 import type { SecureContext } from 'node:tls';
@@ -71,7 +74,7 @@ function renderHeader(status: string, body: string): string {
   return `HTTP/1.1 ${status}\r\n${fields.join('\r\n')}\r\n\r\n`;
 }
 
-/** Answers only ruok, because a peer would take a reply to srvr on this port for a running ZooKeeper. */
+/** Answers only ruok. If it answered srvr on this port, a peer would conclude that ZooKeeper is running. */
 async function openSecurePort(server: Server): Promise<Listener | undefined> {
   const { secureClientPort, clientPortAddress, tlsDir } = server.settings.values;
   if (secureClientPort === undefined) return undefined;

@@ -45,7 +45,7 @@ export function chooseNextStep(progress: StartupProgress, rules = { decide, buil
   const { server, prerequisite, self, peers } = progress;
   // Only static membership can rule out that a server has peers.
   const needsPeers = server.mode !== 'static' || prerequisite === 'consult-peers';
-  // The wait also reads the served record, so an empty standalone server enters it although it has no peers.
+  // An empty standalone server has no peers, but enters the wait anyway, because that is where the served record is read.
   const needsRecord = self.mayHaveServed && self.content === 'empty' && self.queriedIds.length === 0;
   if (!needsPeers && !needsRecord) return decideWithoutPeers(progress);
 

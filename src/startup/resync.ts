@@ -1,4 +1,4 @@
-// Checks whether a resync is safe.
+// Checks whether a resync is safe: setting this server's data aside, so that it copies the leader's data instead.
 //
 // Each check returns the reason against the resync, or undefined if there is none. It first inspects this server, and then
 // queries the peers; decision/resync.ts evaluates their replies. `zk-member resync --force` skips these checks.

@@ -13,7 +13,7 @@ import type { Prerequisite } from '../volume/next-state.ts';
  */
 export function rejectUnprotectedBootstrap({ rootAclVariable, settings }: Server): void {
   const { requireAuth, dataDir } = settings.values;
-  // ZooKeeper accepts any credentials for the digest scheme.
+  // Requiring the digest scheme keeps no client out, because ZooKeeper accepts any digest credentials.
   const rejectsAnonymousClients = requireAuth !== undefined && !requireAuth.includes('digest');
   if (rootAclVariable === undefined || rejectsAnonymousClients) return;
   throw new OperationalError(exitCodes.configuration, {
@@ -25,7 +25,10 @@ export function rejectUnprotectedBootstrap({ rootAclVariable, settings }: Server
   });
 }
 
-/** Covers an empty server that starts whatever its peers report: a standalone server, or ZooKeeper before 3.6. */
+/**
+ * Applies the same check to an empty server that starts without a bootstrap agreement: a standalone server, or any server
+ * before ZooKeeper 3.6.
+ */
 export function rejectUnprotectedEmptyStart(server: Server, prerequisite: Prerequisite): void {
   const { mode, volumeState, settings } = server;
   const consultsPeers = mode !== 'static' || prerequisite === 'consult-peers';

@@ -49,7 +49,7 @@ export class StartupProcess {
       if (this.#shouldLock) this.#lockVolume(server);
     }
     if (this.flags) writeStartupFlags(server.settings, this.flags);
-    // Every command finds the members in a user-supplied zoo.cfg.
+    // Later commands need no variables if the user supplied zoo.cfg, because they read the members from that file.
     if (this.flags && !server.customConfig) writeStartupVariables(server.settings, process.env);
   }
 

@@ -13,6 +13,7 @@ export interface NamedEnsemble {
 export interface IdentityMismatch {
   /** The name of the peer, such as `server 2 (zk-1)`. */
   readonly peer: string;
+  /** `served` if the mismatch was recorded earlier, and the peer may be down now. */
   readonly verb: 'serves' | 'served';
   readonly peerEnsemble: NamedEnsemble | undefined;
   readonly localEnsemble: NamedEnsemble | undefined;

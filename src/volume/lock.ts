@@ -1,6 +1,6 @@
-// Locks a volume so that a second server cannot use it. A force-deleted pod may still be running, and a ReadWriteOnce
-// volume is exclusive to a node, not to a pod. The toolkit holds the lock while it runs; bin/internal/run-server takes it for
-// the server.
+// Locks a volume so that a second server cannot use it. A force-deleted pod may still be running, and a ReadWriteOnce volume
+// is exclusive to a node, not to a pod. The toolkit holds the lock during startup, and bin/internal/run-server then takes it
+// again for ZooKeeper.
 
 import { lockFile } from '../base/lock.ts';
 import { exitCodes, OperationalError, type Problem } from '../base/problem.ts';
@@ -40,7 +40,7 @@ export function lockVolume(dataDir: string): { readonly path: string } | { reado
   }
 }
 
-/** zk-gen-config exits before the server starts, which releases the lock. */
+/** Warns that the lock does not protect the server, because zk-gen-config releases it by exiting before the server starts. */
 export function lockReleasedOnExit(path: string): Problem {
   return {
     id: 'lock-not-kept',

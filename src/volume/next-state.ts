@@ -40,7 +40,10 @@ export type WaitProgress =
       readonly proposedIdentity?: EnsembleIdentity;
     }
   | RecoveryProgress
-  /** This empty server gets its data from a source. Like a volume that has lost its data, it must never bootstrap. */
+  /**
+   * This empty server will copy its data from the ensemble in ZK_JOIN_SERVERS. Like a volume that has lost its data, it must
+   * never bootstrap.
+   */
   | { readonly kind: 'attaching' }
   /** This server kept running through a recovery and synced with the new ensemble, but still records the old identity. */
   | { readonly kind: 'identity-updated'; readonly identity: EnsembleIdentity }

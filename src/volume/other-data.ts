@@ -11,20 +11,20 @@ import { type DataDirs, distinctDirs, hasData } from './volume.ts';
 const toolkitDirectory = /^(?:zk-restore|version-2)|\.(?:aside|before)-/;
 
 /**
- * @param likely the usual places for data. Only these are reported if they are unreadable, because a container has many
+ * @param reportIfUnreadable the usual places for data. Other unreadable directories are skipped, because a container has many
  * mounts that belong to other users.
  * @param roots the directories to search along with their subdirectories
  */
 export function findOtherData(
-  likely: readonly string[],
+  reportIfUnreadable: readonly string[],
   roots: readonly string[],
   used: DataDirs,
 ): readonly OtherDirectory[] {
-  const usual = new Set([...likely, ...roots.flatMap((root) => [root, `${root}/data`])]);
+  const usual = new Set([...reportIfUnreadable, ...roots.flatMap((root) => [root, `${root}/data`])]);
   const paths = new Set([...usual, ...roots.flatMap(listSubdirectories)]);
   for (const path of distinctDirs(used)) paths.delete(path);
   const found = inspectDirectories([...paths].map((path) => ({ path }))).filter(
-    ({ path, code }) => code === undefined || likely.includes(path),
+    ({ path, code }) => code === undefined || reportIfUnreadable.includes(path),
   );
   return found.map((other) =>
     usual.has(other.path) ? other : { ...other, ownerIds: findOwnerIds(other, found) },
@@ -37,7 +37,10 @@ function listSubdirectories(root: string): readonly string[] {
     .map(({ name }) => `${root}/${name}`);
 }
 
-/** A separate log directory has no myid, so it is attributed to the directories that have only snapshots. */
+/**
+ * Returns the server IDs that the directory may belong to, or undefined if they are unknown. A separate log directory has no
+ * myid, so it takes the IDs of the directories that have only snapshots.
+ */
 function findOwnerIds(
   other: OtherDirectory,
   found: readonly OtherDirectory[],
@@ -66,7 +69,7 @@ export function inspectDirectories(directories: readonly OtherDirectory[]): read
   });
 }
 
-/** Returns false if it cannot be determined whether the directory itself exists. */
+/** True if version-2 exists, or if the directory exists but cannot be searched. */
 function mayHaveDataFiles(directory: string): boolean {
   try {
     return statSync(`${directory}/version-2`, { throwIfNoEntry: false }) !== undefined;

@@ -185,7 +185,10 @@ function readMembers(
 /** The times that one operation sets on a file and on its directory can differ by a few clock ticks. */
 const clockToleranceMs = 50;
 
-/** Only a deletion leaves version-2 newer than all of its files and than the data directory, where startup sets files aside. */
+/**
+ * True if the last change to version-2 was a deletion, which leaves the directory newer than every file in it. Startup also
+ * moves files out of it, but that changes the parent directory too, so the parent must be older as well.
+ */
 function wasFileDeleted(dataDir: string): boolean | undefined {
   const directory = `${dataDir}/version-2`;
   return ignoreErrors(() => {
@@ -199,8 +202,11 @@ function wasFileDeleted(dataDir: string): boolean | undefined {
 }
 
 /**
- * ZooKeeper creates the next log before it syncs the previous one, so after a power cut, empty logs at the end can be named
- * after writes that were never acknowledged. They count only without a valid snapshot, when they may be the last trace of one.
+ * True if the logs restore every write since the newest valid snapshot.
+ *
+ * Empty logs at the end are ignored. ZooKeeper creates the next log before it syncs the previous one, so after a power
+ * failure, their names can refer to writes that were never acknowledged. Without a valid snapshot they do count, because they
+ * may be the last trace of lost data.
  */
 function replaysWithoutLoss(data: DataSet, { newestValid }: Snapshots): boolean {
   const lastUsedLog = data.logs.findLastIndex((file) => !isUnusedLog(data.readLog(file)));

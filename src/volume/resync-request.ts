@@ -1,5 +1,5 @@
 // Stores the request that `zk-member resync` leaves on the volume. It asks the next startup to set the data aside and copy it
-// from the leader. The file has one line: `resync`, `ensemble ID`, or `force` with an optional expiry.
+// from the leader. The file has one line: `resync`, `ensemble <ID>` or `force [<expiry>]`.
 
 import { existsSync } from 'node:fs';
 import { readText, removeFile, writeFile } from '../base/files.ts';

@@ -1,5 +1,6 @@
-// Prepares the volume for zk-gen-config without --wait, which never queries the peers. The only file at issue is the
-// marker. Writing it is safe for a standalone server, but an ensemble member must first learn that no peer has data.
+// Prepares the volume for zk-gen-config without --wait, which never queries the peers. The only file at issue is the marker,
+// `initialize`, which lets an empty server vote. Writing it is safe for a standalone server, but an ensemble member must
+// first learn that no peer has data.
 
 import type { Problem } from '../base/problem.ts';
 import type { Settings } from '../settings/resolve.ts';

@@ -7,7 +7,7 @@ import type { EnsembleMember } from './members.ts';
 export interface DesiredState {
   /** The desired role by server ID. */
   readonly roles: ReadonlyMap<number, Role>;
-  /** True for a server of this deployment, including a pod beyond the current replicas. */
+  /** True for a pod of the local StatefulSet, even beyond its replica count. During a move, other members run elsewhere. */
   isOwn(member: EnsembleMember): boolean;
 }
 

@@ -39,7 +39,7 @@ export interface EnsembleHealth {
 interface Finding {
   readonly condition: EnsembleCondition;
   readonly text: string;
-  /** Set if counting votes gives the wrong answer: for a single server, or with voters that cannot be queried. */
+  /** Overrides the count in `Votes`, which is wrong for a single server, and if some voters cannot be queried. */
   readonly serving?: number;
   readonly leader?: MemberState;
 }

@@ -2,8 +2,8 @@
 //
 // A server reports the ID that its ensemble had when the server started, and a recovery from a lost majority gives the
 // ensemble a new ID. If servers 1 and 2 restart for the recovery while server 3 keeps running, server 3 follows the new
-// leader but appears to belong to another ensemble. It is therefore given the new ID, unless it still leads in an epoch
-// from before the recovery. A server of an unrelated ensemble keeps its ID.
+// leader but appears to belong to another ensemble. This file therefore attributes the new ID to server 3, unless it is still
+// the leader of an epoch from before the recovery. A server of an unrelated ensemble keeps its ID.
 
 import { currentIdentities } from '../../zookeeper/ensemble-id.ts';
 import { comparableEpoch, type MemberState, modeOf } from './status.ts';

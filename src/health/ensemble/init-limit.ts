@@ -12,7 +12,7 @@ const znodeOverheadBytes = 76;
 /** A transfer this short fits any practical limit, so the leader's limit is not queried. */
 const negligibleTransferMs = 1_000;
 
-/** Finds nothing if the leader does not allow mntr or conf. */
+/** Returns a warning if the limit is too short. The check is skipped unless the leader allows mntr and conf. */
 export async function checkLeaderInitLimit(leader: MemberState, query: Query): Promise<readonly Problem[]> {
   const snapshotBytes = estimateSnapshotBytes(leader);
   const transferMs = snapshotTransferMs(snapshotBytes);

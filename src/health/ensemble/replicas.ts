@@ -27,7 +27,7 @@ export function readReplicas(states: readonly MemberState[]): readonly Replica[]
     const zxid = lastTransaction(state.ready.serverStatus);
     const znodes = state.counters?.znodes;
     if (zxid === undefined || znodes === undefined) return [];
-    // The Prometheus provider of ZooKeeper 3.10 adds the suffix.
+    // With its Prometheus provider, ZooKeeper 3.10 appends `_total` to the name.
     const digestMismatches =
       readMetric(state, 'zk_digest_mismatches_count') ??
       readMetric(state, 'zk_digest_mismatches_count_total');

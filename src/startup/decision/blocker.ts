@@ -43,7 +43,7 @@ export type BlockCause =
   | 'different-ensemble'
   | 'also-waiting';
 
-/** Names a cause by what its advice says, for use outside the situation that the cause is named after. */
+/** Aliases for the causes that are borrowed only for their advice, in a situation that their own name does not describe. */
 const advice = {
   startMissingServers: 'down',
   followFixInPeerLog: 'on-hold',

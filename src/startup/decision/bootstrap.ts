@@ -55,7 +55,7 @@ function startIfAllAreReady(self: WaitingPeer, peers: PeerStates): Decision {
   return waitFor(self, peers, unreadyIds);
 }
 
-/** A running peer may have got its data from this bootstrap, but not if it last served with another member list. */
+/** True if the peer may have data from an earlier ensemble. Other running peers can have got their data from this bootstrap. */
 function mayHaveDataFromBeforeBootstrap(state: PeerState | undefined): boolean {
   return isWaitingWithData(state) || startedWithDataAndChangedList(state) || isUnidentified(state);
 }

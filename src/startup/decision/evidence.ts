@@ -1,8 +1,9 @@
-// Decides whether a peer's data proves that this volume is obsolete.
+// Decides whether a peer's data proves that this volume is obsolete ("superseded"). It does so in two cases: the peer
+// continued this ensemble without this server, or it belongs to a later installation that clients have written to.
 //
-// Invariant: a volume is marked as superseded only on evidence that the peer continued or replaced its ensemble. The mark
-// outlasts the peer, and the peer may be a stranger: a member that was recreated without its member list, or an unrelated
-// server at a reused pod IP. Without evidence, a conflict lasts only as long as its cause.
+// Invariant: a volume is marked as superseded only on such proof. The mark is permanent, whereas the peer may be a stranger:
+// a member that was recreated without its member list, or an unrelated server at a reused pod IP. Without proof, the server
+// only waits or fails for as long as that peer is there.
 
 import { epochOf } from '../../zookeeper/data/zxid.ts';
 import { descendsFrom, isLater } from '../../zookeeper/ensemble-id.ts';
@@ -21,12 +22,13 @@ export function isUnrelated(peer: ReportedData, self: WaitingPeer): boolean {
 
 function hasContinued({ identity, zxid = 0n }: ReportedData, self: WaitingPeer): boolean {
   if (identity) return identity.id === self.identity?.id || descendsFrom(identity, self.identity);
-  // A standalone server continues in the epoch of its last write, which an idle election leaves below currentEpoch.
+  // Without an identity, compare epochs: a server that continues standalone keeps the epoch of its last write. Prefer the
+  // epoch of this volume's last write too, because an election without writes raises only the epoch file.
   const localEpoch = self.lastWrite ? epochOf(self.lastWrite.zxid) : (self.epoch ?? 0);
   return epochOf(zxid) >= Math.max(localEpoch, 1);
 }
 
-/** A reinstall replaces an ensemble once clients depend on it. Until then, the older volumes have the only data. */
+/** True if the peer belongs to a later installation that has client data. Until it has any, this volume has the only data. */
 function hasReplaced({ identity, isUnused }: ReportedData, self: WaitingPeer): boolean {
   return isLater(identity, self.identity) && !isUnused;
 }

@@ -52,7 +52,10 @@ export function listsOnlyOtherHosts(self: LocalState, { configuration }: Serving
   );
 }
 
-/** True for unrelated standalone data that has not taken this ensemble's place, as the other members show by running. */
+/**
+ * True if the peer has the data of an unrelated standalone server, and that server has not replaced this ensemble. Running
+ * members show that it has not, and so does a standalone volume without client data.
+ */
 function isStranger(self: LocalState, state: PeerState, peers: PeerStates): boolean {
   if (self.content !== 'data' || wasStandalone(self) || self.isRecoverySource) return false;
   const standalone = findStandaloneData(state);

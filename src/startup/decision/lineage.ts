@@ -38,7 +38,6 @@ export function isSameEnsemble(self: LocalState, peer: DataProvenance): boolean 
 /**
  * A running peer other than the leader reports no epoch, so nothing shows whether it has synced with `ensemble`. It gets the
  * benefit of the doubt if it reports no identity, or the identity from before the recovery that created `ensemble`.
- * A peer that reports the ID of `ensemble` itself does not get here: `isSameEnsemble` has already accepted it.
  */
 function mayBelongTo(peer: DataProvenance, ensemble: EnsembleIdentity): boolean {
   if (peer.epoch !== undefined) return belongsTo(peer, ensemble);

@@ -55,8 +55,9 @@ function detectListFormat(self: LocalState, state: PeerState): ListFormat | unde
 }
 
 /**
- * A leader rejects a follower whose list has a later version, and in `kept` mode no server ever updates its version. A server
- * that enters this mode while no peer is serving therefore takes the version from the peers that keep the same voters.
+ * Returns the list version for a server that enters `kept` mode without a stored list, while no peer is serving. It copies
+ * the version from the peers with the same voters. A lower version would be permanent in this mode, and if the server became
+ * leader, it would reject every follower whose version is higher.
  */
 export function inheritKeptVersion(self: LocalState, peers: PeerStates): Pick<StartupOutcome, 'keptVersion'> {
   if (self.membershipMode !== 'kept' || self.hasStoredList) return {};

@@ -140,7 +140,7 @@ export function keepLastReplies(
   return new Map([...current, ...remembered]);
 }
 
-/** A running server that reports no member list has not reported its identity either. */
+/** True if the state says nothing about the peer's data. A running server without a member list reports no identity either. */
 function isSilent(state: PeerState | undefined): boolean {
   if (state === undefined || state.kind === 'absent') return true;
   return state.kind === 'running-without-quorum' && !state.reportedVoters;

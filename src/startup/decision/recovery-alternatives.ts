@@ -30,7 +30,8 @@ export function decideWithoutRecovery(self: LocalState, peers: PeerStates): Deci
   if (serving) return isCloneOfServingEnsemble(self, serving) ? undefined : joinOrWait(self, peers);
 
   if (hasCompletedAddressChange(self, peers)) return { kind: 'start' };
-  // Peers may already have acted on a recovery that this server has committed to, so it goes ahead even if an election is possible.
+  // Once this server has accepted the recovery, peers may have acted on it. It then goes ahead even if an election is
+  // possible.
   if (hasAcceptedRecovery(self)) return undefined;
   return canElectLeader(self, peers) ? { kind: 'start' } : undefined;
 }

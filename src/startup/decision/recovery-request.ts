@@ -19,8 +19,8 @@ export function buildRecoveryRequest(
   { lost, discardsNewer, expiry }: RecoveryFlags,
   lastSync: string | undefined,
 ): RecoveryRequest {
-  // Only the flags that can discard writes have a deadline. It ends once startup has accepted the request by proposing an
-  // identity for the new ensemble: peers may have acted on that, so the recovery must be completed however long it takes.
+  // Only the flags that can discard writes expire. They stop expiring once startup has accepted the request, which it does by
+  // proposing the new ensemble's identity. Peers may have acted on that, so the recovery must then finish.
   const mayDiscardWrites = discardsNewer || Boolean(lost?.length);
   const isAccepted = self.proposedIdentity !== undefined;
   const isLost = (id: number) => lost?.includes(id) && peers.get(id)?.kind === 'absent';

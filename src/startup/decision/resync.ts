@@ -1,4 +1,4 @@
-// Decides whether a server may resync.
+// Decides whether a server may resync: set its own data aside, and copy the leader's data instead.
 //
 // Invariant: a quorum of the same ensemble is serving without this server, and its leader is not behind this volume.
 // Otherwise, the volume might hold the last copy of an acknowledged write. Only the operator can waive these checks.

@@ -42,8 +42,10 @@ function startLookup(host: string, resolve: typeof resolveAddresses): Promise<Lo
 }
 
 /**
- * Node runs lookups on half of its four pool threads. If DNS drops the queries for two unknown names, such as guessed pod
- * names, the members' lookups would queue behind them. The first use of the pool sets its size from this variable.
+ * Resolves a name in an enlarged thread pool. By default, Node runs only two lookups at a time. If the DNS server drops the
+ * queries for two names, such as those of guessed pods, the lookups of real members would queue behind them.
+ *
+ * Node reads UV_THREADPOOL_SIZE when the pool is first used. The variable is restored, so that ZooKeeper does not inherit it.
  */
 function resolveAddresses(host: string): Promise<readonly LookupAddress[]> {
   const userSize = process.env.UV_THREADPOOL_SIZE;

@@ -29,6 +29,7 @@ export interface Hello {
   readonly lastWrite?: { readonly zxid: string; readonly time: string | null } | undefined;
   /** The ID of a peer that has run without this server, which makes the data on this volume stale. */
   readonly leftBy?: number | undefined;
+  // The remaining fields are optional additions. `toWaitingPeer` shows which `WaitingPeer` field each one carries.
   readonly membershipMode?: MembershipMode | undefined;
   readonly epoch?: number | undefined;
   readonly hasStoredList?: boolean | undefined;

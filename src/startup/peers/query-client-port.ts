@@ -89,7 +89,10 @@ async function queryZooKeeper(send: Send, id: number): Promise<Attempt> {
   return addMemberList(send, id, { kind: 'serving', mode, ...data, ...published });
 }
 
-/** The zxid cannot show this, because sessions advance it too. ZooKeeper counts the root twice, and 3.4 has no config znode. */
+/**
+ * True if no client has created a znode. A zxid of 0 would be too strict a test, because sessions advance it too. An unused
+ * server counts five znodes: the root twice, /zookeeper, quota and config. ZooKeeper 3.4 has no config znode.
+ */
 function hasOnlyBuiltInZnodes(status: ServerStatus | undefined): boolean {
   return status?.counters.znodes === (status?.version?.startsWith('3.4.') ? 4 : 5);
 }

@@ -1,5 +1,6 @@
-// Queries a member at each of its addresses. After a member has moved to another host, its stored and configured addresses
-// differ, and either may be outdated: the settings until this server is recreated, the stored list if it missed the move.
+// Queries a member at each of its addresses. After a member has moved to another host, the address in the stored list differs
+// from the address in the settings. Either may be outdated: the settings until this server is recreated, and the stored list
+// if this server was down during the change.
 
 import type { Member } from '../../zookeeper/member.ts';
 import { isOtherDeployment } from '../decision/ignored-peers.ts';
@@ -9,8 +10,8 @@ import { listAddresses, type PeerAddresses } from './addresses.ts';
 import type { Hello } from './hello.ts';
 import { type Network, queryPeer } from './query.ts';
 
-/** What a reply shows, from the least to the most reason not to start a new ensemble. */
-const findings = [
+/** The kinds of reply, in ascending order of how strongly they argue against starting a new ensemble. */
+const repliesByRank = [
   'absent',
   'other-deployment',
   'empty',
@@ -22,8 +23,8 @@ const findings = [
 ] as const;
 
 /**
- * Returns the most significant reply, and the stored address's in a tie. An intact member takes the first reply from a
- * member with data, because ZooKeeper would not wait for a dead address either.
+ * Returns the reply with the highest rank; in a tie, the reply from the stored address. If this server is an intact member,
+ * the first reply that shows data suffices, so that a dead address does not delay its restart.
  */
 export function queryMember(
   member: Member,
@@ -33,9 +34,9 @@ export function queryMember(
 ): Promise<PeerState> {
   const { self } = input;
   const rank = (state: PeerState): number => {
-    if (state.kind === 'waiting') return findings.indexOf(state.peer.content);
+    if (state.kind === 'waiting') return repliesByRank.indexOf(state.peer.content);
     const isForeign = state.kind === 'serving' && isOtherDeployment(self, state);
-    return findings.indexOf(isForeign ? 'other-deployment' : state.kind);
+    return repliesByRank.indexOf(isForeign ? 'other-deployment' : state.kind);
   };
   const queries = listAddresses(member, input).map(async (address) => {
     const state = await queryPeer(address, hello, network);
@@ -46,6 +47,6 @@ export function queryMember(
     (states) => states.toSorted((a, b) => rank(b) - rank(a))[0] ?? noReply,
   );
   if (!isIntactMember(self)) return best;
-  const mayVote = (state: PeerState) => rank(state) >= findings.indexOf('data');
+  const mayVote = (state: PeerState) => rank(state) >= repliesByRank.indexOf('data');
   return Promise.race(queries.map((query) => query.then((state) => (mayVote(state) ? state : best))));
 }

@@ -68,7 +68,7 @@ export async function queryPeer(
   const resolved = await network.lookup(host);
   if (resolved.kind !== 'found') return absentAfterLookup(resolved);
   const helloCommand = helloPrefix + encodeHello(hello);
-  const query = { ...address, helloCommand, ...openPorts(host, resolved.addresses, network) };
+  const query = { ...address, helloCommand, ...preparePorts(host, resolved.addresses, network) };
 
   const result = await queryClientPort(query.sendTo(port), id, helloCommand);
   if (fallback && mayHaveMissedPeer(result, address)) {
@@ -143,10 +143,15 @@ async function findOnElectionPort(query: Query): Promise<PeerState | undefined> 
 }
 
 /**
- * A proxy can take seconds to find that its backend is unreachable, and keeps the connection open until then. A probe must
- * therefore outlast the connections that were closed earlier in the same query.
+ * Prepares the connections to one host. A proxy keeps a connection open until it finds that its backend is unreachable, which
+ * can take seconds. So that this is not mistaken for a listening server, `isListening` waits longer than the slowest close so
+ * far.
  */
-function openPorts(host: string, addresses: readonly LookupAddress[], { sendCommand: send }: Network): Ports {
+function preparePorts(
+  host: string,
+  addresses: readonly LookupAddress[],
+  { sendCommand: send }: Network,
+): Ports {
   const lookup = fixedLookup(addresses);
   let slowestCloseMs = 0;
   return {

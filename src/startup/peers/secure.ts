@@ -29,7 +29,8 @@ export function withTls(io: PeerIo, { hello, commands }: SecurePorts): PeerIo {
         );
         if (!commands) return reply;
         if (reply.kind === 'refused') return network.sendCommand({ ...request, ...commands });
-        // A proxy closes the connection instead of refusing it. ZooKeeper closes it on a hello on either port.
+        // Behind a proxy, an unreachable port closes the connection instead of refusing it, so retry then too. A hello is not
+        // retried, because a running ZooKeeper closes the connection on a hello on every port.
         if (reply.kind !== 'closed' || isHello) return reply;
         const secureReply = await network.sendCommand({ ...request, ...commands });
         return secureReply.kind === 'answer' || secureReply.kind === 'tls-failed' ? secureReply : reply;

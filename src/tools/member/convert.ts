@@ -1,6 +1,7 @@
-// The znode /zookeeper/config has one line for each member, such as `server.1=zk-0:2888:3888:participant;zk-0:2181`. The
-// part after the semicolon is the client address. Clients can read the znode, so an address there is "published".
 // zk-member convert adds or removes the client addresses of all members in one reconfiguration.
+//
+// The znode /zookeeper/config has one line for each member, such as `server.1=zk-0:2888:3888:participant;zk-0:2181`. The part
+// after the semicolon is the client address. Clients can read the znode, so an address there is "published".
 
 import { logProblems } from '../../base/log.ts';
 import { matching } from '../../base/parsers.ts';

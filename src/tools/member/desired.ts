@@ -18,7 +18,7 @@ type Resolution =
 
 /** @param current the current members, which must be read first; reconcile.ts explains the race that this prevents */
 export async function resolveDesiredMembers(local: LocalMember, current: Servers): Promise<Resolution> {
-  // Only zk-member cut-over moves the votes between deployments.
+  // During a move, the other deployment has all votes. Nothing changes until the operator runs zk-member cut-over.
   if (hasOnlyForeignVoters(local.instance, current)) return { kind: 'known', members: listMembers(current) };
 
   const source = await queryDesiredMembers(local.instance);
@@ -49,7 +49,9 @@ export async function resolveDesiredMembers(local: LocalMember, current: Servers
   return { kind: 'known', members: [...source.members, ...unlisted.filter((_, index) => !areGone[index])] };
 }
 
-/** True if no server is running at the addresses in a member's line. Doubt must not remove a running member. */
+/**
+ * True if no server is running at the addresses in a member's line. False if in doubt, so that no running member is removed.
+ */
 export async function isGone(local: LocalMember, line: ServerLine | undefined): Promise<boolean> {
   if (line === undefined) return false;
   const { host, client, electionPort } = line;

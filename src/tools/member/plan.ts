@@ -1,13 +1,13 @@
-// Plans the next step from the current members of an ensemble toward the desired members, which the StatefulSet's
-// replicas or ZK_SERVERS call for. A step is at most one reconfiguration, which reconcile.ts carries out.
-// A desired member is "missing" if the committed configuration lacks it, or lists it with a different role.
+// Plans the next step from the current members of an ensemble toward the desired members, which the StatefulSet's replicas or
+// ZK_SERVERS call for. A step is at most one reconfiguration, which reconcile.ts carries out. A desired member is "missing"
+// if the committed list lacks it, or lists it with a different role.
 
 import type { MemberIdAndRole } from '../../volume/dynamic-config/format.ts';
 import type { Member } from '../../zookeeper/member.ts';
 import type { Servers } from '../../zookeeper/member-list.ts';
 import { isMajority } from '../../zookeeper/quorum.ts';
 
-/** Which missing members this server may add: all, all but only while it is missing itself, or none. */
+/** When this server may add missing members: always, only while it is missing itself, or never. */
 export type AddPolicy = 'all' | 'only-while-joining' | 'none';
 
 interface Membership {

@@ -139,7 +139,7 @@ export async function queryMember(
   return hasMoved && reply?.kind !== 'answer' ? send(endpoints.host, endpoints.client?.port ?? port) : reply;
 }
 
-/** Returns undefined for an ID below the StatefulSet's range, unless ZK_JOIN_SERVERS lists it. */
+/** Looks in ZK_JOIN_SERVERS first, and then in this deployment. An ID below ZK_ID_OFFSET belongs to no pod. */
 function findConfiguredMember(local: LocalMember, target: QueryTarget): Member | undefined {
   const { joinServers, members, idOffset } = local.instance.settings.values;
   const sourceServer = joinServers?.find(({ id }) => id === target.id);

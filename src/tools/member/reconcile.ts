@@ -46,7 +46,7 @@ const notServingMessage = 'waiting for this server to start serving';
 interface Round {
   readonly epoch: number;
   readonly mayDelay: boolean;
-  /** Grows before each request, because a request whose reply is lost may have been committed. */
+  /** The servers that earlier rounds removed. An ID is added before its request, which may commit even if the reply is lost. */
   readonly removedIds: number[];
 }
 
@@ -66,7 +66,7 @@ export async function reconcile(local: LocalMember, options: ReconcileOptions): 
     if (serving === undefined) {
       lastNotServingMs = elapsedMs;
       if (elapsedMs - lastServingMs <= normalElectionMs) log(notServingMessage);
-      // An explanation probes the peers' election ports, which delays their other connections.
+      // Explain only occasionally, because that probes the peers' election ports, which delays their other connections.
       else if (elapsedMs - lastExplainedMs > normalElectionMs) {
         lastExplainedMs = elapsedMs;
         log(await explainNotServing(local));

@@ -17,7 +17,7 @@ export interface ServerReport {
 
 export type ServerReports = ReadonlyMap<number, ServerReport>;
 
-/** Returns the evidence that a server ignores reconfigurations. Silence is no evidence. */
+/** Returns the reason to believe that a server ignores reconfigurations. A server that did not answer gives no reason. */
 export function findStaticEvidence({ list, startup }: ServerReport): string | undefined {
   const mode = startup === 'plain' ? undefined : startup?.membershipMode;
   if (mode !== undefined && mode !== 'dynamic') return 'uses static membership';
@@ -27,6 +27,7 @@ export function findStaticEvidence({ list, startup }: ServerReport): string | un
 export const enableReconfigurationFix: string =
   'restart every voter with reconfigEnabled=true (ZK_MEMBERSHIP=dynamic with this toolkit), one at a time and the leader last';
 
+/** Explains why the members must not change, or returns undefined if no voter is known to ignore reconfigurations. */
 export function explainStaticVoter(voters: ServerReports): string | undefined {
   for (const [id, report] of voters) {
     const evidence = findStaticEvidence(report);

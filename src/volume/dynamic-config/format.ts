@@ -29,7 +29,7 @@ const baseFileName = 'zoo.cfg.dynamic';
 /**
  * Parses a zoo.cfg.dynamic file, the data of /zookeeper/config or a `conf` reply. Groups and weights are ignored, because
  * dynamic membership does not support them.
- * @param fileVersion the version in the file name; a committed file has no version line
+ * @param fileVersion the version in the file name; the file of a stored list has no version line
  */
 export function parseDynamicConfig(text: string, fileVersion = 0n): MemberList {
   return { ...parseMemberList(text.split('\n'), fileVersion), quorumLines: [] };

@@ -1,7 +1,7 @@
 // Compares a server's pending list with its transaction log, and corrects the list if they disagree.
 //
-// ZooKeeper records a pending list both in the log and in the file zoo.cfg.dynamic.next, and a failure can leave it in only
-// one of them.
+// A pending list is the result of a reconfiguration that may not be committed yet. ZooKeeper records it both in the log and
+// in the file zoo.cfg.dynamic.next, and a failure can leave it in only one of them.
 
 import { type DataSet, openDataSet, readLog, validSnapshots } from '../../zookeeper/data/files.ts';
 import type { MemberList } from '../../zookeeper/member-list.ts';
@@ -47,10 +47,10 @@ function versionOf(listText = ''): bigint {
 /**
  * Returns the highest version that the stored lists account for. A logged list with a higher version is missing from them.
  *
- * The stored committed version can be one too low. ZooKeeper adopts the leader's list only if its version is higher than
- * the server's own, so a server that joins at version 9 stores version 8 (see `chooseStartList`). Version 9 in its log is
- * then not a pending change. The files do not show whether a server joined in this way, so 1 is always added. This
- * overlooks a logged reconfiguration only if it is the very next transaction after the committed reconfiguration.
+ * The stored list's version can be one too low. ZooKeeper adopts the leader's list only if its version is higher than the
+ * server's own, so a server that joins at version 9 stores version 8 (see `chooseStartList`). Version 9 in its log is then
+ * not a pending change. The files do not show whether a server joined in this way, so 1 is always added. This overlooks a
+ * logged reconfiguration only if it is the very next transaction after the committed reconfiguration.
  */
 function newestKnownVersion(storedList: MemberList, pendingVersion: bigint): bigint {
   return pendingVersion > storedList.version ? pendingVersion : storedList.version + 1n;

@@ -58,8 +58,9 @@ export function planReplacement(
 }
 
 /**
- * Discards a pending list that a later leader does not have. A server follows a leader only if a quorum of its pending list
- * does, so the servers that alone have logged an interrupted cut-over would wait for each other forever.
+ * Discards a pending list that was abandoned, which shows in a leader of a later epoch that still has an older list. A server
+ * with a pending list follows a leader only if a quorum of that list does too. If only some servers logged an interrupted
+ * cut-over, they would otherwise never rejoin.
  */
 export function withoutAbandonedList(
   state: DynamicConfigState,
@@ -100,9 +101,9 @@ function supersedesPendingList(
 }
 
 /**
- * A pending list must survive any number of restarts, because other servers may have committed it. ZooKeeper deletes
- * its file at the first startup after a crash and keeps the list only in memory, so a second crash would lose it.
- * Startup therefore copies the file, and restores it from the copy until the committed list has caught up.
+ * A pending list must survive any number of restarts, because other servers may have committed it. ZooKeeper deletes its file
+ * at the first startup after a crash and keeps the list only in memory, so a second crash would lose it. Startup therefore
+ * copies the file, and restores it from the copy until the stored list has caught up.
  */
 export function choosePendingListAction(
   pendingList: string | undefined,

@@ -51,7 +51,8 @@ function listForRecovery({ myServer, storedList, configured, outcome }: StartInp
 
 function findNewestList({ storedList, outcome }: StartInputs): StartList | undefined {
   const reported = outcome.configuration;
-  // A source without reconfiguration can change its members, but stays at version 0.
+  // At version 0, the peers' list always wins. An ensemble without reconfiguration keeps that version when its members
+  // change.
   if (reported && (!storedList?.version || reported.version > storedList.version))
     return newList(reported.servers.values(), reported.version);
   return storedList && { configuration: storedList, isOnVolume: true };

@@ -1,5 +1,6 @@
-// Detects a server that would start without its data because that data is in a directory that it does not use, as after a change of image
-// or a wrong mount path. The caller lists the candidates with the two `list` functions, and looks for data in them.
+// Detects a server that would start without its data, because the data is in a directory that the server does not use. That
+// happens after a change of image, or with a wrong mount path. The two `list` functions choose where to look, other-data.ts
+// looks there, and `checkOtherDirectories` reports the result.
 import { findMount, type Mount } from '../../base/mounts.ts';
 import { directory } from '../../base/parsers.ts';
 import type { Problem } from '../../base/problem.ts';
@@ -33,8 +34,8 @@ export function listOtherDirectories(
 
 /**
  * Returns the directories that are searched along with their subdirectories: each writable mount, and the configured
- * directories. That applies only to a server's first startup; afterwards, the operator has accepted the layout. A tmpfs is
- * empty in a new container, and the volume of ZK_RESTORE_FROM holds data on purpose.
+ * directories. The search runs only at a server's first startup; afterward, the operator has accepted the layout. It skips a
+ * tmpfs, which is empty in a new container, and the mount of ZK_RESTORE_FROM, which holds data on purpose.
  */
 export function listSearchRoots(
   volume: Volume,
@@ -54,7 +55,7 @@ export function listSearchRoots(
   return [...new Set([...mounts, dataDir, dataLogDir])].filter((path) => !holdsBackup(path));
 }
 
-/** Returns what another directory could supply. */
+/** Returns what the volume lacks that another directory could have, or undefined if there is no reason to look elsewhere. */
 function findMissingPart(volume: Volume): 'data' | 'snapshots' | 'transaction logs' | undefined {
   // A volume that is being resynced, or has joined before, gets its data from the peers.
   if (!hasData(volume)) return parseHistory(volume.history)?.origin === 'joined' ? undefined : 'data';

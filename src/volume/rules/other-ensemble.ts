@@ -33,7 +33,8 @@ export function checkOtherEnsemble(input: VolumeRuleInput): Problem | undefined 
   const disjoint = mustCompareMembers(input.state) ? findUnconfirmedChange(input) : undefined;
   if (!disjoint) return undefined;
   const { settings, state, stored, ensemble } = input;
-  // The marker would make this volume a second ensemble, alongside the voters that it followed.
+  // A server without a vote must not get the usual advice. Confirming the change would make its volume a second ensemble,
+  // alongside the voters that it followed.
   const hadNoVote =
     stored?.has(ensemble.myId) === false || findSourceServers(settings, state, stored).length > 0;
   const { before, current } = disjoint;
@@ -62,8 +63,8 @@ function findUnconfirmedChange({ state, ensemble, stored }: VolumeRuleInput): Di
 }
 
 /**
- * True if the stored list omits this server, which still has the host name of its last startup. An attached or retired
- * server shares no address with its stored list, but unlike a copy, its volume has stayed in place.
+ * True if the stored list omits this server, which still has the host name of its last startup. That is normal during a move,
+ * when the list has only the other deployment's servers. A copied volume would have a new host name.
  */
 export function isUnlistedInPlace(stored: Servers, state: VolumeState, ensemble: Ensemble): boolean {
   const lastHost = state.history?.started.host;

@@ -14,7 +14,7 @@ export interface VolumeRuleInput extends Membership {
   readonly volume: Volume;
   readonly state: VolumeState;
   readonly settings: Settings;
-  /** The committed member list, if ZooKeeper stores it on the volume. */
+  /** The servers of the stored list, if the volume has one. */
   readonly stored?: Servers | undefined;
   /** Set if the user supplied zoo.cfg. */
   readonly customConfig?: CustomConfig | undefined;

@@ -1,5 +1,6 @@
-// Decides whether ZK_JOIN_SERVERS applies to a volume. After a cut-over it does not, because an unrelated ensemble may
-// later reuse the source's names.
+// Decides whether ZK_JOIN_SERVERS still applies to a volume. The setting lists the source: the servers of another deployment,
+// from which this one takes over an ensemble (docs/moving.md). Once the cut-over has removed them from the member list, the
+// setting is ignored, because an unrelated ensemble may later reuse their names.
 
 import type { Problem } from '../../base/problem.ts';
 import { isSameHost } from '../../settings/ownership.ts';
@@ -20,6 +21,7 @@ export function findSourceServers(
   return content !== 'data' || joinServers.some(isStored) ? joinServers : [];
 }
 
+/** Reports a ZK_JOIN_SERVERS that is set, but no longer applies. */
 export function checkUnusedSource({ settings, state, stored }: VolumeRuleInput): Problem | undefined {
   if (!settings.values.joinServers || findSourceServers(settings, state, stored).length > 0) return undefined;
   const subject = displayName(settings, 'joinServers');

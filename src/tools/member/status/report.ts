@@ -39,7 +39,7 @@ export interface StatusReport extends VolumeReport {
   readonly isSettled: boolean | undefined;
   /** True if another deployment has all votes, as before and after a cut-over. */
   readonly hasOnlyForeignVoters: boolean;
-  /** Why a needed change is not allowed, or why this server does not sync with foreign voters. */
+  /** What blocks progress: a voter that ignores reconfigurations or, during a move, the reason why this server cannot sync. */
   readonly obstacle: string | undefined;
   /** Undefined if no change is needed or possible. */
   readonly nextChange: MembershipChange | undefined;
