@@ -3,9 +3,10 @@
 
 import { basename } from 'node:path';
 import { execCommand } from './base/exec.ts';
-import { exitOnSignals, exitProcess, leaveSignalsToKernel, reportError, runCommand } from './base/exit.ts';
+import { exitOnSignals, exitProcess, reportError, runCommand } from './base/exit.ts';
 import { logInfo, logProblems, setDetailLevel, setLogFormat, writeTerminationLog } from './base/log.ts';
 import { exitCodes, OperationalError, redact } from './base/problem.ts';
+import { leaveSignalsToKernel } from './base/signals.ts';
 import { writeStdout } from './base/streams.ts';
 import { toolkitCommand } from './base/toolkit-command.ts';
 import { writeStartRecord } from './health/startup-grace.ts';
@@ -53,7 +54,7 @@ async function main(argv: readonly string[]): Promise<number> {
     writeStdout(commandLine.output);
     return exitCodes.done;
   }
-  exitOnSignals();
+  exitOnSignals(name);
   const load = () => loadServer(commandLine.flags, process.env, { startsServer: true });
   const server = load();
   const { logFormat, logLevel } = server.settings.values;

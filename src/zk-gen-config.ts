@@ -5,6 +5,7 @@ import { exitOnSignals, runCommand } from './base/exit.ts';
 import { logProblems, setLogFormat } from './base/log.ts';
 import { invalidValue, wholeNumber } from './base/parsers.ts';
 import { exitCodes, OperationalError, type Problem } from './base/problem.ts';
+import { commitAndFinish } from './base/signals.ts';
 import { writeStdout } from './base/streams.ts';
 import { closestMatch } from './base/suggest.ts';
 import { flagsNotPassed } from './compat/custom-config/index.ts';
@@ -100,7 +101,7 @@ const program: CommandSpec = {
   ],
   epilogue: [
     'A flag overrides its environment variable. To read a variable NAME from a file, set NAME_FILE.',
-    'Exit codes: 0 success, 1 --check found differences, 64 usage error, 69 --wait cannot bind the client port, 70 internal error, 74 I/O error, 78 invalid setting or volume, 130 SIGINT, 143 SIGTERM.',
+    'Exit codes: 0 success, 1 --check found differences, 64 usage error, 69 --wait cannot bind the client port, 70 internal error, 74 I/O error, 78 invalid setting or volume, 129 SIGHUP, 130 SIGINT, 143 SIGTERM.',
   ].join('\n\n'),
 };
 
@@ -119,14 +120,14 @@ async function main(argv: readonly string[]): Promise<number> {
   if (problemId !== undefined) return explainProblem(problemId);
 
   const { options: givenOptions, flags: settingFlags } = commandLine;
+  const reportKind = chooseReportKind(givenOptions);
+  if (reportKind === undefined) exitOnSignals(name);
   const load = () => loadServer(settingFlags, process.env);
   const server = load();
   setLogFormat(server.settings.values.logFormat);
   if (givenOptions.has('renew-certificates')) return renewCertificates(name, server);
-  const reportKind = chooseReportKind(givenOptions);
   if (reportKind !== undefined) return runReport(reportKind, server, givenOptions);
 
-  exitOnSignals();
   rejectSettingsThatNeedEntrypoint(server);
   await (givenOptions.has('wait') ? generateAndWait(server, load) : generateWithoutWait(server));
   return exitCodes.done;
@@ -148,10 +149,12 @@ function rejectSettingsThatNeedEntrypoint(server: Server): void {
  * safe, and they are not queried here, so only a standalone server gets the marker. An empty ensemble member loses a leftover
  * marker. Without the marker, it can join a running ensemble but cannot bootstrap one, which is worth a warning.
  */
-function generateWithoutWait(server: Server): void {
+async function generateWithoutWait(server: Server): Promise<void> {
   const { volume, settings } = server;
   const startup = new StartupProcess(name, { shouldLock: false });
-  const acquired = acquireVolume(startup, validate(startup, server));
+  const validated = validate(startup, server);
+  await commitAndFinish('the configuration');
+  const acquired = acquireVolume(startup, validated);
   const { prerequisite } = configure(startup, acquired).plan;
   rejectUnprotectedEmptyStart(server, prerequisite);
   const markerFiles = planFilesWithoutWait(prerequisite, volume, settings);

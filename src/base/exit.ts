@@ -1,9 +1,9 @@
 // Runs a command's main function and ends the process: error reporting, exit codes and termination signals.
 
 import { flushCompileCache } from 'node:module';
-import { setImmediate as nextTurn } from 'node:timers/promises';
 import { logBug, logProblems } from './log.ts';
 import { exitCodes, OperationalError } from './problem.ts';
+import { completeCommand, handleSignals, stopIfSignaled } from './signals.ts';
 import { restoreBlockingStreams } from './streams.ts';
 
 /** Runs `main` and exits with the code that it returns, even if sockets or timers are still open. */
@@ -11,7 +11,15 @@ export async function runCommand(
   name: string,
   main: (argv: readonly string[]) => Promise<number>,
 ): Promise<never> {
-  exitProcess(await main(process.argv.slice(2)).catch((error: unknown) => reportError(name, error)));
+  try {
+    const exitCode = await main(process.argv.slice(2));
+    await completeCommand();
+    exitProcess(exitCode);
+  } catch (error) {
+    // The signal may have caused the error, as when Ctrl-C also ends the command that writes to stdin.
+    await stopIfSignaled();
+    exitProcess(reportError(name, error));
+  }
 }
 
 /** Logs the error and returns its exit code. Anything other than an OperationalError is reported as a bug. */
@@ -36,36 +44,7 @@ export function exitProcess(exitCode: number): never {
   process.exit(exitCode);
 }
 
-/**
- * Exits on SIGTERM and SIGINT, with the shell's exit code of 128 plus the signal number. PID 1 needs explicit handlers,
- * because the kernel applies no default action to it.
- */
-export function exitOnSignals(): void {
-  process.once('SIGTERM', () => exitProcess(128 + 15));
-  process.once('SIGINT', () => exitProcess(128 + 2));
-}
-
-/** Runs `cleanUp` at the end of the scope, or before SIGINT or SIGTERM ends the process. */
-export function deferCleanup(cleanUp: () => void): Disposable {
-  const signals = ['SIGINT', 'SIGTERM'] as const;
-  for (const signal of signals) process.prependListener(signal, cleanUp);
-  return {
-    [Symbol.dispose]() {
-      for (const signal of signals) process.removeListener(signal, cleanUp);
-      cleanUp();
-    },
-  };
-}
-
-/**
- * Removes the handlers that `exitOnSignals` installed. Call this before execve.
- *
- * Node queues a signal that arrives during synchronous work, and execve would discard it. This function therefore first
- * lets the event loop deliver queued signals, which happens in its poll phase. It waits for two turns of the loop,
- * because the current turn may already be past that phase.
- */
-export async function leaveSignalsToKernel(): Promise<void> {
-  await nextTurn();
-  await nextTurn();
-  for (const signal of ['SIGTERM', 'SIGINT']) process.removeAllListeners(signal);
+/** Lets a signal stop the command, as signals.ts describes. The exit code is the shell's: 128 plus the signal number. */
+export function exitOnSignals(name: string): void {
+  handleSignals({ name, exit: exitProcess });
 }

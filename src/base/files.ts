@@ -239,18 +239,7 @@ export function attemptWrite<T>(path: string, action: () => T): T {
   try {
     return action();
   } catch (error) {
-    const code = errorCode(error);
-    const failure = explainWriteFailure(dirname(path), code);
-    const problem: Problem = {
-      id: 'file-not-writable',
-      severity: 'error',
-      subject: path,
-      message: `${path} cannot be written by user ${process.getuid?.()} (${code})${failure?.reason ?? ''}`,
-      fix:
-        failure?.fix ??
-        `make ${dirname(path)} writable by this user (the pod's fsGroup, or chown), or choose another directory`,
-    };
-    throw new OperationalError(exitCodes.files, problem, { cause: error });
+    throw writeFailure(path, error);
   }
 }
 
@@ -260,4 +249,19 @@ export function findUnusedPath(stem: string, extension = ''): string {
     const path = `${stem}${number === 1 ? '' : `-${number}`}${extension}`;
     if (!existsSync(path)) return path;
   }
+}
+
+export function writeFailure(path: string, error: unknown): OperationalError {
+  const code = errorCode(error);
+  const failure = explainWriteFailure(dirname(path), code);
+  const problem: Problem = {
+    id: 'file-not-writable',
+    severity: 'error',
+    subject: path,
+    message: `${path} cannot be written by user ${process.getuid?.()} (${code})${failure?.reason ?? ''}`,
+    fix:
+      failure?.fix ??
+      `make ${dirname(path)} writable by this user (the pod's fsGroup, or chown), or choose another directory`,
+  };
+  return new OperationalError(exitCodes.files, problem, { cause: error });
 }

@@ -2,11 +2,13 @@
 //
 // Node has no flock, so this process opens the file and passes the descriptor to the flock(1) command. The lock belongs
 // to the open file, which this process keeps open, so the lock remains after flock(1) exits.
+
 import { type SpawnSyncReturns, spawnSync } from 'node:child_process';
 import { closeSync, constants, ftruncateSync, openSync, writeSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { ignoreErrors, readText } from './files.ts';
 import { errorCode } from './problem.ts';
+import { isTerminationSignal } from './signals.ts';
 
 export type Lock =
   /** This process holds the lock until it exits or calls execve. */
@@ -41,8 +43,14 @@ export function lockFile(path: string): Lock {
  * fallback, which macOS needs because it has no flock command. bin/internal/run-server has the same fallback.
  */
 function flock(descriptor: number): SpawnSyncReturns<string> {
-  const run = (command: string, ...args: readonly string[]) =>
-    spawnSync(command, args, { stdio: [descriptor, 'ignore', 'pipe', descriptor], encoding: 'utf8' });
+  const run = (command: string, ...args: readonly string[]): SpawnSyncReturns<string> => {
+    const result = spawnSync(command, args, {
+      stdio: [descriptor, 'ignore', 'pipe', descriptor],
+      encoding: 'utf8',
+    });
+    // Ctrl-C also reaches the child. A command that finishes anyway must not conclude that the file system has no locks.
+    return isTerminationSignal(result.signal) ? run(command, ...args) : result;
+  };
   const result = run('flock', '-n', '-E', String(busyExitCode), '3');
   if (!result.error) return result;
   // 6 is LOCK_EX | LOCK_NB.

@@ -1,7 +1,9 @@
 // Holds what the zk-backup and zk-restore commands share: running the command line, and loading the settings.
+
 import { exitOnSignals, runCommand } from '../../base/exit.ts';
 import { readHost } from '../../base/host.ts';
 import { setLogFormat } from '../../base/log.ts';
+import { deferCleanup } from '../../base/signals.ts';
 import { readSettings } from '../../server/load-settings.ts';
 import { inheritStartupVariables } from '../../server/startup-variables.ts';
 import { type Command, dispatch, type Invocation } from '../../settings/cli/dispatch.ts';
@@ -10,13 +12,13 @@ import { clearProgress, setCommandName } from './diagnostics.ts';
 
 export function runCli(command: Command): void {
   void runCommand(command.name, async (argv) => {
-    exitOnSignals();
+    exitOnSignals(command.name);
     setCommandName(command.name);
     try {
+      // An error or a signal can abandon a transfer, and its message needs a line of its own.
+      using _ = deferCleanup(clearProgress);
       return await dispatch(argv, command);
     } finally {
-      // An error can abandon a download, and its message needs a line of its own.
-      clearProgress();
       if (argv.includes('-')) await drainStdin();
     }
   });

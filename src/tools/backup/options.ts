@@ -6,7 +6,7 @@ import type { CommandSpec } from '../../settings/cli/command.ts';
 import { lifetimeOption } from '../../volume/expiry.ts';
 
 const exitCodeHelp = (rejectionReason: string): string =>
-  `Exit codes: 0 success, 64 usage error, 69 unreachable store or pods, 70 internal error, 74 I/O error or corrupt archive, 78 ${rejectionReason}, 130 SIGINT, 143 SIGTERM.`;
+  `Exit codes: 0 success, 64 usage error, 69 unreachable store or pods, 70 internal error, 74 I/O error or corrupt archive, 78 ${rejectionReason}, 129 SIGHUP, 130 SIGINT, 143 SIGTERM.`;
 const epilogue = exitCodeHelp('missing or incomplete data, or access denied');
 export const directorySettings = { takesSettings: true, mainSettings: ['dataDir', 'dataLogDir'] } as const;
 

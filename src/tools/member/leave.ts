@@ -7,6 +7,7 @@
 
 import { deadlineAfter, poll } from '../../base/poll.ts';
 import { exitCodes } from '../../base/problem.ts';
+import { deferCleanup, stopIfSignaled } from '../../base/signals.ts';
 import { type DesiredMembers, queryDesiredMembers } from '../../server/desired-members.ts';
 import { acquireReconfigLock, markLeaving, unmarkLeaving } from '../../server/runtime-files.ts';
 import { hasOnlyForeignVoters, isForeign } from '../../settings/ownership.ts';
@@ -95,18 +96,24 @@ async function waitForDesiredMembers({ instance }: LocalMember, deadlineMs: numb
 /** The server leaves even if it becomes desired again in the meantime. It then rejoins at its next startup. */
 async function leaveEnsemble(local: LocalMember, deadlineMs: number): Promise<number> {
   const { myId, instance } = local;
+  await stopIfSignaled();
   // Tell `zk-member join` to stop. It runs alongside the server and would otherwise add it again.
   markLeaving(instance.settings);
+  let isGone = false;
+  using _ = deferCleanup(() => {
+    if (!isGone) unmarkLeaving(instance.settings);
+  });
   if (!(await poll(() => mayBeMember(local), { deadlineMs: deadlineAfter(joinWindowMs), intervalMs }))) {
+    isGone = true;
     log(`server ${myId} has not joined the ensemble and can be stopped`);
     return exitCodes.done;
   }
   const hasLock = await acquireReconfigLock(instance.settings, deadlineMs);
   if (hasLock && (await removeUndesiredMembers(local, { idsToRemove: [myId], deadlineMs }))) {
+    isGone = true;
     log(`server ${myId} has left the ensemble and can be stopped`);
     return exitCodes.done;
   }
-  unmarkLeaving(instance.settings);
   log(`server ${myId} is still a member: timed out waiting for a quorum without it`);
   return exitCodes.unhealthy;
 }

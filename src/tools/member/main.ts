@@ -1,7 +1,7 @@
 // zk-member shows and changes the members of an ensemble. It runs alongside one of the servers, for example through
 // `kubectl exec` or a preStop hook. This file loads that server's settings, and passes them to the subcommand.
 
-import { runCommand } from '../../base/exit.ts';
+import { exitOnSignals, runCommand } from '../../base/exit.ts';
 import { setLogFormat } from '../../base/log.ts';
 import { exitCodes, OperationalError } from '../../base/problem.ts';
 import { loadServer } from '../../server/load.ts';
@@ -53,7 +53,7 @@ function toCommand(name: string, subcommand: Subcommand): Command {
     examples: subcommand.examples,
     takesSettings: true,
     epilogue:
-      "The command uses the server's settings.\nExit codes: 0 success, 1 timeout or unexpected members, 64 usage error, 70 internal error, 74 I/O error, 78 refused.",
+      "The command uses the server's settings.\nExit codes: 0 success, 1 timeout or unexpected members, 64 usage error, 70 internal error, 74 I/O error, 78 refused, 129 SIGHUP, 130 SIGINT, 143 SIGTERM.",
     run: (invocation) => runSubcommand(name, subcommand, invocation),
   };
 }
@@ -63,6 +63,7 @@ async function runSubcommand(
   subcommand: Subcommand,
   { flags: settingFlags, options: subcommandFlags }: Invocation,
 ): Promise<number> {
+  exitOnSignals(commandName);
   const server = await loadLocalServer(settingFlags, subcommand);
   const { settings, host } = server;
   setLogFormat(settings.values.logFormat);

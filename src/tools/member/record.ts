@@ -4,6 +4,7 @@
 import { logProblems } from '../../base/log.ts';
 import { deadlineAfter, poll } from '../../base/poll.ts';
 import { exitCodes } from '../../base/problem.ts';
+import { commitResumably } from '../../base/signals.ts';
 import { recordNotWritten, writeServedRecord } from '../../server/served-record.ts';
 import type { Server } from '../../server/server.ts';
 import { displayName } from '../../settings/resolve.ts';
@@ -52,6 +53,9 @@ export async function recordOnceServing(
   let hasWarned = false;
   const write = async (): Promise<'written' | 'given-up' | undefined> => {
     if (isCancelled()) return 'given-up';
+    await commitResumably(
+      () => `the ConfigMap ${name} may have been updated; run the command again to confirm that`,
+    );
     const result = await writeServedRecord(name, ensembleId);
     if (result.kind === 'found') return 'written';
     if (!hasWarned) logProblems(commandName, [recordNotWritten(name, result.why)]);

@@ -2,16 +2,12 @@
 
 import { fstatSync } from 'node:fs';
 
-/**
- * Returns a function that reports whether this command should stop: it has received SIGTERM or SIGINT, or the server has
- * exited. Stdin is a pipe that the server holds open, so EOF means that the server has exited.
- */
+/** Returns a function that reports whether the server has exited. Stdin is a pipe that the server holds open until then. */
 export function watchForStop(): () => boolean {
-  let shouldStop = false;
-  const end = () => {
-    shouldStop = true;
+  let hasServerExited = false;
+  const end = (): void => {
+    hasServerExited = true;
   };
-  process.once('SIGTERM', end).once('SIGINT', end);
   if (fstatSync(0).isFIFO()) process.stdin.on('end', end).resume().unref();
-  return () => shouldStop;
+  return () => hasServerExited;
 }

@@ -1,6 +1,6 @@
 // Injects file system faults into a command, which loads this module with `node --import`. It counts the node:fs
 // calls that modify one directory tree. At a chosen call it either kills the process, to simulate a power failure,
-// or fails with ENOSPC. The FAULTS variable holds the configuration as JSON.
+// sends it a signal, or fails with ENOSPC. The FAULTS variable holds the configuration as JSON.
 import fs from 'node:fs';
 import { join } from 'node:path';
 
@@ -13,15 +13,25 @@ export interface Faults {
   readonly killAt?: number;
   /** Fails this write, counted from 1, and all later writes with ENOSPC. */
   readonly fullAt?: number;
+  /** Sends a signal before the first call whose trace line matches the pattern `at`. `read PATH` matches an open for reading. */
+  readonly signal?: { readonly name: NodeJS.Signals; readonly at: string };
 }
 
-const { directory, trace, killAt, fullAt } = JSON.parse(process.env.FAULTS ?? '{}') as Faults;
+const { directory, trace, killAt, fullAt, signal } = JSON.parse(process.env.FAULTS ?? '{}') as Faults;
 const original = { ...fs };
 // Open the trace file now, because the command may later drop the privileges needed to open it.
 const traceFile = trace === undefined ? undefined : original.openSync(trace, 'a');
 const openPaths = new Map<number, string>();
 let calls = 0;
 let writes = 0;
+let hasSignaled = false;
+
+function signalIfDue(name: string, path: string): void {
+  if (!signal || hasSignaled || !new RegExp(signal.at).test(`${name} ${path.slice(directory.length)}`))
+    return;
+  hasSignaled = true;
+  process.kill(process.pid, signal.name);
+}
 
 function die(): never {
   process.kill(process.pid, 'SIGKILL');
@@ -41,6 +51,7 @@ function isWatched(path: string): boolean {
 
 /** Records a call, and kills the process if it is call number `killAt`. */
 function recordCall(name: string, path: string, killHalfway?: () => void): void {
+  signalIfDue(name, path);
   calls += 1;
   if (traceFile !== undefined) original.writeSync(traceFile, `${name} ${path.slice(directory.length)}\n`);
   if (calls !== killAt) return;
@@ -52,6 +63,7 @@ Object.assign(fs, {
   openSync(path: fs.PathLike, flags: fs.OpenMode, mode?: fs.Mode) {
     const name = resolvePath(path);
     if (isWatched(name) && isOpenForWriting(flags)) recordCall('open', name);
+    else if (isWatched(name)) signalIfDue('read', name);
     const file = original.openSync(path, flags, mode);
     openPaths.set(file, name);
     return file;

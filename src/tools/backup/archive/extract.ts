@@ -3,8 +3,8 @@
 import { closeSync, ftruncateSync, mkdtempSync, openSync, rmSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { deferCleanup } from '../../../base/exit.ts';
 import { attemptWrite } from '../../../base/files.ts';
+import { deferCleanup } from '../../../base/signals.ts';
 
 const zeros = Buffer.alloc(256 * 1024);
 

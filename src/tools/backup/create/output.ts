@@ -5,7 +5,7 @@ import { reportError } from '../../../base/exit.ts';
 import { attemptWrite } from '../../../base/files.ts';
 import { logInfo, logProblems } from '../../../base/log.ts';
 import { exitCodes, OperationalError } from '../../../base/problem.ts';
-import { restoreBlockingStreams } from '../../../base/streams.ts';
+import { commitResumably } from '../../../base/signals.ts';
 import { parseOption, type RawOptions } from '../../../settings/cli/option-values.ts';
 import type { Description } from '../archive/description.ts';
 import { storedSource } from '../archive/source.ts';
@@ -18,12 +18,11 @@ import type { StoredBackup } from '../store/entry.ts';
 import { openStore } from '../store/open.ts';
 import { isStoreUrl, maxStoreRequests, type Store, type Write } from '../store/store.ts';
 import { verifyBackup } from '../verify.ts';
-import { writeAll } from '../write-all.ts';
+import { writeToStdout } from '../write-all.ts';
 import { outputIsTerminal } from './problems.ts';
 import { planRotation } from './retention.ts';
 
 const { name } = backupSpec;
-const stdoutDescriptor = 1;
 
 /** An archive that is ready to be written. */
 export interface Archive {
@@ -66,7 +65,8 @@ export async function saveArchive(archive: Archive, output: Output): Promise<voi
       return write(chunk);
     });
   if (output.kind === 'stdout') {
-    await writeAndCount(toStdout());
+    await commitResumably(() => 'discard the archive on standard output, and run the command again');
+    await writeAndCount(writeToStdout);
     return logInfo(name, `backup: ${formatSummary(description.manifest, bytes)}`);
   }
   if (output.kind === 'file') await output.file.store.write(output.file.name, writeAndCount);
@@ -74,6 +74,9 @@ export async function saveArchive(archive: Archive, output: Output): Promise<voi
     output.kind === 'file' ? output.file : await addBackup(output.store, description, writeAndCount);
   logInfo(name, `${backup.location}: ${formatSummary(description.manifest, bytes)}`);
   if (output.kind !== 'destination' || output.keep === undefined) return;
+  await commitResumably(
+    () => `${backup.location} is stored but not verified, and no older backup was removed`,
+  );
   // Older backups are deleted only after the new one has been read back intact.
   const isIntact = await readBack(backup);
   if (isIntact && output.keep !== 'all') await rotate(backup, description, output.keep);
@@ -107,19 +110,13 @@ async function rotate(latest: StoredBackup, description: Description, keep: numb
   const entries = await describeBackups(await listBackups(latest.store));
   const { expired, warnings } = planRotation({ name: latest.name, description }, entries, keep);
   logProblems(name, warnings);
+  await commitResumably(
+    () => `${latest.location} is stored and verified; the next run with --keep completes the rotation`,
+  );
   await mapInBatches(expired, maxStoreRequests, remove);
 }
 
 async function remove(backup: StoredBackup): Promise<void> {
   await backup.store.remove(backup.name);
   logInfo(name, `${backup.location}: removed`);
-}
-
-/**
- * Returns a writer for standard output. It reports an I/O error even if the reader merely closes the pipe, because a
- * partial archive is not a backup.
- */
-function toStdout(): Write {
-  restoreBlockingStreams();
-  return (chunk) => writeAll('standard output', stdoutDescriptor, chunk);
 }

@@ -1,11 +1,13 @@
 // Runs zk-restore. It checks the volume, extracts the backup into a staging directory, and marks the restore as pending.
 // If no server is running, it then moves the staged data into place. Otherwise the next startup does. With --for-startup,
 // the caller is a starting server, which holds the volume's lock and moves the data itself.
+
 import { dropPrivileges, findAccount } from '../../../base/accounts.ts';
 import { makeDirectory } from '../../../base/directories.ts';
 import { lockFile } from '../../../base/lock.ts';
 import { logInfo, logProblems } from '../../../base/log.ts';
 import { exitCodes, OperationalError } from '../../../base/problem.ts';
+import { commitAndFinish } from '../../../base/signals.ts';
 import { parseOptionValues, type RawOptions } from '../../../settings/cli/option-values.ts';
 import type { Settings } from '../../../settings/resolve.ts';
 import { requestExpired } from '../../../volume/expiry.ts';
@@ -79,17 +81,17 @@ async function restore(
     logInfo(name, options.has('for-startup') ? clientAdviceAtStartup : clientAdvice);
   }
   // If --if-empty has skipped this backup, a restore from an earlier run may still be pending.
-  if (isRestorePending(dirs) && !options.has('for-startup')) applyPendingRestore(dirs);
+  if (isRestorePending(dirs) && !options.has('for-startup')) await applyPendingRestore(dirs);
   if (approval?.request) logInfo(name, formatNextSteps(approval.request, approval.peers));
 }
 
 /** Without a file, the command applies the restore that an earlier run has staged. */
-function resumePendingRestore(options: RawOptions, destination: RestoreDestination): void {
+async function resumePendingRestore(options: RawOptions, destination: RestoreDestination): Promise<void> {
   const { dirs } = destination;
   if (flagsThatNeedFile.some((flag) => options.has(flag)) || !isRestorePending(dirs))
     throw new OperationalError(exitCodes.usage, fileMissing(name));
   prepareAndLockOutOtherRestores(destination);
-  if (isRestorePending(dirs) && !options.has('for-startup')) applyPendingRestore(dirs);
+  if (isRestorePending(dirs) && !options.has('for-startup')) await applyPendingRestore(dirs);
 }
 
 async function dryRun(
@@ -107,7 +109,7 @@ async function dryRun(
   if (approval) chooseEpochAbove(backup, dirs, approval.peers);
 }
 
-function cancel(destination: RestoreDestination): void {
+async function cancel(destination: RestoreDestination): Promise<void> {
   const { dirs } = destination;
   prepareAndLockOutOtherRestores(destination);
   const isPartial = isPartlyApplied(dirs);
@@ -120,6 +122,7 @@ function cancel(destination: RestoreDestination): void {
   if (replacedEnsembleId && !isRestorePending(dirs))
     throw rejection(restoreApplied(dirs.dataDir, replacedEnsembleId, isAcceptedByStartup));
   const result = isRestorePending(dirs) ? 'canceled the pending restore' : 'no restore is pending';
+  await commitAndFinish('the cancellation');
   cancelRestore(dirs);
   logInfo(name, `${dirs.dataDir}: ${result}`);
 }
@@ -135,10 +138,11 @@ function prepareAndLockOutOtherRestores({ dirs, settings }: RestoreDestination):
 }
 
 /** Moves the staged data into place, unless the restore has expired or a running server holds the volume's lock. */
-function applyPendingRestore(dirs: DataDirs): void {
+async function applyPendingRestore(dirs: DataDirs): Promise<void> {
   const { dataDir } = dirs;
   const lock = lockFile(lockPath(dataDir));
   const expiryReason = findRestoreExpiryReason(dirs);
+  await commitAndFinish('the restore');
   if (expiryReason !== undefined) {
     cancelRestore(dirs);
     logProblems(name, [requestExpired(dataDir, 'restore', expiryReason)]);

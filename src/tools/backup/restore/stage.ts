@@ -2,9 +2,9 @@
 // the restore as pending. A failure before that mark leaves the server's data unchanged.
 
 import { closeSync, fsyncSync, ftruncateSync, mkdirSync, openSync, renameSync, rmSync } from 'node:fs';
-import { deferCleanup } from '../../../base/exit.ts';
 import { attemptWrite, syncDirectory, writeFile } from '../../../base/files.ts';
 import { logInfo } from '../../../base/log.ts';
+import { commitAndFinish, deferCleanup } from '../../../base/signals.ts';
 import type { Ensemble } from '../../../settings/members.ts';
 import type { Settings } from '../../../settings/resolve.ts';
 import type { PeerStates } from '../../../startup/decision/peer-state.ts';
@@ -61,6 +61,7 @@ export async function stageRestore(
   const sessions = findOpenSessions(state);
   trimExtractedFiles(backup.data, state, staging);
   startEpoch(chooseEpochAbove(backup, dirs, approval.peers), sessions, staging);
+  await commitAndFinish('the restore');
   markPending(dirs, buildHistory(backup, dirs, ensemble), approval);
   return { backup, state };
 }

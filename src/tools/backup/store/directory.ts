@@ -13,9 +13,9 @@ import {
   statSync,
 } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { deferCleanup } from '../../../base/exit.ts';
 import { attemptWrite, ignoreErrors, removeFile, syncDirectory } from '../../../base/files.ts';
 import { errorCode } from '../../../base/problem.ts';
+import { commitAndFinish, deferCleanup } from '../../../base/signals.ts';
 import { readAll } from '../archive/byte-stream.ts';
 import { attemptRead, unreadable } from '../problems.ts';
 import { writeAll } from '../write-all.ts';
@@ -81,8 +81,9 @@ async function writeAtomically<Result>(
   using _ = deferCleanup(() => rmSync(temporaryPath, { force: true }));
   try {
     await produce((chunk) => writeAll(path, file, chunk));
+    attemptWrite(path, () => fsyncSync(file));
+    await commitAndFinish('the backup');
     return attemptWrite(path, () => {
-      fsyncSync(file);
       const result = publish(temporaryPath);
       syncDirectory(directory);
       return result;

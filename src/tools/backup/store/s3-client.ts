@@ -4,7 +4,7 @@ import { IncomingMessage } from 'node:http';
 import { DeleteObjectCommand, GetObjectCommand, ListObjectsV2Command } from '@aws-sdk/client-s3';
 import { type Connection, connect, idleTimeoutMs } from './s3-connection.ts';
 import type { S3Options } from './s3-environment.ts';
-import { Upload } from './s3-upload.ts';
+import { type SignalControl, Upload } from './s3-upload.ts';
 import type { Listing, Produce } from './store.ts';
 
 export interface Chunk {
@@ -116,13 +116,13 @@ export class Bucket {
     await send(() => client.send(new DeleteObjectCommand({ Bucket: this.#name, Key: key })));
   }
 
-  async write(key: string, produce: Produce): Promise<void> {
-    await (await Upload.start(this.#connection, this.#name, key)).finish(produce);
+  async write(key: string, produce: Produce, signals: SignalControl): Promise<void> {
+    await (await Upload.start(this.#connection, signals, this.#name, key)).finish(produce);
   }
 
   /** Writes an object under the first key that is free, and returns that key. */
-  async create(nextKey: () => string, produce: Produce): Promise<string> {
-    const upload = await Upload.startAtFreeKey(this.#connection, this.#name, nextKey);
+  async create(nextKey: () => string, produce: Produce, signals: SignalControl): Promise<string> {
+    const upload = await Upload.startAtFreeKey(this.#connection, signals, this.#name, nextKey);
     await upload.finish(produce);
     return upload.key;
   }

@@ -13,6 +13,7 @@ import {
   UploadPartCommand,
   type UploadPartRequest,
 } from '@aws-sdk/client-s3';
+import type * as signals from '../../../base/signals.ts';
 import type { Connection } from './s3-connection.ts';
 import { asSdkError } from './s3-retry.ts';
 import type { Produce } from './store.ts';
@@ -30,25 +31,40 @@ interface UploadId {
   readonly UploadId: string | undefined;
 }
 
+/** The functions of base/signals.ts. They are passed in, because this bundle would get its own copy of that module's state. */
+export type SignalControl = Pick<typeof signals, 'cleanUpRemotelyOnStop' | 'commitAndFinish'>;
+
 export class Upload {
   readonly #connection: Connection;
   readonly #id: UploadId;
   /** Stored in the object's metadata, to recognize the object as this upload's. */
   readonly #token: string;
+  readonly #signals: SignalControl;
+  readonly #abortOnStop: Disposable;
   #mayReplace = true;
 
-  private constructor(connection: Connection, id: UploadId, token: string) {
+  private constructor(connection: Connection, signals: SignalControl, id: UploadId, token: string) {
     this.#connection = connection;
     this.#id = id;
     this.#token = token;
+    this.#signals = signals;
+    this.#abortOnStop = signals.cleanUpRemotelyOnStop(() => this.#abort());
   }
 
-  static async start(connection: Connection, Bucket: string, Key: string): Promise<Upload> {
+  static async start(
+    connection: Connection,
+    signals: SignalControl,
+    Bucket: string,
+    Key: string,
+  ): Promise<Upload> {
     const token = randomUUID();
     const request = { Bucket, Key, ContentType: 'application/x-tar', Metadata: { upload: token } };
     const { client, send } = connection;
-    const { UploadId } = await send(() => client.send(new CreateMultipartUploadCommand(request)));
-    return new Upload(connection, { Bucket, Key, UploadId }, token);
+    const starting = send(() => client.send(new CreateMultipartUploadCommand(request))).then(
+      ({ UploadId }) => new Upload(connection, signals, { Bucket, Key, UploadId }, token),
+    );
+    using _ = signals.cleanUpRemotelyOnStop(async () => (await starting).#abort());
+    return await starting;
   }
 
   /**
@@ -57,11 +73,12 @@ export class Upload {
    */
   static async startAtFreeKey(
     connection: Connection,
+    signals: SignalControl,
     bucket: string,
     nextKey: () => string,
   ): Promise<Upload> {
     for (let tried = 1; ; tried += 1) {
-      const upload = await Upload.start(connection, bucket, nextKey());
+      const upload = await Upload.start(connection, signals, bucket, nextKey());
       upload.#mayReplace = false;
       if (tried === maxKeysTried || !(await upload.#isKeyTaken())) return upload;
       await upload.#abort();
@@ -82,7 +99,9 @@ export class Upload {
         const { ETag } = await send(() => client.send(uploadPartCommand({ ...this.#id, PartNumber }, Body)));
         parts[PartNumber - 1] = { PartNumber, ETag };
       });
+      await this.#signals.commitAndFinish('the upload');
       await this.#complete(parts, this.#mayReplace ? undefined : '*');
+      this.#abortOnStop[Symbol.dispose]();
     } catch (error) {
       await this.#abort();
       throw error;
@@ -129,6 +148,7 @@ export class Upload {
   async #abort(): Promise<void> {
     const { client, send } = this.#connection;
     await send(() => client.send(new AbortMultipartUploadCommand(this.#id))).catch(() => {});
+    this.#abortOnStop[Symbol.dispose]();
   }
 }
 

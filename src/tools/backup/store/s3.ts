@@ -1,11 +1,15 @@
 // Implements a store under a prefix of an S3 bucket, and translates the SDK's errors into problems.
+
 import { OperationalError } from '../../../base/problem.ts';
+import { cleanUpRemotelyOnStop, commitAndFinish } from '../../../base/signals.ts';
 import { logNote, startProgress } from '../diagnostics.ts';
 import { storeFailure } from './problems.ts';
 import type { Bucket, Chunk } from './s3-client.ts';
 import { normalizeVariables, readS3Options } from './s3-environment.ts';
 import { asSdkError } from './s3-retry.ts';
 import type { Store } from './store.ts';
+
+const signals = { cleanUpRemotelyOnStop, commitAndFinish };
 
 /**
  * @param segments the parts of the prefix between its slashes
@@ -46,9 +50,12 @@ function s3Store(bucket: Bucket, bucketUrl: string, segments: readonly string[])
       for await (const { content } of read(name, position, length)) contents.push(content);
       return Buffer.concat(contents);
     },
-    write: (name, produce) => bucket.write(prefix + name, produce).catch(failWith('write', location + name)),
+    write: (name, produce) =>
+      bucket.write(prefix + name, produce, signals).catch(failWith('write', location + name)),
     async create(nextName, produce) {
-      const key = await bucket.create(() => prefix + nextName(), produce).catch(failWith('write', location));
+      const key = await bucket
+        .create(() => prefix + nextName(), produce, signals)
+        .catch(failWith('write', location));
       return key.slice(prefix.length);
     },
     remove: (name) => bucket.remove(prefix + name).catch(failWith('delete', location + name)),

@@ -1,4 +1,5 @@
 // Applies the planned writes, in as few transactions as their size allows.
+import { stopIfSignaled } from '../../../base/signals.ts';
 import type { Connection } from '../../../zookeeper/connection.ts';
 import { encodedSize } from '../../../zookeeper/jute.ts';
 import {
@@ -104,6 +105,8 @@ async function commit(
 ): Promise<WriteFailure | undefined> {
   if (steps.length === 0) return undefined;
   const operations = steps.flatMap((step) => step.operations);
+  // Node handles a reply before a signal that came with it.
+  await stopIfSignaled();
   const failure = await runMulti(connection, operations, undeleteXid);
   if (failure) return toWriteFailure(failure);
   progress.undeletes.addOwn(connection.lastZxid);

@@ -108,7 +108,7 @@ export const undeleteSpec = {
   positionals: ['FILE'],
   ...directorySettings,
   epilogue:
-    'Exit codes: 0 success, 1 some znodes, counters or versions were left out, 64 usage error, 69 server unavailable, 70 internal error, 74 I/O error or corrupt archive, 78 refused, 130 SIGINT, 143 SIGTERM.',
+    'Exit codes: 0 success, 1 some znodes, counters or versions were left out, 64 usage error, 69 server unavailable, 70 internal error, 74 I/O error or corrupt archive, 78 refused, 129 SIGHUP, 130 SIGINT, 143 SIGTERM.',
 } satisfies CommandSpec;
 
 export type UndeleteOptions = OptionValues<typeof undeleteSpec.options>;

@@ -1,6 +1,8 @@
 // Recreates deleted znodes in the serving ensemble. It reads which of the znodes exist, plans the writes, rehearses them
 // in transactions that are rolled back, and with --apply writes them. Other clients can change the tree meanwhile.
+
 import { exitCodes, OperationalError, type Problem } from '../../../base/problem.ts';
+import { commitResumably } from '../../../base/signals.ts';
 import { addressText } from '../../../zookeeper/address.ts';
 import type { SessionServer } from '../../../zookeeper/client.ts';
 import { Connection, type Credentials, RequestError } from '../../../zookeeper/connection.ts';
@@ -182,6 +184,9 @@ async function rehearseAndApply(
     mayWrite,
   });
   if (failures.length > 0 || !options.apply) return { versions, failures };
+  await commitResumably(
+    () => `at least ${progress.restored.size} znodes are restored; run the command again to restore the rest`,
+  );
   const failure = await applyWrites(undelete, plan, versions);
   return { versions, failures: failure ? [failure] : [] };
 }
