@@ -42,7 +42,7 @@ const logback: LoggingLibrary = {
 };
 
 /**
- * Prevents zombie processes; what is logged stays the same, because TRACE is also the default in a generated file.
+ * This flag exists only to prevent zombie processes. It does not change what is logged, because TRACE is the default.
  *
  * The JVM is PID 1 and inherits the orphans of killed probes, which the kernel reaps only while SIGCHLD is ignored
  * (bin/internal/run-server arranges that). Java 25 stops ignoring SIGCHLD when the environment is first read, and logback reads the

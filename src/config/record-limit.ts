@@ -16,6 +16,7 @@ export function recordLimit(context: ConfigContext): number {
   if (allJvmFlags.some(({ flag }) => /^(?:@|-XX:VMOptionsFile=)/.test(flag))) return Infinity;
   const fromFlags = findLargestValue(context, maxBufferProperty, maxBufferProperty);
   const maxBuffer = Math.max(fromFlags ?? 0, settings.values.maxBuffer ?? 0) || defaultMaxBuffer;
+  // Before 3.5.7, the margin is 1024 bytes. Since then it is configurable, and defaults to jute.maxbuffer itself.
   const hasFixedMargin = version !== undefined && !isAtLeast(version, '3.5.7');
   if (hasFixedMargin) return maxBuffer + minMarginBytes;
   const margin = findLargestValue(context, marginKey, `zookeeper.${marginKey}`) ?? maxBuffer;

@@ -70,7 +70,8 @@ export function zooCfgFile(entries: readonly ConfigEntry[]): {
   const text = renderZooCfg(entries);
   const secretKeys = entries.map(([key]) => key).filter((key) => /(?:password|superdigest)$/i.test(key));
   if (secretKeys.length === 0) return { text };
-  // With dynamic membership, the digest is of a random 256-bit password, which cannot be recovered from it.
+  // The superuser digest that dynamic membership generates may be exposed on a volume without chmod. It is the digest of a
+  // random 256-bit password, which cannot be recovered from it.
   const values = new Map(entries);
   const isDynamic = values.has('dynamicConfigFile') && values.get('reconfigEnabled') === 'true';
   const hasOnlyGeneratedDigest = isDynamic && secretKeys.every((key) => key.endsWith('.superDigest'));

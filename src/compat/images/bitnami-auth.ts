@@ -15,7 +15,7 @@ import { type ConfiguredVariable, readConfiguredVariables } from './variables.ts
 export interface ClientAuth {
   /** ZOO_ENABLE_AUTH, or its NAME_FILE form. */
   readonly enabledBy: string;
-  /** The value for ZK_SASL_USERS, or the reason that there is none. Undefined if that setting is set itself. */
+  /** The value for ZK_SASL_USERS, or the reason that there is none. Undefined if the operator has set ZK_SASL_USERS. */
   readonly users: Origin | Problem | undefined;
   /** The variables that are handled here, and that must not be reported as ignored. */
   readonly variableNames: readonly string[];
@@ -50,13 +50,13 @@ export function readClientAuth(sources: SettingSources): ClientAuth | undefined 
   };
 }
 
-/** No message may quote either list, because an operator may have swapped the two. */
+/** Pairs each user with the password at the same position. No message quotes a list, in case the operator swapped them. */
 function pairLists(users: ConfiguredVariable, passwords: ConfiguredVariable): Origin | Problem {
   const names = splitList(users);
   const secrets = splitList(passwords);
   const problem =
     checkList(users, 'usernames without colons,', (name) => username.parse(name).ok) ??
-    // The image does not escape the JAAS file, so its server expected another password than the one with the backslash.
+    // Reject quotes and backslashes. The image wrote them to the JAAS file unescaped, so the real password was different.
     checkList(passwords, 'passwords without', (text) => password.parse(text).ok && !/["\\]/.test(text));
   if (problem) return problem;
   if (names.length !== secrets.length) return lengthsDiffer(users, passwords);

@@ -1,5 +1,5 @@
 // Detects which ZooKeeper image a container was configured for: the official, Bitnami or Confluent image. Only that image's
-// variables are then read, as described by its dialect. There are two kinds of evidence:
+// variables, its "dialect", are then read. There are two kinds of evidence:
 //
 // - A variable that only the users of one image would set, such as ZOO_MY_ID. It makes that image a candidate.
 // - The layout, which is where an image keeps its data, such as /bitnami/zookeeper/data. A volume that is mounted there
@@ -199,8 +199,9 @@ function findOrdinal(host: Host): number | undefined {
 }
 
 /**
- * Nothing identifies an image, so this server may have run before on zk-bootstrap's own defaults, in /var/lib/zookeeper.
- * Assuming the official image would switch it to /data and leave its data behind. True in three cases without that risk.
+ * True if the official image's defaults can be assumed although nothing identifies that image. The risk is that this server
+ * ran before on zk-bootstrap's defaults, in /var/lib/zookeeper, and would leave its data behind by switching to /data. Three
+ * cases are free of that risk.
  */
 function canAssumeOfficialImage(
   detected: DetectedLayout | undefined,

@@ -60,7 +60,7 @@ export function buildServerEnvironment(
   variables: readonly ConfiguredVariable[],
 ): Readonly<Record<string, string | undefined>> {
   const changes: Record<string, string | undefined> = {};
-  // zkServer.sh would apply JVMFLAGS, although it had no effect in the image.
+  // Unset JVMFLAGS if the other image ignored it, because zkServer.sh would apply it.
   if (dialect.variables.JVMFLAGS?.treatedAs === 'ignored') changes.JVMFLAGS = undefined;
   for (const { definition, text } of variables) {
     if (definition.treatedAs === 'zkServer.sh variable' && definition.passedAs)

@@ -18,6 +18,7 @@ const podListIgnored: Problem = {
   fix: `remove it, and use ${settingsTable.replicas.env} or ${settingsTable.members.env}`,
 };
 
+/** Sets `replicas` to the length of the list, unless other settings already define the members. */
 export function withPodList(
   settings: Settings,
   environment: Environment,

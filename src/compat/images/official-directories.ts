@@ -30,6 +30,7 @@ export function withoutInheritedDirectories(environment: Environment, inspect: S
   return Object.fromEntries(Object.entries(environment).filter(([name]) => !inherited.has(name)));
 }
 
+/** True if /datalog holds transaction logs or the toolkit's files, or if the operator has mounted it for a new server. */
 function isDatalogInUse(inspect: Storage): boolean {
   const { hasData, isManaged, mount } = inspect(layouts.official.dataLogDir);
   const isMountedForNewServer = mount.kind === 'explicit' && !inspect(layouts.bitnami.dataDir).hasData;

@@ -1,6 +1,6 @@
 // The first of two steps that translate another ZooKeeper image's environment variables. It detects the image, reads its
 // variables, and converts those that are not written to zoo.cfg, such as ZOO_CONF_DIR. The caller can then look for a
-// user-supplied zoo.cfg in that directory. translate.ts is the second step, and converts the rest.
+// user-supplied zoo.cfg in that directory. translate-variables.ts is the second step, and converts the rest.
 
 import type { Host } from '../../base/host.ts';
 import type { Problem } from '../../base/problem.ts';

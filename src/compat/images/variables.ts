@@ -1,5 +1,5 @@
-// Looks up the variables of one ZooKeeper image (official, Bitnami or Confluent) in the environment. The image's dialect
-// defines its variables. Bitnami's has two special forms:
+// Looks up the variables of one ZooKeeper image (official, Bitnami or Confluent) in the environment. A dialect lists the
+// variables of one image. Bitnami's dialect also accepts two special forms:
 // - A variable that starts with the dialect's `linePrefix` becomes a zoo.cfg line: ZOO_CFG_a_b=1 becomes a.b=1.
 // - NAME_FILE names a file with the value of NAME.
 

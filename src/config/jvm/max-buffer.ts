@@ -23,6 +23,7 @@ export function resolveMaxBuffer(settings: Settings, jvmFlags: readonly JvmFlag[
   const commandLine = jvmFlags.filter(
     ({ from }) => !['JAVA_TOOL_OPTIONS', 'JDK_JAVA_OPTIONS'].includes(from),
   );
+  // Precedence: a command-line flag, then ZK_MAX_BUFFER, then a flag in one of those variables.
   const overriding = findProperty([...maxBufferEntries(settings), ...commandLine], maxBufferProperty);
   if (!overriding && maxBuffer !== undefined) return { bytes: maxBuffer };
   const sourceFlag = overriding ?? findProperty(jvmFlags, maxBufferProperty);
@@ -42,7 +43,7 @@ export function serverMaxBufferFlags({ values }: Settings): readonly string[] {
   return values.maxBuffer === undefined ? [] : [`-D${maxBufferProperty}=${values.maxBuffer}`];
 }
 
-/** A lowered limit is not passed on, because it would only keep zkCli.sh from reading the znodes that exceed it. */
+/** Passes a raised limit on to zkCli.sh. A lowered limit would only keep it from reading the existing larger znodes. */
 export function clientMaxBufferFlags(settings: Settings, jvmFlags: readonly JvmFlag[]): readonly string[] {
   const bytes = resolveMaxBuffer(settings, jvmFlags)?.bytes ?? defaultMaxBuffer;
   return bytes > defaultMaxBuffer ? [`-D${maxBufferProperty}=${bytes}`] : [];

@@ -52,7 +52,7 @@ function checkFlag(jvmFlag: JvmFlag, { settings, userScripts }: ConfigContext): 
   });
   if (name !== maxBufferProperty)
     return resemblesMaxBuffer(name) ? ignored(`the property is named ${maxBufferProperty}`) : undefined;
-  // A value that a script quotes separately appears empty here.
+  // A script's value is unknown if it uses a variable or a command, or if it is in its own quotes, which reads as empty.
   const isComputed = userScripts.some(({ path }) => path === from) && /^$|[$`]/.test(value);
   if (isComputed || decodeJavaInt(value) !== undefined) return undefined;
   return ignored('Java expects a number of bytes below 2 GiB, without a unit');

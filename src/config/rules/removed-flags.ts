@@ -18,7 +18,10 @@ export function findRemovedFlags(java: Java | undefined, jvmFlags: readonly JvmF
   });
 }
 
-/** A flag that Java 11 accepts and Java 17 rejects gets the benefit of the doubt on 12 to 16, which were not tested. */
+/**
+ * True if a tested release up to this one rejects the flag. If Java 11 accepts a flag and 17 rejects it, it is assumed to
+ * work on 12 to 16, which were not tested.
+ */
 function isKnownToFail(release: number, lastAccepting: number): boolean {
   return testedReleases.some((tested) => tested > lastAccepting && tested <= release);
 }

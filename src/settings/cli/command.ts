@@ -10,11 +10,11 @@ export interface CommandOption {
   /** Validates and converts the value. Without a parser, the value stays a string. */
   readonly parser?: Parser<unknown>;
   /**
-   * Parsed in place of an omitted value, and shown in `--help`. An empty default lets the parser require the
-   * option.
+   * Parsed in place of an omitted value, and shown in `--help`. To require an option, use an empty default that its parser
+   * rejects.
    */
   readonly default?: string;
-  /** Shows the format of an invalid value, such as `--path=/app`. Omit it for a number, which an operator might paste. */
+  /** A valid use for error messages, such as `--path=/app`. Omit it for a number, because an operator might copy the sample. */
   readonly example?: string;
   /** The heading in `--help`. Defaults to `Options`. */
   readonly group?: string;

@@ -53,7 +53,7 @@ export class ContentCounter {
     const duringSnapshot = this.#sumChanges(snapshotStart, snapshotEnd);
     const afterSnapshot = this.#sumChanges(snapshotEnd, last.zxid);
     const znodes = (snapshot?.znodes ?? builtInZnodes) + afterSnapshot.created - afterSnapshot.deleted;
-    // The range can reach below zero, because the snapshot may already include the deletes. At least the root exists.
+    // The estimate can fall below zero, because the snapshot may already include the deletes. At least the root exists.
     const maxZnodes = Math.max(1, znodes + duringSnapshot.created);
     return {
       minZnodes: Math.max(1, znodes - duringSnapshot.deleted),

@@ -70,7 +70,7 @@ function readZooCfg(path: string): DataDirs | undefined {
   }
 }
 
-/** Names the data directory first; `distinctDirs` returns it last. */
+/** Formats the directories for a message, the data directory first. */
 export function formatDirs(dirs: DataDirs): string {
   return distinctDirs(dirs).toReversed().join(' and ');
 }

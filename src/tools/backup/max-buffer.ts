@@ -1,4 +1,4 @@
-// Finds the server's jute.maxbuffer without querying the server, which does not report it anyway.
+// Finds the server's jute.maxbuffer, the size limit of a request. No query reports it, so it is read from the configuration.
 import { scriptNames } from '../../config/conf-files.ts';
 import { commandLineJvmFlags, indirectJvmFlags } from '../../config/jvm/flags.ts';
 import { defaultMaxBuffer, resolveMaxBuffer } from '../../config/jvm/max-buffer.ts';
@@ -11,7 +11,7 @@ import type { Manifest } from './archive/manifest.ts';
 export function findMaxBuffer(settings: Settings, manifest?: Manifest): number {
   const { values, origins } = settings;
   if (origins.maxBuffer?.source === 'flag' && values.maxBuffer) return values.maxBuffer;
-  // A command run by `kubectl exec` does not see the server's command line, but the generated java.env has its result.
+  // A command run by `kubectl exec` does not see the server's flags, but the generated java.env has the resulting JVM flags.
   const confFiles = readConfFiles(values.confDir, process.env, undefined);
   const jvmFlags = [
     ...scriptNames.flatMap((name) => confFiles[name] ?? []).flatMap(possibleFlags),

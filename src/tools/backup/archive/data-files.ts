@@ -66,7 +66,7 @@ export class DataFileCollector {
     content: AsyncIterable<Buffer>,
     { isBareSnapshot = false },
   ): Promise<void> {
-    // A bare snapshot gets its name from its content.
+    // A backup that is a single snapshot file must be parsed now, because its name is derived from its content.
     if (this.#isParsedOnDemand(entry) && !isBareSnapshot) return this.#addUnparsed(entry, content);
     const scanner = snapshotScanner(entry.name);
     const consumed = await this.#consume(entry, tap(content, scanner.write));

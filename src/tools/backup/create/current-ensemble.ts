@@ -20,7 +20,7 @@ export async function readCurrentHistory(
   const history = parseHistory(volume.history);
   const identity = parseIdentity(history?.ensemble);
   const epoch = Math.max(epochOf(lastZxid), volume.fingerprint.epoch?.value || 0);
-  // A recovery skips `epochGap` epochs, so the peers are almost never queried without one.
+  // Query the peers only if the epoch suggests a recovery. A recovery skips `epochGap` epochs, and an election adds only one.
   if (!history || epoch < (identity?.epoch ?? 0) + epochGap) return volume.history;
   const peers = await surveyPeers().catch((error: unknown): PeerStates => {
     // A backup needs only the volume, so it must work without valid server settings.

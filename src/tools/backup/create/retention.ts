@@ -42,7 +42,7 @@ function reasonToKeep(entry: CatalogEntry, latest: Description): string | undefi
   if (old.provenance.ensemble !== latest.provenance.ensemble) return 'it is a backup of a different ensemble';
   if (groupOf(old) !== groupOf(latest)) return 'it is a backup of a different volume';
   if (lastZxidOf(old) > lastZxidOf(latest)) return 'it has a higher zxid than the new backup';
-  // A recovery can discard writes, although its zxids are higher.
+  // A recovery raises the zxids but can discard writes, so a backup from before it may have the only copy of them.
   if (mayBelongToSuccessor(latest) && !mayBelongToSuccessor(old))
     return 'a recovery seems to have followed it';
   return undefined;

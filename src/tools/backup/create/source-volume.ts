@@ -46,7 +46,7 @@ function lacksLogs(volume: Volume, { dataDir, dataLogDir }: DataDirs): boolean {
  */
 function runStartupChecks(volume: Volume, dirs: DataDirs, settings: Settings): readonly Problem[] {
   const state = resolveVolumeState(volume);
-  // The members only select the fix. They come from the volume, because a backup needs no settings for them.
+  // The rules use the members only to word their fix. Take them from the volume, so that a backup needs no member settings.
   const servers = readStoredList(state.history, dirs.dataDir)?.servers ?? state.lastServed?.members.servers;
   const input = {
     volume,
@@ -79,8 +79,8 @@ export function findSourceWarnings(volume: Volume, dataDir: string, lastWriteMs 
 }
 
 /**
- * True if the ensemble has continued without this volume's server. Either startup recorded that another server has
- * served without it, or the committed member list lacks the server ID of the last startup (`history.started.id`).
+ * True if the ensemble has continued without this volume's server. Either startup recorded that another server has served
+ * without it, or the stored list lacks the server ID of the last startup (`history.started.id`).
  */
 function isRemoved(volume: Volume, dataDir: string): boolean {
   const { history } = resolveVolumeState(volume);

@@ -2,6 +2,8 @@
 //
 // A snapshot is fuzzy: it may or may not include a change that was made while it was written. The logs therefore decide the
 // final state of every path that they change, and the snapshot contributes only the znodes that are older than itself.
+//
+// To save memory, each path is a row number (`PathIndex`), and each attribute is a column: a typed array, indexed by row.
 import type { ZnodeOutline, ZnodeSize } from '../../../zookeeper/data/snapshot-tree.ts';
 import type { Operation, Transaction } from '../../../zookeeper/data/transaction.ts';
 import { Column, type Row, uint32Column } from '../undelete/columns.ts';
@@ -9,7 +11,7 @@ import { PathIndex, rootRow } from '../undelete/paths.ts';
 
 /** An unchanged path is in the index only as the ancestor of a changed one. */
 const states = { unchanged: 0, updated: 1, created: 2, deleted: 3 } as const;
-/** Ends a list of siblings. The root is never a child. */
+/** The children of a row form a linked list. The root is never a child, so its row can mark the end. */
 const noRow = rootRow;
 
 type Emit = (znode: ZnodeSize) => void;
@@ -32,24 +34,26 @@ export class LoggedChanges {
   /** Returns a visitor for the snapshot's znodes, which passes the final tree to `emit` in depth-first order. */
   applyTo(emit: Emit): (znode: ZnodeOutline) => void {
     this.#linkChildren();
-    // Among the ancestors of a znode, the length of the path identifies each.
-    const ancestorsWithChanges: number[] = [];
-    let droppedAncestor = Number.POSITIVE_INFINITY;
+    // Building path strings is slow, so an ancestor is identified by the length of its path, which is unique among the
+    // ancestors of one znode. `changedAncestorLengths` is a stack of the ancestors that have a changed descendant.
+    const changedAncestorLengths: number[] = [];
+    let droppedAncestorLength = Number.POSITIVE_INFINITY;
     return (znode) => {
       const { pathBytes, parentPathBytes } = znode;
-      if (parentPathBytes >= droppedAncestor) return;
-      while ((ancestorsWithChanges.at(-1) ?? 0) > parentPathBytes) ancestorsWithChanges.pop();
-      const mayBeChanged = pathBytes === 0 || ancestorsWithChanges.at(-1) === parentPathBytes;
+      // Skip the descendants of a dropped znode, which follow it directly.
+      if (parentPathBytes >= droppedAncestorLength) return;
+      while ((changedAncestorLengths.at(-1) ?? 0) > parentPathBytes) changedAncestorLengths.pop();
+      const mayBeChanged = pathBytes === 0 || changedAncestorLengths.at(-1) === parentPathBytes;
       const row = mayBeChanged ? this.#paths.find(znode.path()) : undefined;
       const state = row === undefined ? states.unchanged : this.#states.get(row);
-      // The descendants of a created znode are even younger, so the logs have its whole subtree.
+      // Drop a deleted znode. Drop a created one too: the logs have its whole subtree, which is emitted after its parent.
       const isDropped =
         state === states.created || state === states.deleted || this.#isClosed(znode.ephemeralOwner);
-      droppedAncestor = isDropped ? pathBytes : Number.POSITIVE_INFINITY;
+      droppedAncestorLength = isDropped ? pathBytes : Number.POSITIVE_INFINITY;
       if (isDropped) return;
       if (row === undefined) return emit(znode);
       emit(state === states.updated ? { ...znode, dataBytes: this.#dataBytes.get(row) } : znode);
-      if (this.#firstChildren.get(row) !== noRow) ancestorsWithChanges.push(pathBytes);
+      if (this.#firstChildren.get(row) !== noRow) changedAncestorLengths.push(pathBytes);
       this.#emitCreatedDescendants(row, pathBytes, emit);
     };
   }
@@ -63,7 +67,7 @@ export class LoggedChanges {
     this.#dataBytes.set(row, dataBytes);
     if (name.startsWith('create')) {
       this.#states.set(row, states.created);
-      // The column takes no memory until it is written.
+      // Write only a change, because a column that is never written takes no memory.
       const owner = isEphemeral ? session : 0n;
       if (owner !== this.#ephemeralOwners.get(row)) this.#ephemeralOwners.set(row, owner);
     } else if (this.#states.get(row) === states.unchanged) this.#states.set(row, states.updated);

@@ -70,7 +70,8 @@ class ScannedFiles implements DataSet {
 
   readonly readLog = (file: DataFile): LogScan => {
     const scan = this.#logScans.get(file.path) ?? this.#data.readLog(file);
-    // If the server appends to a log while it is read, the new records appear to follow a hole.
+    // If the server appends to a log while it is read, the reader can see preallocated zeros and then new records, which
+    // looks like a hole. A second read that gets further shows that the log is intact.
     const wasAppended = scan.fault === 'hole' && this.#data.readLog(file).validBytes > scan.validBytes;
     return wasAppended ? { ...scan, fault: undefined, skipped: [] } : scan;
   };

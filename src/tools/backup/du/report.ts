@@ -8,7 +8,7 @@ export interface Report extends Usage {
   readonly maxBuffer: number;
 }
 
-/** The limit applies to a whole reply, which also has a header (16), a length (4) and the znode's stat (68). */
+/** jute.maxbuffer limits a whole reply, which also has a header (16 bytes), a length (4) and the znode's stat (68). */
 const replyOverheadBytes = 88;
 
 function shareOfLimit(bytes: number, maxBuffer: number): number {

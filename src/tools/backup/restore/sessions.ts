@@ -10,7 +10,7 @@ import type { DataState } from '../../../zookeeper/data/state.ts';
 /**
  * Returns every session that is open or owns an ephemeral znode. Any logged transaction counts as a sign of an open session,
  * because closing an unknown session has no effect.
- * @param state must be extracted
+ * @param state a backup whose files have been extracted to disk
  */
 export function findOpenSessions({ snapshot, logs, last }: DataState): ReadonlySet<bigint> {
   const sessions = new Set<bigint>();

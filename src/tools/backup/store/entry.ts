@@ -1,4 +1,4 @@
-// Defines what is known about a backup in a store, and the two orders of backups.
+// Defines what is known about a backup in a store, and sorts backups by name or by zxid.
 import type { OperationalError } from '../../../base/problem.ts';
 import { compareZxids } from '../../../zookeeper/data/zxid.ts';
 import { type Description, lastZxidOf } from '../archive/description.ts';
@@ -38,7 +38,7 @@ export function latestNameFirst(a: StoredBackup, b: StoredBackup): number {
   return b.name.localeCompare(a.name);
 }
 
-/** Orders the backups of one ensemble. A member outside the quorum can be backed up last, so the zxid decides. */
+/** Orders the backups of one ensemble by zxid. The latest backup may be of a member that was behind, so time is no guide. */
 export function newestFirst(a: CatalogEntry, b: CatalogEntry): number {
   const zxidOf = (entry: CatalogEntry) => (isReadable(entry) ? lastZxidOf(entry.description) : null);
   return compareZxids(zxidOf(b), zxidOf(a)) || latestNameFirst(a, b);

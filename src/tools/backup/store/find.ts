@@ -1,4 +1,7 @@
-// Resolves an s3:// URL to one backup: reads the destination's catalog, and reports the decision of select.ts.
+// Resolves an s3:// URL to one backup. This file does the I/O: it reads the metadata of the backups, lets select.ts choose
+// among them, and turns that choice into a backup or an error.
+//
+// A destination is the prefix that zk-backup writes to. It has one further prefix per ensemble: DESTINATION/ID/NAME.tar.
 import { exitCodes, OperationalError } from '../../../base/problem.ts';
 import { groupOf } from '../archive/description.ts';
 import { logNote, logWarnings } from '../diagnostics.ts';
@@ -23,13 +26,14 @@ export function findBackup(url: string, request: Request): Promise<StoredBackup>
   return isObjectUrl(url) ? findObject(url, request) : findUnderPrefix(url, request);
 }
 
+/** The URL names the backup. Only a startup, which no operator watches, checks the destination for newer data. */
 async function findObject(url: string, request: Request): Promise<StoredBackup> {
   const object = await backupAt(url);
   const description = request.isForStartup ? await describeBackup(object) : undefined;
   if (!description) return object;
   const destination = isFiledUnder(object, groupOf(description)) ? object.store.parent() : object.store;
   const catalog = await describeBackups(await listDestination(destination));
-  return report(url, checkObjectForStartup({ ...object, bytes: 0, description }, catalog), request);
+  return resolveSelection(url, checkObjectForStartup({ ...object, bytes: 0, description }, catalog), request);
 }
 
 async function findUnderPrefix(url: string, request: Request): Promise<StoredBackup> {
@@ -39,11 +43,11 @@ async function findUnderPrefix(url: string, request: Request): Promise<StoredBac
   if (!latest) throw new OperationalError(exitCodes.files, backupNotFound(url));
   const catalog = [...entries, ...(await readOtherPrefixes(store, entries, request))];
   const selection = selectBackup(store.location, catalog, request);
-  // Reading the backup then shows why it is unreadable, or succeeds if another tool wrote it.
-  return selection.kind === 'none-readable' ? latest : report(url, selection, request);
+  // If no backup has readable metadata, return the latest. Reading it then shows why, or succeeds if another tool wrote it.
+  return selection.kind === 'none-readable' ? latest : resolveSelection(url, selection, request);
 }
 
-/** If the store is an ensemble's prefix, returns the rest of its destination. */
+/** If the URL names one ensemble's prefix, returns the backups of the other ensembles in the same destination. */
 async function readOtherPrefixes(
   store: Store,
   entries: readonly CatalogEntry[],
@@ -61,7 +65,7 @@ async function readOtherPrefixes(
   }
 }
 
-function report(url: string, selection: Selection, { isForStartup = false, timeMs }: Request): StoredBackup {
+function resolveSelection(url: string, selection: Selection, { isForStartup = false, timeMs }: Request): StoredBackup {
   switch (selection.kind) {
     case 'none-readable':
       throw new OperationalError(exitCodes.files, backupNotFound(url));

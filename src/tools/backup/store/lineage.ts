@@ -1,4 +1,5 @@
-// Groups the backups of a destination by ensemble. A standalone server without an identity counts as an ensemble too.
+// Groups backups by the ensemble that they come from, and finds which ensembles descend from which. An ensemble descends from
+// another if it was restored or recovered from it. A standalone server without an ID counts as an ensemble too.
 import { findJoinedSuccessor } from '../../../startup/decision/lineage.ts';
 import { epochOf } from '../../../zookeeper/data/zxid.ts';
 import { groupOf, lastZxidOf } from '../archive/description.ts';
@@ -18,8 +19,8 @@ export interface BackedUpEnsemble {
 }
 
 /**
- * Corrects the provenance of each backup whose server had kept running through a recovery. zk-backup asks the other members
- * for the new identity, but they may be unreachable, and earlier releases did not ask.
+ * Corrects the provenance of each backup whose server had kept running through a recovery, and so still recorded the old ID.
+ * zk-backup asks the other members for the new identity, but they may be unreachable, and earlier releases did not ask.
  */
 export function withCurrentEnsembles(entries: readonly CatalogEntry[]): readonly CatalogEntry[] {
   const provenances = entries.filter(isReadable).map(({ description }) => description.provenance);
@@ -55,6 +56,7 @@ function summarize(id: string, newest: ReadableBackup, older: readonly ReadableB
   return { id, prefix, newest, backups, ancestors, beganMs, lastBackupMs: Math.max(...timesMs) };
 }
 
+/** True if the backup is stored under the prefix of the ensemble with this ID. */
 export function isFiledUnder({ store }: Pick<CatalogEntry, 'store'>, id: string): boolean {
   return store.location.endsWith(`/${id}/`);
 }

@@ -1,4 +1,4 @@
-// Reads the variables that the AWS CLI honors and the AWS SDK does not, or reads more strictly.
+// Makes the S3 variables work as they do in the AWS CLI. The AWS SDK ignores some of them, and is stricter about others.
 import { readText } from '../../../base/files.ts';
 import { findIntendedValue } from '../../../base/intended-value.ts';
 import { boolean, invalidValue, type Parser, wholeNumber } from '../../../base/parsers.ts';
@@ -17,7 +17,10 @@ export interface S3Options {
   readonly proxyEnv: Environment;
 }
 
-/** Returns the AWS_* variables as the SDK needs them. A Secret that `echo` has filled ends with a newline. */
+/**
+ * Trims the AWS_* variables and lowercases their booleans, as the SDK requires. A value in a Secret often ends with a
+ * newline.
+ */
 export function normalizeVariables(environment: Environment): Environment {
   const variables = Object.entries(environment).filter(([name]) => name.startsWith('AWS_'));
   const normalize = (text: string): string =>
@@ -49,7 +52,7 @@ export function readS3Options(environment: Environment): S3Options {
     proxyEnv: {
       HTTPS_PROXY: readProxy(environment, 'HTTPS_PROXY'),
       HTTP_PROXY: readProxy(environment, 'HTTP_PROXY'),
-      NO_PROXY: readExceptions(environment),
+      NO_PROXY: readNoProxy(environment),
     },
   };
 }
@@ -75,7 +78,7 @@ function readProxy(environment: Environment, name: string): string | undefined {
 }
 
 /** For the AWS CLI, example.com includes its subdomains. For Node, only .example.com does. */
-function readExceptions(environment: Environment): string {
+function readNoProxy(environment: Environment): string {
   const hosts = readEitherCase(environment, 'NO_PROXY').match(/[^\s,]+/g) ?? [];
   return hosts.flatMap((host) => [host, `.${host}`]).join(',');
 }

@@ -50,7 +50,9 @@ function isTemporary({ name = '', code = '', $metadata = {} }: SdkError): boolea
   );
 }
 
-/** The requests to one store share an outage, so that a thousand requests do not each wait for its end. */
+/**
+ * Retries the requests to one store. They share one time limit per outage, so that a thousand requests do not each use it up.
+ */
 export class Retrier {
   readonly #note: (message: string) => void;
   readonly #maxAttempts: number;
@@ -94,7 +96,7 @@ export class Retrier {
     const nowMs = this.#clock.now();
     this.#outageStartMs ??= nowMs;
     if (attempt >= this.#maxAttempts) return false;
-    // A store that has never replied probably has another address, so that error is reported quickly.
+    // If the store has never replied, its address is probably wrong, so give up after a few attempts.
     return attempt < minAttempts || (this.#hasStoreReplied && nowMs - this.#outageStartMs < maxOutageMs);
   }
 

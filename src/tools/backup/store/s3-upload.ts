@@ -68,8 +68,9 @@ export class Upload {
   }
 
   /**
-   * Starts an upload that replaces no object. Each job starts its upload before it looks for others, so two jobs never both
-   * keep a key. If the uploads cannot be listed, the conditional completion still fails the second job.
+   * Starts an upload under a key that no object or other upload has. A job starts its upload before it lists the others, so
+   * if two jobs choose the same key, at least one of them notices. If the store cannot list uploads, If-None-Match still
+   * fails the job that completes second.
    */
   static async startAtFreeKey(
     connection: Connection,

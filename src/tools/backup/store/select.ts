@@ -1,4 +1,5 @@
-// Decides which backup a URL selects.
+// Decides which backup a URL selects. The catalog is the metadata of all backups in a destination. Each restore or recovery
+// creates a descendant of the earlier ensemble, so the backups normally form one line of descent, whose last ensemble wins.
 //
 // Invariant: the selected backup has every write that another backup of the same data has, up to the target time. If the
 // catalog does not prove that, nothing is selected, because a restore would silently lose acknowledged writes.
@@ -64,7 +65,7 @@ export function selectBackup(prefix: string, catalog: readonly CatalogEntry[], r
   const isUnderPrefix = ({ location }: CatalogEntry): boolean => location.startsWith(prefix);
   const ensembles = groupByEnsemble(withCurrentEnsembles(catalog));
   const underPrefix = ensembles.filter(({ backups }) => backups.some(isUnderPrefix));
-  // An ensemble's prefix can also hold misfiled backups of its successor.
+  // If the URL names an ensemble, ignore its successors. A server that ran through a recovery files their backups here too.
   const named = underPrefix.find(({ id }) => prefix.endsWith(`/${id}/`));
   const successors = named ? findDescendants(named.id, underPrefix) : [];
   const candidates = underPrefix.filter((ensemble) => !successors.includes(ensemble));

@@ -1,4 +1,7 @@
-// Applies the planned writes, in as few transactions as their size allows.
+// Performs an undelete: sends the planned writes (plan.ts) to the server, in as few transactions as their size allows.
+//
+// ZooKeeper cannot set a znode's version or sequence counter directly. Both are restored by repeated writes, the
+// "increments".
 import { stopIfSignaled } from '../../../base/signals.ts';
 import type { Connection } from '../../../zookeeper/connection.ts';
 import { encodedSize } from '../../../zookeeper/jute.ts';
@@ -105,7 +108,7 @@ async function commit(
 ): Promise<WriteFailure | undefined> {
   if (steps.length === 0) return undefined;
   const operations = steps.flatMap((step) => step.operations);
-  // Node handles a reply before a signal that came with it.
+  // Stop here after a signal. Node could otherwise handle the last reply first, and send another transaction.
   await stopIfSignaled();
   const failure = await runMulti(connection, operations, undeleteXid);
   if (failure) return toWriteFailure(failure);
@@ -119,7 +122,10 @@ async function commit(
   return undefined;
 }
 
-/** The request is not a multi, which would be larger. Version 0 protects data that a client has set since the create. */
+/**
+ * Fills a znode whose data is too large for a create. A plain setData is smaller than a multi. It expects version 0, so that
+ * it never overwrites data that a client has set since the create.
+ */
 async function setOriginalData(
   { connection, reconstruction, progress }: Writer,
   row: Row,
@@ -135,7 +141,7 @@ export function toWriteFailure({ operation, code }: MultiFailure): WriteFailure 
   return { path: operation.path, code, isSetData: false };
 }
 
-/** Only the last operation carries the data. */
+/** Creates a znode, and raises its version with one setData per version. Only the last operation carries the data. */
 function createAtVersion(
   reconstruction: Reconstruction,
   row: Row,

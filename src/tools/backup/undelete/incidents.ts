@@ -146,8 +146,10 @@ interface GrowingGroup {
 }
 
 /**
- * Groups the incidents, in the order of each group's newest incident. The time limit applies to that incident, not to
- * neighbors, so that a periodic cleanup does not chain into an accident.
+ * Groups the incidents that look like one accident. The groups are ordered by their newest incident.
+ *
+ * The time limit is measured from a group's newest incident, not between neighbors. A periodic cleanup would otherwise form
+ * one endless group.
  */
 export function groupIncidents(oldestFirst: readonly Incident[]): readonly IncidentGroup[] {
   const groups: GrowingGroup[] = [];

@@ -10,7 +10,7 @@ import { notEnoughMemory } from './problems.ts';
 /** Covers what this process and the server allocate between two checks. */
 const marginBytes = 16 * 1024 ** 2;
 const pollIntervalMs = 20;
-/** The parser of large log records copies a value this often. */
+/** How many copies of a value the parser of large log records can hold at once. */
 const maxCopies = 3;
 
 /**
@@ -30,7 +30,7 @@ export class MemoryGuard {
 
   constructor(cgroups = '/sys/fs/cgroup') {
     this.#cgroups = cgroups;
-    // The limit must be that of the mounted cgroup, whose usage is compared with it.
+    // Read only the limit of the mounted cgroup, not of its parents, because `#readFree` subtracts that cgroup's usage.
     this.#limit = readMemoryCeiling(cgroups, '');
     this.#freeAtStart = this.#readFree();
   }

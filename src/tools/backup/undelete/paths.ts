@@ -1,4 +1,5 @@
-// Assigns a row to each path of a tree. A path is stored as its parent's row and its own name, outside the JavaScript heap.
+// Numbers the paths of a tree. The number is the path's row in every column (columns.ts). To fit millions of paths in little
+// memory, a path is stored as its parent's row and its last segment, in buffers outside the JavaScript heap.
 import { childPath } from '../../../zookeeper/znode.ts';
 import { Column, type Row, uint32Column } from './columns.ts';
 
@@ -16,9 +17,9 @@ export class PathIndex {
   /** A hash table with linear probing. The root is not in it, so 0 marks a free slot. */
   #slots = new Uint32Array(1024);
   #size = 1;
-  /** Siblings are usually read one after another. */
+  /** A cache for `path`, because siblings are usually read one after another. */
   #lastParent = { row: rootRow, path: '/' };
-  /** A log's reader looks up each path several times in a row. */
+  /** A cache for `find` and `add`, because a log's reader looks up each path several times in a row. */
   #lastFound = { row: rootRow, path: '/' };
 
   get size(): number {

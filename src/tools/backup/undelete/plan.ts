@@ -1,4 +1,8 @@
-// Compares the deleted znodes with the serving ensemble, and decides which writes restore them.
+// Compares the deleted znodes (the "originals") with the serving ensemble, and decides which writes restore them. Znodes are
+// identified by their row numbers (columns.ts).
+//
+// A znode's sequence counter supplies the numbers in the names of its sequential children. It cannot be set, so an undelete
+// restores it by "increments": each one creates and deletes a child.
 import type { ZnodeMode } from '../../../zookeeper/znode.ts';
 import { type Column, type ReadonlyRowSet, type Row, RowSet, uint32Column } from './columns.ts';
 
@@ -30,7 +34,10 @@ export interface Tree {
 
 /** A znode in the serving ensemble. */
 export interface Existing {
-  /** `original` is the very znode of the tree, not a later one with its path. In doubt, a znode is the application's. */
+  /**
+   * Who created it. `original` means that it is the same znode as in the snapshot and logs, not a later one at its path. If
+   * in doubt, it is attributed to the application.
+   */
   readonly creator: 'original' | 'undelete' | 'application';
   /** Determined only for the application's znodes. */
   readonly hasOriginalData: boolean;
@@ -55,6 +62,7 @@ export interface PlanOptions {
   readonly seen: ReadonlyRowSet;
 }
 
+/** A plan sorts the znodes into these sets. */
 const planSets = [
   'create',
   /** Too large for a create, so the data is set in a second request. */
@@ -205,7 +213,7 @@ function countIncrements(
   if (!existing && !draft.create.has(row)) return { full: 0, min: 0 };
   const reached = (existing?.sequenceCounter ?? 0) + newChildren;
   const min = draft.minCounters.get(row) - reached;
-  // The original has never lost its counter.
+  // A znode that was never deleted still has its own counter, which only has to exceed the restored children.
   return { full: existing?.creator === 'original' ? min : original.sequenceCounter - reached, min };
 }
 

@@ -32,7 +32,7 @@ export interface Workspace {
   readonly memory: MemoryGuard;
 }
 
-/** The size of all columns that are added after the paths, including those of the survey and the plan. */
+/** The memory per znode that the later steps need, which is reserved as soon as the number of paths is known. */
 const bytesPerZnode = 100;
 
 /**
