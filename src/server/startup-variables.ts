@@ -3,8 +3,8 @@
 
 import { makeDirectory } from '../base/directories.ts';
 import { ignoreErrors, readText, writeFile } from '../base/files.ts';
+import { dialects } from '../compat/images/index.ts';
 import { mapSettingsToVariables } from '../compat/setting-keys.ts';
-import { dialects } from '../compat/variablesByDialect/index.ts';
 import type { Settings } from '../settings/resolve.ts';
 import { type SettingName, settingsTable } from '../settings/table.ts';
 import { runtimeDirectory } from './runtime-files.ts';

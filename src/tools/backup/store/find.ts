@@ -65,7 +65,11 @@ async function readOtherPrefixes(
   }
 }
 
-function resolveSelection(url: string, selection: Selection, { isForStartup = false, timeMs }: Request): StoredBackup {
+function resolveSelection(
+  url: string,
+  selection: Selection,
+  { isForStartup = false, timeMs }: Request,
+): StoredBackup {
   switch (selection.kind) {
     case 'none-readable':
       throw new OperationalError(exitCodes.files, backupNotFound(url));
