@@ -11,9 +11,9 @@ export function readMemoryLimit(cgroups = cgroupMount): number | undefined {
 }
 
 /**
- * Returns the lowest limit of this process's cgroup and its ancestors, such as an ECS task or a systemd slice. Other
- * containers may share that memory: on Kubernetes, it can be the whole node's.
- * @param membership the content of /proc/self/cgroup, whose paths exist only without a cgroup namespace
+ * Returns the lowest limit of this process's cgroup and its ancestors, such as an ECS task or a systemd slice. Unlike the
+ * container's own limit, this memory may be shared: on Kubernetes, it can be the whole node's.
+ * @param membership the content of /proc/self/cgroup, which names the process's cgroup. In a cgroup namespace, it is `/`.
  */
 export function readMemoryCeiling(
   cgroups = cgroupMount,

@@ -8,11 +8,14 @@ export function quoteForShell(text: string): string {
   return /^[\w.,:/%@+=-]+$/.test(text) ? text : `'${Array.from(text, escapeInQuotes).join('')}'`;
 }
 
+/** Escapes one character inside single quotes. A special character closes the quotes, and reopens them afterwards. */
 function escapeInQuotes(character: string): string {
   if (character === "'") return "'\\''";
-  // Command substitution would strip a newline. The default IFS is a space, a tab and a newline.
+  // `$(printf '\n')` is empty, because the shell strips trailing newlines. `${IFS#??}` is a newline: IFS is a space, a tab
+  // and a newline by default, and `#??` removes the first two.
   if (character === '\n') return `'"\${IFS#??}"'`;
   if (!controlCharacter.test(character)) return character;
+  // encodeURIComponent yields the UTF-8 bytes as %XX. POSIX printf accepts bytes only in octal.
   const toOctal = (byte: string) => `\\${Number.parseInt(byte.slice(1), 16).toString(8).padStart(3, '0')}`;
   return `'"$(printf '${encodeURIComponent(character).replace(/%../g, toOctal)}')"'`;
 }

@@ -27,13 +27,16 @@ export interface SettingDefinition<T = unknown> {
   /** A secret is never printed. It has no flag, because flags are visible in the process list. */
   readonly isSecret?: true;
   /**
-   * Applies if both this setting and its equivalent in another ZooKeeper image (such as a ZOO_* variable) are set. With
-   * a separator, the two values are joined, the other image's first. Without one, the other image's value is ignored.
+   * Joins two values, if the operator sets both this setting and its equivalent in another ZooKeeper image (such as a ZOO_*
+   * variable). The other image's value comes first. Without a separator, it is ignored.
    */
   readonly separator?: string;
   /** Where the value goes in the generated files. Absent if the setting has no entry of its own in them. */
   readonly writtenTo?: Destination;
-  /** With dynamic membership, the value's place in the dynamic configuration file. `--explain` prints it instead. */
+  /**
+   * With dynamic membership, the value's place in the dynamic configuration file. `--explain` prints it instead of
+   * `writtenTo`.
+   */
   readonly dynamicLocation?: string;
   /** The first ZooKeeper version that supports the setting, with one entry per release line if it was backported. */
   readonly since?: readonly string[];

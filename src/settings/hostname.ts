@@ -61,6 +61,7 @@ export function withSingleServer(settings: Settings, host: Host): Settings {
   const { origins, invalid } = settings;
   const { ordinal, domain = '' } = resolveHostname(host, settings);
   const looksLikePod = host.isPod || ordinal !== undefined || domain.split('.').includes('svc');
+  // An invalid value also shows that the operator intended an ensemble.
   const isConfigured = ensembleAndIdentitySettings.some(
     (name) => invalid.has(name) || (origins[name]?.source ?? 'default') !== 'default',
   );

@@ -53,6 +53,7 @@ function fromReplicas(
   settings: Settings,
 ): Omit<Ensemble, 'groups' | 'weights'> {
   const { observers, ordinalStart, myId: configuredId } = settings.values;
+  // The observers are the last replicas.
   const memberAt = (index: number) => {
     const role = index < replicas - observers ? 'participant' : 'observer';
     return memberForOrdinal(hostname, ordinalStart + index, role, settings);

@@ -12,7 +12,10 @@ export interface Deployment {
   readonly settings: Settings;
 }
 
-/** A pod is recognized by its ID and name, whether or not it is within the current number of replicas. */
+/**
+ * True if a listed server belongs to another deployment. With ZK_SERVERS, the ID decides. Otherwise, a server is our own if
+ * its host is the pod name that its ID implies, even if that ordinal is beyond ZK_REPLICAS.
+ */
 export function isForeign(
   { names, settings }: Deployment,
   { id, endpoints }: Pick<ListedServer, 'id' | 'endpoints'>,
@@ -23,7 +26,10 @@ export function isForeign(
   return endpoints === undefined || !isSameHost(endpoints.host, pod.host);
 }
 
-/** True for a deployment that is attached to a source before a cut-over, and for the retired source afterwards. */
+/**
+ * True if every voter belongs to another deployment. During a move, that holds for the new deployment until the cut-over
+ * gives it the votes, and for the old deployment afterwards.
+ */
 export function hasOnlyForeignVoters(deployment: Deployment, servers: Servers): boolean {
   const voters = listVoters(servers);
   return voters.length > 0 && voters.every((voter) => isForeign(deployment, voter));

@@ -150,6 +150,10 @@ export function fileUnreadable(env: string, path: string, code: string): Problem
   };
 }
 
+/**
+ * Warns about variables that Kubernetes set, not the operator. For a Service named zk-client, it injects
+ * ZK_CLIENT_PORT=tcp://IP:PORT, which collides with a setting.
+ */
 function serviceLinkWarnings(environment: Environment): readonly Problem[] {
   return settingEntries
     .flatMap(([, definition]) => variableNames(definition))

@@ -45,8 +45,9 @@ export const settingEntries = Object.entries(settingsTable) as unknown as readon
 export const groups = [...new Set(settingEntries.map(([, { group }]) => group))];
 
 /**
- * Fixes ask a single server to set these too. If they suggested peers, following such a fix would change the server's
- * directories, or make ZK_REPLICAS mandatory.
+ * The ensemble settings that say nothing about peers, because error messages also tell the operator of a single server to set
+ * them. If they counted as a sign of peers, following that advice would change the server's directories, or make ZK_REPLICAS
+ * mandatory.
  */
 const repairSettings: readonly SettingName[] = [
   'ensembleState',

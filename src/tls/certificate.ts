@@ -69,6 +69,7 @@ function matchesName(host: string, name: string): boolean {
 
 /** Returns an IPv6 address in its shortest form, and any other name unchanged. */
 export function normalizeAddress(name: string): string {
+  // The URL parser normalizes IPv6 addresses, and rejects anything else in brackets.
   const url = `http://[${name}]/`;
   return URL.canParse(url) ? new URL(url).hostname.slice(1, -1) : name;
 }

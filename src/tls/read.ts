@@ -28,6 +28,7 @@ interface Reader {
   readonly purpose: Purpose;
   /** The setting that names the directory, spelled as the operator typed it. */
   readonly settingName: string;
+  /** The name of the setting that turns off client certificates, for fixes. */
   readonly clientAuthName: string;
   /** True if ca.crt is required, because the server verifies the certificates of its peers or clients. */
   readonly needsAuthority: boolean;

@@ -52,7 +52,10 @@ export function describeCertificate(x509: X509Certificate): Certificate {
   };
 }
 
-/** Normalizes a SAN. An IP address in a DNS entry gets a prefix, so that it does not match as an address. */
+/**
+ * Normalizes a subject alternative name. An IP address that is listed as a DNS name keeps its `DNS:` prefix, so that it never
+ * matches a host's address.
+ */
 function normalizeAltName(kind: string | undefined, name: string): string {
   const { isIP } = process.getBuiltinModule('node:net');
   return kind === 'DNS' && isIP(name) !== 0 ? `DNS:${name}` : normalizeAddress(name);

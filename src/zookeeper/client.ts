@@ -39,7 +39,7 @@ export async function withSession(
   let hasSession = false;
   client.once('connected', () => {
     hasSession = true;
-    // Deferred until the library has finished handling the connect response.
+    // Start the work in a microtask, after the library has finished handling the connect response.
     Promise.resolve(client)
       .then(work)
       .then(() => outcome.resolve('done'), outcome.reject);

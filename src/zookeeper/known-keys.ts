@@ -208,6 +208,7 @@ for (const row of knownKeys) {
 export function lookUpKey(key: string, version: string | undefined, { suggest = true } = {}): KeyLookUp {
   const rows = rowsByKey.get(key);
   if (rows && !key.endsWith('.')) return classifyKey(rows, key, version);
+  // The table's entries that end with a dot, such as `server.`, are prefixes. A prefix alone is not a valid key.
   const prefix = [...rowsByKey.keys()].find((name) => name.endsWith('.') && key.startsWith(name));
   if (key === prefix) return { kind: 'unknown', nearest: undefined };
   const nearest = suggest ? nearestKey(key, prefix ?? '', version) : undefined;

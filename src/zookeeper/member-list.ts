@@ -98,8 +98,8 @@ function quorumEntries({ groups, weights }: ConfiguredMembers): readonly ConfigE
 }
 
 /**
- * Builds a member's static line. The line omits the client port, because that format works from 3.4 to 3.9 and with
- * TLS.
+ * Builds a member's static line. The line omits the client port, because that format works in every ZooKeeper version and
+ * with TLS.
  */
 export function toListedServer({ id, host, serverPort, electionPort, role }: Member): ListedServer {
   const suffix = role === 'observer' ? ':observer' : '';

@@ -20,14 +20,17 @@ export interface PublishedState {
   readonly startedAs: StartedAs | undefined;
   readonly membershipMode?: MembershipMode | undefined;
   readonly identity?: EnsembleIdentity | undefined;
-  /** Set if the server's toolkit can take part in a move. Earlier releases remove the other deployment's members. */
+  /**
+   * Set if the server's toolkit keeps the members of another deployment in the list, as a move between two deployments
+   * requires. Earlier toolkit releases remove them.
+   */
   readonly keepsForeignMembers?: true;
   /** The version of the member list in `kept` mode, where it cannot change while the server runs. */
   readonly keptVersion?: bigint | undefined;
 }
 
 const pathPrefix = '/zk-bootstrap/voters/';
-/** Encodes `keepsForeignMembers`. */
+/** The path segment that encodes `keepsForeignMembers`. */
 const movableSegment = 'movable';
 
 /**

@@ -8,6 +8,6 @@ export const testedLines: readonly string[] = ['3.4', '3.5', '3.6', '3.7', '3.8'
 export const newestTestedLine: string = testedLines.at(-1) ?? '';
 
 export function isNewerThanTested(version: string | undefined): boolean {
-  // A line without a patch number stands for its newest release.
+  // `isAtLeast` treats a version without a patch number, such as 3.9, as the newest release of that line.
   return version !== undefined && !isAtLeast(newestTestedLine, version);
 }

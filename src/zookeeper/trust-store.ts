@@ -33,6 +33,7 @@ export function readTrustStore(store: Buffer): readonly Buffer[] | undefined {
       return part;
     };
     const skipText = () => take(take(2).readUInt16BE());
+    // The header's fields are at the offsets 0 (magic number), 4 (format version) and 8 (number of entries).
     if (store.readUInt32BE(0) !== magic) return undefined;
     for (let count = store.readUInt32BE(8); count > 0; count -= 1) {
       if (take(4).readUInt32BE() !== trustedEntry) return undefined;

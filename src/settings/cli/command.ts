@@ -10,8 +10,8 @@ export interface CommandOption {
   /** Validates and converts the value. Without a parser, the value stays a string. */
   readonly parser?: Parser<unknown>;
   /**
-   * Parsed in place of an omitted value, and shown in `--help`. To require an option, use an empty default that its parser
-   * rejects.
+   * The text that is parsed if the option is omitted. `--help` shows it. To make an option mandatory, give it an empty
+   * default that its parser rejects.
    */
   readonly default?: string;
   /** A valid use for error messages, such as `--path=/app`. Omit it for a number, because an operator might copy the sample. */

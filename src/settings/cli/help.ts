@@ -95,6 +95,7 @@ function renderEpilogue(command: CommandSpec, { listAllSettings }: HelpFormat): 
 
 /** Renders the completion script, or the candidates that the script requests. */
 export async function renderCompletion(argv: readonly string[], command: CommandSpec): Promise<string> {
+  // yargs completes only flags. This hook takes its candidates and adds the positional arguments.
   const complete: FallbackCompletionFunction = (current, _parsed, completeFlags, done) =>
     completeFlags((_error, candidates = []) => {
       // Do not offer `completion` in place of a positional argument.
@@ -119,6 +120,7 @@ export async function renderCompletion(argv: readonly string[], command: Command
   return `${output}\n`;
 }
 
+/** Returns the positional arguments to offer, or none while the user is typing a flag or its value. */
 function positionalCandidates(
   command: CommandSpec,
   argv: readonly string[],

@@ -7,6 +7,7 @@ import type { CommandOption, CommandOptions } from './command.ts';
 /** The options as the user typed them. An enabled switch has the value `true`, and a disabled switch is absent. */
 export type RawOptions = ReadonlyMap<string, string>;
 
+/** The parser's result type, a string for an option without a parser, or a boolean for a switch. */
 type OptionValue<Option> = Option extends { readonly parser: Parser<infer Value> }
   ? Value | (Option extends { readonly default: string } ? never : undefined)
   : Option extends { readonly value: string }

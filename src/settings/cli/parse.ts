@@ -178,7 +178,10 @@ function collectValues({ occurrencesByFlag, errors }: ScannedArguments): Omit<Pa
   return { flags, options };
 }
 
-/** A switch may be repeated with the same value, because the bin/zk-ok shell script also accepts that. */
+/**
+ * A switch may be repeated with the same value. bin/zk-ok, the shell version of the probe, allows that, and the two must
+ * agree.
+ */
 function isDuplicate({ isRepeatable, isSwitch }: Flag, values: readonly string[]): boolean {
   if (isRepeatable) return false;
   return isSwitch ? new Set(values).size > 1 : values.length > 1;

@@ -13,7 +13,7 @@ export function isDetachedProcess(): boolean {
 
 /**
  * Returns a function that sends the description of the ready ensemble to the waiting parent. Calls `onAbandoned` if the
- * parent exits first, because nobody would then know that the ensemble runs. Does nothing without --detach.
+ * parent exits first, because the user would never learn about the running ensemble. Does nothing without --detach.
  */
 export function watchParent(onAbandoned: () => void): (ensemble: EnsembleDocument) => void {
   // The parent may have exited already, for example while ZooKeeper was being downloaded.

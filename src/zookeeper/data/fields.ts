@@ -2,7 +2,9 @@
 import type { AclEntry } from '../znode.ts';
 import { FormatError, type Input, maxBufferedBytes, type Parser } from './scanner.ts';
 
-/** Ends a string that is cut off at `maxBufferedBytes`. ZooKeeper rejects this character in a path. */
+/**
+ * Appended to a string that was truncated to save memory. ZooKeeper rejects this character in a path, so no real path has it.
+ */
 export const cutMarker = '\ufffd';
 
 /** Validates a length field, and returns the number of bytes or items that follow. -1 encodes null. */

@@ -25,6 +25,7 @@ export interface LargeTransaction {
 
 /** More than the fixed-size fields and the digest that follow the last field of variable length. */
 const maxTailBytes = 64;
+/** A Jute list with no items: the count 0. */
 const emptyList = Buffer.alloc(4);
 
 export interface Detail {
@@ -58,6 +59,7 @@ function* decode(input: Input, record: RecordOptions): Parser<Transaction> {
   const { length, fileOffset, needsContent } = record;
   const header = yield* copy(input, txnHeader.bytes);
   const type = header.readInt32BE(txnHeader.type);
+  // transaction.ts decodes the header with a shortened body. The operations of a list are decoded here instead.
   const parse = (...body: readonly Buffer[]): Transaction => {
     const bytes = Buffer.concat([header, ...body]);
     return parseTransaction(bytes, 0, bytes.length, needsContent, fileOffset);
@@ -102,6 +104,7 @@ function* parseCloseSession(input: Input, { isSummary }: RecordOptions): Parser<
   return operations;
 }
 
+/** Appends the operation. In a summary, it is merged with an earlier operation of the same name instead. */
 function addOperation(operations: Operation[], operation: Operation, isSummary = false): void {
   const index = isSummary ? operations.findIndex(({ name }) => name === operation.name) : -1;
   const kept = operations[index];

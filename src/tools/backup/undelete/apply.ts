@@ -69,6 +69,7 @@ export async function applyWrites(
       if (failure) return failure;
       [transaction, bytes] = [[], 0];
     }
+    // The commit above has created the znode whose data is set here.
     const failure = step.kind === 'set-data' ? await setOriginalData(writer, step.row) : undefined;
     if (failure) return failure;
     if (step.kind !== 'set-data') transaction.push(step);
@@ -77,7 +78,10 @@ export async function applyWrites(
   return commit(writer, transaction);
 }
 
-/** One create with its version increments, or one increment of a counter. It is never split across transactions. */
+/**
+ * The smallest unit of a transaction: one create with its version increments, or one increment of a counter. A `set-data`
+ * step has no operations, because it is sent as a request of its own.
+ */
 interface Step extends Write {
   readonly operations: readonly MultiOperation[];
   readonly bytes: number;

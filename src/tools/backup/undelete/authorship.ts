@@ -16,6 +16,7 @@ export const undeleteXid = 0x7a6b7564;
 export class UndeleteTransactions {
   /** Two ensembles use the same zxids, so a logged transaction is identified by its time too. */
   readonly #logged = new Set<string>();
+  /** The zxids of the transactions that this run has committed. */
   readonly #own = new Set<bigint>();
 
   /** Skips an unreadable log. The znodes that were created in it then count as the application's. */

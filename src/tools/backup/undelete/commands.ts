@@ -35,11 +35,12 @@ import { type Outcome, runUndelete } from './run.ts';
 import { Values } from './values.ts';
 
 const { name } = backupSpec;
+/** The memory to reserve for formatting one incident. */
 const outputBytesPerIncident = 1500;
 const outputChunkLength = 64 * 1024;
-const afterPreview =
+const adviceAfterPreview =
   'this is a preview; stop any client that creates sequential znodes in this subtree, then add --apply';
-const afterApply =
+const adviceAfterApply =
   'start the clients that you stopped; restart any client that had ephemeral znodes in this subtree, or does not see the restored znodes';
 
 export interface Context {
@@ -145,7 +146,8 @@ export async function undelete(
   });
   printInChunks(formatOutcome(reconstruction, outcome, options), print);
   warn(findWarnings(subject, reconstruction, outcome, options.apply));
-  if (outcome.restored.size + outcome.increments > 0) advise(options.apply ? afterApply : afterPreview);
+  if (outcome.restored.size + outcome.increments > 0)
+    advise(options.apply ? adviceAfterApply : adviceAfterPreview);
   const lacksVersions = outcome.versions.lowered.size > 0 && !options['allow-lower-versions'];
   return options.apply && (isIncomplete(outcome.plan) || lacksVersions)
     ? exitCodes.different
@@ -178,7 +180,7 @@ function findWarnings(
     warnings.push(znodesWithheld(withheld.size, sample(countersWithheld)));
   if (reusedNames.size > 0) warnings.push(namesReused(sample(reusedNames), reusedNames.size));
   if (plan.countersLowered.size > 0) warnings.push(countersLowered(sample(plan.countersLowered)));
-  // Earlier plans of this run have used a part of the budget.
+  // The suggested --max-version-increments must also cover what this run wrote before a concurrent change made it plan again.
   const neededIncrements = versions.neededIncrements + versionIncrements - versions.increments;
   for (const [cause, rows] of versions.lowered)
     warnings.push(versionsLowered(cause, sample(rows), { neededIncrements, isApplied }));

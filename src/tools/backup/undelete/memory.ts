@@ -48,8 +48,10 @@ export class MemoryGuard {
   #findShortage(bytes: number): Problem | undefined {
     if (this.#limit === undefined) return undefined;
     const resident = process.memoryUsage.rss();
-    // The cgroup counts Node's code as reclaimable cache, although it is in use. The resident size includes that code, but
-    // only the cgroup shows the server's growth and the files in a memory-backed TMPDIR.
+    // `available` is the memory that this process may occupy in total. It is the lower of two estimates: the free memory at
+    // the start, and the free memory now plus what the process already holds. The first misses the server's growth and the
+    // files in a memory-backed TMPDIR. The second counts Node's code twice, because the cgroup reports it as reclaimable
+    // cache.
     const available = Math.min(this.#freeAtStart, this.#readFree() + resident);
     const needed = resident + bytes + marginBytes;
     return needed > available ? notEnoughMemory(needed, Math.max(0, available), this.#limit) : undefined;

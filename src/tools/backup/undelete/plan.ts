@@ -14,7 +14,10 @@ export interface Original {
   readonly isDeleted: boolean;
   readonly kind: ZnodeMode['kind'];
   readonly sequenceCounter: number;
-  /** For a sequential znode, the number in its name plus one; otherwise 0. */
+  /**
+   * The lowest sequence counter with which the parent does not issue this znode's name again: the number in the name plus
+   * one. 0 if the name is not sequential.
+   */
   readonly minParentCounter: number;
   /** The size of a request that creates the znode with its data. */
   readonly createBytes: number;
@@ -47,6 +50,7 @@ export interface Existing {
   readonly sequenceCounter: number;
 }
 
+/** What the serving ensemble has at a deleted znode's path. */
 export type Surveyed = Existing | 'missing' | 'unreadable';
 
 export interface Survey {
@@ -98,8 +102,11 @@ interface CounterPlan {
 }
 
 interface Draft extends PlanSets<RowSet> {
+  /** The znodes beneath which the undelete may write. */
   readonly writable: RowSet;
+  /** For each znode, the number of children that the plan creates. */
   readonly newChildren: Column<number>;
+  /** For each znode, the highest `minParentCounter` among its children. */
   readonly minCounters: Column<number>;
 }
 
@@ -199,7 +206,10 @@ function planCounters(draft: Draft, tree: Tree, survey: Survey, options: PlanOpt
   return { counters, increments, totalIncrements, minIncrements: sum(required) };
 }
 
-/** Returns the increments that reach the original counter, and those that pass the children. Each new child adds one itself. */
+/**
+ * Returns how many increments take a znode's counter to its original value (`full`), and how many take it only past the
+ * numbers in its children's names (`min`). Creating a child also advances the counter by one.
+ */
 function countIncrements(
   draft: Draft,
   row: Row,

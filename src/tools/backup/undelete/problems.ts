@@ -9,7 +9,7 @@ import type { PathIndex } from './paths.ts';
 import type { Plan } from './plan.ts';
 import type { LowerVersionCause } from './versions.ts';
 
-/** A create and a delete with a typical path. */
+/** The size in the transaction log of one counter increment: a create and a delete, with a typical path. */
 export const logBytesPerIncrement = 200;
 const maxNamedPaths = 3;
 const credentialsFix =

@@ -15,7 +15,7 @@ import { listWrites, type Plan, type Write } from './plan.ts';
 import type { Reconstruction } from './reconstruct.ts';
 import { maxPipelinedRequests } from './survey.ts';
 
-/** Bounds the memory of the rehearsal. A forgotten sample is only sent again. */
+/** Bounds the memory of the rehearsal. When the set of tested samples is cleared, some are merely tested again. */
 const maxRememberedSamples = 10_000;
 
 export interface Rehearsal {
@@ -51,9 +51,10 @@ export async function rehearse(writer: Writer, plan: Plan): Promise<Rehearsal> {
 /** Writes with the same key get the same answer from the server, so one sample per key is enough. */
 function sampleKey({ kind, row }: Write, { paths, originals }: Reconstruction, plan: Plan): string {
   const { acls, modes, versions } = originals;
-  // A missing znode will get its original ACL. The current ACL of an existing znode is unknown, so each is tested separately.
-  const guardingRow = kind === 'create' ? paths.parent(row) : row;
-  const guard = plan.create.has(guardingRow) ? `acl ${acls.idOf(guardingRow)}` : `row ${guardingRow}`;
+  // The permission to create comes from the parent's ACL. A missing znode will get its original ACL, so equal ACLs share a
+  // sample. The current ACL of an existing znode is unknown, so each is tested separately.
+  const aclOwner = kind === 'create' ? paths.parent(row) : row;
+  const guard = plan.create.has(aclOwner) ? `acl ${acls.idOf(aclOwner)}` : `row ${aclOwner}`;
   return `${kind} ${guard} ${acls.idOf(row)} ${modes.get(row).kind} ${versions.get(row) > 0}`;
 }
 
@@ -64,6 +65,7 @@ async function rehearseWrite(
 ): Promise<WriteFailure | undefined> {
   const { paths, originals } = reconstruction;
   const path = paths.path(row);
+  // No real write has happened yet, so the multi first creates the znode and its missing ancestors.
   const operations: MultiOperation[] = [];
   for (let missing = row; plan.create.has(missing); missing = paths.parent(missing))
     operations.unshift(createOriginal(reconstruction, missing, null));

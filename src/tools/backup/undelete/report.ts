@@ -9,10 +9,10 @@ import type { Reconstruction } from './reconstruct.ts';
 import type { Outcome } from './run.ts';
 
 const maxListedPaths = 10;
-/** A cautious rate, from servers that share two cores. */
+/** For the preview's time estimate. The rate is low, because it was measured on servers that share two cores. */
 const incrementsPerSecond = 12_500;
 
-/** Related incidents share the value of `group`, which is the newest of them. */
+/** Prints one line per incident. The `group` field links related incidents: it is the range of the newest of them. */
 export function formatIncidentsAsJson(groups: readonly IncidentGroup[]): string {
   return groups
     .flatMap(({ ranges }) => ranges.map((incident) => ({ incident, group: formatRanges(ranges.slice(-1)) })))

@@ -7,7 +7,8 @@ const minLimitBytes = 1024;
 const closedCodes = ['ConnectionLoss', 'ECONNRESET', 'EPIPE'];
 
 /**
- * Returns the size of the largest request that the server accepts, up to `neededBytes`. That normally takes one request.
+ * Returns the size of the largest request that the server accepts, up to `neededBytes`. The first attempt has that full size,
+ * and normally succeeds. If the server rejects it, a binary search finds the limit.
  * @throws {RequestError} if a session cannot be opened
  */
 export async function findRequestLimit(

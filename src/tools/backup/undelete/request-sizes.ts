@@ -1,26 +1,31 @@
-// Determines how large the requests of an undelete can become, and reserves their memory.
+// Estimates the memory that an undelete's requests need, and checks before the first write that it is available.
+//
+// Restoring a znode's data version takes one setData per version, all in the transaction that creates the znode. A "high
+// version" is one for which that transaction exceeds the normal size. Such versions are restored only if memory allows.
 import { normalTransactionBytes } from './apply.ts';
 import type { MemoryGuard } from './memory.ts';
 import type { Tree } from './plan.ts';
 import { requestLimitFor } from './versions.ts';
 
-/** The survey and the plan. */
+/** The memory that the survey and the plan use for each znode. */
 const planBytesPerZnode = 45;
-/** Sent requests stay in memory until V8 collects them. It was measured to do so before they reach either limit. */
+/** Sent requests stay in memory until V8 collects them. In measurements, it did so before they reached either limit. */
 const maxUncollectedRequests = 100;
 const maxUncollectedBytes = 64 * 1024 ** 2;
-/** The list of fields and the reply, which has a stat for each increment, are up to this much larger than the request. */
+/** The memory needed per byte of version increments. The request's objects and the reply are much larger than its encoding. */
 const memoryPerVersionByte = 16;
 const largestVersionBytes = maxUncollectedBytes / memoryPerVersionByte;
 
 export interface RequestSizes {
   /** A server with this request limit accepts everything that the undelete may send. */
   readonly desiredLimit: number;
+  /** The most bytes of version increments that one znode may need. A znode that needs more restarts at version 0. */
   readonly maxVersionBytes: number;
 }
 
 /**
- * Invariant: the last check for memory precedes the first write, so a refusal never leaves half a subtree.
+ * This is the last check that can refuse for lack of memory. It precedes the first write, so a refusal never leaves half a
+ * subtree.
  * @throws {OperationalError} if there is not enough memory even without the high versions
  */
 export function reserveRequestMemory(tree: Tree, memory: MemoryGuard): RequestSizes {

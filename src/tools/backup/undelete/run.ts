@@ -63,6 +63,7 @@ const authenticationCodes = ['AuthFailed', 'SessionClosedRequireAuth'];
 const maxAttempts = 20;
 
 interface Undelete extends Request, Writer {
+  /** The deleted znodes that have existed at some point during this run. */
   readonly seen: RowSet;
   readonly maxVersionBytes: number;
 }
@@ -101,7 +102,10 @@ export async function runUndelete(request: Request): Promise<Outcome> {
   }
 }
 
-/** @throws {OperationalError} if the server has not reached the deletes */
+/**
+ * True if the server's state or the logs prove that the ensemble committed the deletes.
+ * @throws {OperationalError} if the server has not reached the deletes
+ */
 function confirmCommit({ reconstruction, server, isForeign }: Request, serverZxid: bigint): boolean {
   const { lastDeleteZxid, isAdoptedByLaterEpoch } = reconstruction;
   if (isForeign) return isAdoptedByLaterEpoch;
@@ -134,7 +138,8 @@ async function surveyAndPlan(undelete: Undelete): Promise<{ readonly survey: Sur
     const live = survey.get(row);
     return typeof live === 'object' && live.creator === 'original';
   });
-  // An ancestor that was only found does not count: the server may delete it for being empty, and it is then restored too.
+  // Remember the deleted znodes that exist again, so that a later plan does not recreate them after a client removes them.
+  // Ancestors are not remembered: the server may delete an empty container, and the next plan must then restore it.
   for (const row of reconstruction.deleted) if (survey.get(row) !== 'missing') seen.add(row);
   for (const row of progress.restored) seen.add(row);
   const plan = planUndelete(tree, survey, {

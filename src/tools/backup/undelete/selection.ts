@@ -50,6 +50,7 @@ export function findDeletes(
   });
   const ranges = deleted.size === 0 ? selection.ranges : unknownRanges;
   if (ranges.length > 0) throw rejection(incidentNotFound(sourceName, { ...selection, ranges }));
+  // Pass the cutoffs up to the ancestors. A child's row is higher than its parent's, so this visits children first.
   for (let row = paths.size - 1; row > rootRow; row -= 1) {
     const parent = paths.parent(row);
     const [cutoff, parentCutoff] = [cutoffZxids.get(row), cutoffZxids.get(parent)];
@@ -70,6 +71,7 @@ function visitRanges(
   const rangesBySession = new Map<bigint, readonly ZxidRange[]>();
   const withoutDeletes = new Set(ranges);
   const visit: VisitTransaction = ({ zxid, session, operations }) => {
+    // A range belongs to the session that made its first transaction, which becomes known only here.
     const started = [...(rangesBySession.get(session) ?? []), ...(rangesByFirst.get(zxid) ?? [])];
     const current = started.filter(({ last }) => zxid <= last);
     if (current.length === 0) return;

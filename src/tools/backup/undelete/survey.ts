@@ -13,7 +13,7 @@ export const maxPipelinedRequests = 200;
 const maxPipelinedBytes = 1024 ** 2;
 
 /**
- * Skips the znodes whose parent is known to be missing.
+ * Reads the znodes in pipelined batches, parents first. Skips the znodes whose parent is known to be missing.
  * @param isForeign true if the tree is from another ensemble, so that an equal czxid is a coincidence
  */
 export async function surveyTree(
@@ -50,7 +50,7 @@ export async function surveyTree(
   let batchBytes = 0;
   for (let row = rootRow; row < paths.size; row += 1) {
     const parent = paths.parent(row);
-    // A parent in the current batch has not been read yet.
+    // An unread znode also counts as missing, so trust that value only for a parent in an earlier batch.
     if (parent < (batch[0] ?? row) && survey.get(parent) === 'missing') continue;
     batchBytes += values.length(row);
     if (batch.push(row) < maxPipelinedRequests && batchBytes < maxPipelinedBytes) continue;

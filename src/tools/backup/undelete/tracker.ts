@@ -39,8 +39,9 @@ export class ZnodeTracker implements Originals {
   readonly sequenceCounters = uint32Column();
   readonly #deletes: Deletes;
   readonly #memory: MemoryGuard;
-  /** The rows that hold a znode. */
+  /** The paths whose znode has been found in the snapshot or the logs. */
   readonly #known = new RowSet([rootRow]);
+  /** The znodes whose ACL the files do not provide. */
   readonly #withoutAcl = new RowSet();
   /** The rows whose delete has been replayed. Later znodes with the same path do not replace them. */
   readonly #final = new RowSet();
@@ -84,6 +85,7 @@ export class ZnodeTracker implements Originals {
   applyLogs(logs: readonly DataFile[]): ReadonlyMap<DataFile, LogScan> {
     const { paths, lastDeleteZxid } = this.#deletes;
     const range = { first: this.#snapshotZxid + 1n, last: highestZxid };
+    // True while the scanner collects the data of a tracked znode, for which the memory guard must reserve room.
     let isBuffering = false;
     const needsContent = (path: string): boolean => {
       isBuffering = paths.find(path) !== undefined;
@@ -96,6 +98,7 @@ export class ZnodeTracker implements Originals {
       const visit: VisitTransaction = ({ zxid, operations }) => {
         isBuffering = false;
         if (zxid <= reachedZxid) return;
+        // A jump in the zxids is a gap unless it lands on the first transaction of an epoch.
         isPastGap ||= zxid > lastDeleteZxid && zxid > reachedZxid + 1n && counterOf(zxid) !== 1;
         if (isPastGap) return;
         reachedZxid = zxid;
@@ -123,6 +126,7 @@ export class ZnodeTracker implements Originals {
     }
     if (isCreate || name === 'setACL') this.#setAcl(row, acl);
     if (!name.startsWith('delete')) return;
+    // A delete before the cutoff removed an earlier znode with this path, not the one to restore.
     if (zxid >= cutoffZxids.get(row)) this.#final.add(row);
     else this.#known.delete(row);
   }

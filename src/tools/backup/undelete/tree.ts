@@ -32,23 +32,33 @@ export function buildTree(reconstruction: Reconstruction): Tree {
   return { rows: orderDepthFirst(reconstruction, (row) => minParentCounters.get(row)), original };
 }
 
-/** A number that the parent's counter had not reached, such as a timestamp, was chosen by the application. */
+/**
+ * Returns the znode's sequence number plus one, or 0 if its name is not sequential. A sequential name ends in ten digits. If
+ * the parent's counter never reached that number, the application chose it, for example as a timestamp.
+ */
 function minParentCounter(path: string, parentCounter: number): number {
   const suffix = path.slice(-10);
   return /^\d{10}$/.test(suffix) && Number(suffix) < parentCounter ? Number(suffix) + 1 : 0;
 }
 
-/** Siblings keep the order in which they were created, so that a running consumer receives a queue's items in order. */
+/**
+ * Returns the rows in depth-first order. Siblings keep the order in which they were created, so that a running consumer
+ * receives a queue's items in order.
+ *
+ * To save memory, no child lists are built. Instead, the size of each subtree determines the position of the next sibling.
+ */
 function orderDepthFirst(
   { paths, originals }: Reconstruction,
   sequenceOf: (row: Row) => number,
 ): Uint32Array {
   const { czxids } = originals;
+  // Count each znode's descendants. A child's row is higher than its parent's.
   const descendants = uint32Column();
   for (let row = paths.size - 1; row > rootRow; row -= 1) {
     const parent = paths.parent(row);
     descendants.set(parent, descendants.get(parent) + descendants.get(row) + 1);
   }
+  // List all rows but the root, grouped by parent. A parent therefore gets its position before its children do.
   const byParent = new Uint32Array(paths.size - 1)
     .map((_, index) => index + 1)
     .sort(

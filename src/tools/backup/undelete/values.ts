@@ -13,7 +13,7 @@ interface OpenFile {
   readonly descriptor: number;
 }
 
-/** The files stay open, so the server can purge them during the undelete. */
+/** Keeps the files open, so that they stay readable even if the server purges them during the undelete. */
 export class Values implements Disposable {
   readonly #openFiles = new Map<string, OpenFile>();
   /** Undefined for null data. */
@@ -32,7 +32,7 @@ export class Values implements Disposable {
       return;
     }
     this.#checksums.set(row, adler32(data));
-    // A compressed snapshot cannot be read from an offset.
+    // A compressed snapshot cannot be read from an offset, so its values are copied to a scratch file.
     const isCompressed = /\.(?:gz|snappy)$/.test(source.name);
     this.#offsets.set(row, isCompressed ? this.#scratchBytes : offset);
     this.#files.set(row, isCompressed ? this.#appendToScratch(data) : this.#open(source.path));

@@ -27,7 +27,10 @@ export interface VersionPlan {
   readonly logBytes: number;
 }
 
-/** Other clients' writes wait for a transaction, so the increments may fill only half of the largest request. */
+/**
+ * Returns the request limit that a server needs to create the znode with its version. The increments may fill only half of a
+ * request, because other clients' writes wait while the transaction is applied.
+ */
 export function requestLimitFor({ createBytes, versionBytes }: Original): number {
   return Math.max(createBytes + versionBytes, 2 * versionBytes);
 }
