@@ -176,6 +176,7 @@ export type ProblemId =
   | 'login-file-given-twice'
   | 'login-module-not-found'
   | 'login-name-repeated'
+  | 'logs-on-anonymous-volume'
   | 'loopback-address-published'
   | 'managed-key'
   | 'many-voters'

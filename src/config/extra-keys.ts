@@ -3,10 +3,11 @@
 
 import { type Problem, quote } from '../base/problem.ts';
 import type { ExtraLine } from '../settings/extra-config.ts';
-import { displayName, nativeName, type Settings } from '../settings/resolve.ts';
+import { displayName, type Settings } from '../settings/resolve.ts';
 import { checkValue } from '../zookeeper/key-values.ts';
 import { type KeyLookUp, lookUpKey } from '../zookeeper/known-keys.ts';
 import { checkManagedKey } from './managed-keys.ts';
+import { suggestRequiredAuth } from './require-auth.ts';
 
 export interface ExtraKeys {
   readonly lines: readonly ExtraLine[];
@@ -79,7 +80,7 @@ function checkSupported(
   // Other images write this key to require SASL from clients, but no ZooKeeper version reads it.
   if (key === 'requireClientAuthScheme') {
     const message = `ZooKeeper ignores ${label}; unauthenticated clients can still connect`;
-    const fix = `remove the line and set ${nativeName(settings, 'requireAuth')}=${value || 'sasl'}`;
+    const fix = `remove the line; to reject them, ${suggestRequiredAuth(settings, version, value)}`;
     return { id: 'client-auth-scheme-ignored', severity: 'warning', subject, message, fix };
   }
   switch (lookup.kind) {

@@ -28,7 +28,9 @@ function checkMemberKey(key: string, subject: string, settings: Settings): Probl
   const owners = memberKeys.find(({ prefix }) => key.startsWith(prefix))?.owners;
   if (!owners) return undefined;
   const variables = owners.map((name) => nativeName(settings, name)).join(' or ');
-  return managedKeyError(key, subject, variables, `remove the line and set ${variables}`);
+  // ZK_REPLICAS and ZK_SERVERS would turn off the variables of another image.
+  const imageList = key.startsWith('server.') ? settings.translatedNames.members : undefined;
+  return managedKeyError(key, subject, variables, `remove the line and set ${imageList ?? variables}`);
 }
 
 /** The TLS and authentication keys that are reserved while their `owner` setting has a value. */

@@ -2,17 +2,20 @@
 // user-supplied zoo.cfg, that image's variables and that file are translated into settings too.
 
 import type { Host } from '../base/host.ts';
-import type { Problem } from '../base/problem.ts';
 import type { CustomConfig } from '../compat/custom-config/index.ts';
 import {
   checkLayout,
   emptyStorage,
+  findOtherLayout,
   type ImageVariables,
+  type Layout,
+  type OtherLayout,
   readVariables,
   type Storage,
   withPodList,
 } from '../compat/images/index.ts';
 import { type Machine, unknownMachine } from '../compat/machine.ts';
+import { defaultOrigin, isDefault } from '../compat/origins.ts';
 import { translate } from '../compat/translate.ts';
 import type { Translation } from '../compat/translation.ts';
 import { fullNameOf, resolveHostname, withSingleServer } from '../settings/hostname.ts';
@@ -45,8 +48,13 @@ export function readSettings(
   const storage = createStorageReader();
 
   const foreign = findForeignConfiguration(sources, host, storage);
-  const machine = inspectMachine(foreign, sources, host, storage);
-  const translation = translate(foreign.image, foreign.zooCfg, machine);
+  // The directories are translated settings too, but they do not depend on the machine.
+  const withoutMachine = translate(foreign.image, foreign.zooCfg, unknownMachine);
+  const preliminary = resolveSettings({ ...sources, translated: withoutMachine });
+  const other = usesDefaultDataDir(preliminary, foreign) ? findVolume(preliminary, storage) : undefined;
+  const adopted = other?.isAdopted ? other.layout : undefined;
+  const machine = inspectMachine(foreign, preliminary, adopted ?? preliminary.values, host, storage);
+  const translation = withDefaultLayout(translate(foreign.image, foreign.zooCfg, machine), adopted);
   const resolved = resolveSettings({ ...sources, translated: translation });
   const settings = withSingleServer(
     withPodList(resolved, environment, resolveHostname(host, resolved)),
@@ -54,9 +62,12 @@ export function readSettings(
   );
 
   const isTranslated = translation.settings.size > 0 || translation.errors.size > 0;
-  const problems = [...settings.problems, ...checkDefaultDataDir(settings, foreign, storage)];
+  const layoutProblems = usesDefaultDataDir(settings, foreign)
+    ? checkLayout(settings.values, foreign.image, storage)
+    : [];
+  const problems = [...settings.problems, ...layoutProblems];
   return {
-    settings: { ...settings, problems },
+    settings: { ...settings, problems, unusedLayout: adopted ? undefined : other?.layout },
     untranslatedSettings: isTranslated ? resolveSettings(sources) : settings,
     translation,
     customConfig: foreign.zooCfg,
@@ -89,27 +100,38 @@ function findZooCfg(image: ImageVariables, sources: SettingSources): CustomConfi
 /** Reads the hostname and the data directory, from which the translation determines the server ID. */
 function inspectMachine(
   { image, zooCfg }: ForeignConfiguration,
-  sources: SettingSources,
+  settings: Settings,
+  layout: Layout,
   host: Host,
   storage: Storage,
 ): Machine {
   const hasNothingToTranslate = image.dialect === undefined && zooCfg === undefined;
   if (hasNothingToTranslate) return unknownMachine;
-  // The path of the data directory is itself a translated setting, but one that does not depend on the machine.
-  const settings = resolveSettings({ ...sources, translated: translate(image, zooCfg, unknownMachine) });
   return {
     hostName: fullNameOf(resolveHostname(host, settings)),
-    volume: inspectDataDirectory(settings.values, storage),
+    volume: inspectDataDirectory(layout, storage),
   };
 }
 
-/** If the operator has not chosen the data directory, checks that the default does not miss existing data or a volume. */
-function checkDefaultDataDir(
-  settings: Settings,
-  { image, zooCfg }: ForeignConfiguration,
-  storage: Storage,
-): readonly Problem[] {
-  const isDefault = settings.origins.dataDir?.source === 'default' && zooCfg === undefined;
-  const isImageAmbiguous = image.problem !== undefined;
-  return isDefault && !isImageAmbiguous ? checkLayout(settings.values, image, storage) : [];
+/** False if the operator has chosen the data directory, or if the image, and therefore the default, is ambiguous. */
+function usesDefaultDataDir({ origins }: Settings, { image, zooCfg }: ForeignConfiguration): boolean {
+  return origins.dataDir?.source === 'default' && zooCfg === undefined && image.problem === undefined;
+}
+
+/** Finds a volume at another image's data directory. The logs share that volume unless they have their own. */
+function findVolume({ values }: Settings, storage: Storage): OtherLayout | undefined {
+  const other = findOtherLayout(values, storage);
+  if (other === undefined || !inspectDataDirectory(other.layout, storage).keepsLogsWithSnapshots)
+    return other;
+  return { ...other, layout: { ...other.layout, dataLogDir: other.layout.dataDir } };
+}
+
+/** Replaces the default directories. A log directory that the operator has set still takes precedence. */
+function withDefaultLayout(translation: Translation, layout: Layout | undefined): Translation {
+  if (layout === undefined) return translation;
+  const settings = new Map(translation.settings);
+  for (const name of ['dataDir', 'dataLogDir'] as const)
+    if (!settings.has(name) || isDefault(settings, name))
+      settings.set(name, defaultOrigin(name, layout[name]));
+  return { ...translation, settings };
 }

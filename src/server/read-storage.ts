@@ -32,12 +32,14 @@ const expectedName =
 
 function readDirectory(path: string, mounts: readonly Mount[]): Directory {
   const hasDataFiles = listDirectory(`${path}/version-2`).some((name) => /^(?:snapshot|log)\./.test(name));
+  const names = listDirectory(path);
   return {
     mount: findMount(path, mounts),
     // An interrupted restore counts as data, because the next startup finishes moving the backup into place.
     hasData: hasDataFiles || existsSync(restoreRequestPath(path)),
     isManaged: hasToolkitFiles(path),
-    hasOtherFiles: listDirectory(path).some((name) => !expectedName.test(name)),
+    isClaimed: names.some((name) => /^zk-(?:bootstrap|restore)\b/.test(name)),
+    hasOtherFiles: names.some((name) => !expectedName.test(name)),
   };
 }
 

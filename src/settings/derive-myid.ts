@@ -84,6 +84,6 @@ function checkConfiguredId(
     severity: 'error',
     subject,
     message: `${subject}=${myId}, but ${list} assigns ${nameMatch.host} the ID ${nameMatch.id}`,
-    fix: `unset ${subject}, or correct ${list}`,
+    fix: `for a new server, unset ${subject}; to keep the ID ${myId}, correct ${list}`,
   };
 }

@@ -4,7 +4,7 @@
 
 import { type Problem, quote } from '../base/problem.ts';
 import type { Hostname } from './hostname.ts';
-import { displayName, nativeName, type Settings } from './resolve.ts';
+import { displayName, nativeName, type Settings, suggestSetting } from './resolve.ts';
 import { settingsTable } from './table.ts';
 
 interface Replica extends Hostname {
@@ -35,8 +35,18 @@ function requireReplicaCount(settings: Settings): Problem | undefined {
     severity: 'error',
     subject,
     message: `${subject} is not set; the number of servers is unknown`,
-    fix: `set ${subject} to the StatefulSet's replica count (${subject}=1 for a standalone server), or list the members in ${nativeName(settings, 'members')}; to use another image's variables, set ${nativeName(settings, 'dialect')}=official, bitnami or confluent`,
+    fix: `set ${subject} to the StatefulSet's replica count (${subject}=1 for a standalone server), or list the members in ${nativeName(settings, 'members')}${suggestUnusedLayout(settings)}; to use another image's variables, set ${nativeName(settings, 'dialect')}=official, bitnami or confluent`,
   };
+}
+
+/** A member setting turns off the detection of another image, which would have selected these directories. */
+function suggestUnusedLayout(settings: Settings): string {
+  const { unusedLayout, origins } = settings;
+  if (unusedLayout === undefined) return '';
+  const assignments = (['dataDir', 'dataLogDir'] as const)
+    .filter((name) => origins[name]?.source === 'default')
+    .map((name) => suggestSetting(settings, name, unusedLayout[name]));
+  return `, and in both cases set ${assignments.join(' and ')}, which keeps the data on its volume`;
 }
 
 function requireOrdinal({ short, ordinal }: Replica, settings: Settings): Problem | undefined {
@@ -131,13 +141,14 @@ function checkConfiguredId(replica: Replica, settings: Settings): Problem | unde
   if (myId === undefined || replica.ordinal === undefined) return undefined;
   const derivedId = replica.ordinal + idOffset;
   if (myId === derivedId) return undefined;
+  const offset = myId - replica.ordinal;
   const subject = displayName(settings, 'myId');
   return {
     id: 'id-differs-from-ordinal',
     severity: 'error',
     subject,
     message: `${subject}=${myId}, but ${describe(replica)} has the id ${derivedId}: its ordinal plus ${settingsTable.idOffset.env}=${idOffset}`,
-    fix: `unset ${subject}, or set ${nativeName(settings, 'idOffset')}, or list the members with their ids in ${nativeName(settings, 'members')}`,
+    fix: `for a new server, unset ${subject}; to keep the ID ${myId}, ${offset < 0 ? '' : `set ${suggestSetting(settings, 'idOffset', String(offset))} on every server, or `}list the members with their IDs in ${nativeName(settings, 'members')}`,
   };
 }
 

@@ -21,6 +21,8 @@ export interface Settings {
    * ZooKeeper image (such as ZOO_TICK_TIME) or from a user-supplied zoo.cfg.
    */
   readonly translatedNames: TranslatedSettings['variables'];
+  /** Another image's directories, if they have data or a volume and the default data directory has neither. */
+  readonly unusedLayout?: Pick<SettingValues, 'dataDir' | 'dataLogDir'> | undefined;
 }
 
 /**

@@ -85,7 +85,7 @@ export function unbindableAddress(
         severity: 'note',
         subject: host,
         message: `${cause}, so the quorum and election ports listen on all addresses`,
-        fix: `behind a Service or NAT, set ${setting} to skip this check; otherwise check the server ID and the member list`,
+        fix: `behind a Service or NAT, set ${setting} (in a custom zoo.cfg: quorumListenOnAllIPs=true) to skip this check; otherwise check the server ID and the member list`,
       }
     : {
         id: 'own-address-not-local',

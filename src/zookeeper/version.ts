@@ -36,7 +36,7 @@ export function versionFromJarNames(names: readonly string[]): string | undefine
 }
 
 /** An unknown version is treated as the newest. */
-function hasFeature(version: string | undefined, since: readonly string[]): boolean {
+export function hasFeature(version: string | undefined, since: readonly string[]): boolean {
   return version === undefined || isKnownIn(version, since);
 }
 

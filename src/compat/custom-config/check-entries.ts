@@ -16,12 +16,17 @@ import type { EffectiveZooCfg, UnreadableFile } from './file.ts';
 /**
  * Reports missing keys, an unreadable dynamic configuration file, and a line that disables data loss protection.
  * @param settings the settings that were read from the file
+ * @param dataDir the directory to suggest if the file has none
  */
-export function checkEntries(zooCfg: EffectiveZooCfg, settings: Origins): readonly Problem[] {
+export function checkEntries(
+  zooCfg: EffectiveZooCfg,
+  settings: Origins,
+  dataDir: string,
+): readonly Problem[] {
   const { path, entries, unreadableDynamicFile } = zooCfg;
   const missing = findMissingKeys(zooCfg, settings);
   const problems: Problem[] = [];
-  if (missing.length > 0) problems.push(keysMissing(path, missing));
+  if (missing.length > 0) problems.push(keysMissing(path, missing, dataDir));
   if (unreadableDynamicFile) problems.push(dynamicConfigUnreadable(path, unreadableDynamicFile));
   if (new Map(entries).get('db.autocreate')?.toLowerCase() === 'true') problems.push(autocreateEnabled(path));
   return problems;
@@ -43,18 +48,17 @@ function findMissingKeys(
   return missing;
 }
 
-function keysMissing(path: string, missing: readonly string[]): Problem {
+function keysMissing(path: string, missing: readonly string[], dataDir: string): Problem {
   return {
     id: 'zoo-cfg-incomplete',
     severity: 'error',
     subject: path,
     message: `${path} has no ${missing.join(' and no ')}; the server would not start or would not accept clients`,
-    fix: `add ${missing.map((key) => `${key}=${exampleByKey[key]}`).join(', ')} to ${path}`,
+    fix: `add ${missing.map((key) => `${key}=${key === 'dataDir' ? dataDir : exampleByKey[key]}`).join(', ')} to ${path}`,
   };
 }
 
 const exampleByKey: Readonly<Record<string, string>> = {
-  dataDir: '/data',
   initLimit: '10',
   syncLimit: '5',
   clientPort: '2181',

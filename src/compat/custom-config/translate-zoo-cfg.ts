@@ -2,6 +2,7 @@
 // and over another image's variables, which still supply the few settings that have no zoo.cfg key.
 
 import { buildServerEnvironment } from '../images/jvm-variables.ts';
+import { defaultLayout, layouts } from '../images/layout.ts';
 import type { ImageVariables } from '../images/read-variables.ts';
 import type { Machine } from '../machine.ts';
 import type { Origins } from '../origins.ts';
@@ -58,7 +59,7 @@ function readAndCheck(
     problems: [
       ...otherErrors,
       ...checkConflicts(zooCfg.path, image.sources, fromFile.settings),
-      ...checkEntries(zooCfg, fromFile.settings),
+      ...checkEntries(zooCfg, fromFile.settings, findUsualDataDir(image)),
       ...fromFile.problems,
       usedUnchangedNote(zooCfg.path, image, fromFile.settings),
     ],
@@ -69,4 +70,9 @@ function readAndCheck(
 function withoutCopiedDataDir(settings: Origins, { entries }: EffectiveZooCfg): Origins {
   const hasDataLogDir = entries.some(([key]) => key === 'dataLogDir');
   return hasDataLogDir ? settings : new Map([...settings].filter(([name]) => name !== 'dataLogDir'));
+}
+
+/** Returns the directory that has the data or a volume, or else the image's default. */
+function findUsualDataDir({ detectedLayout, dialect }: ImageVariables): string {
+  return (detectedLayout ?? (dialect ? layouts[dialect.name] : defaultLayout)).dataDir;
 }

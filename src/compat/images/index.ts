@@ -1,13 +1,15 @@
 // Lets zk-bootstrap replace the official, Bitnami, Confluent or k8szk image, by reading that image's environment variables.
-// A dialect (dialects/) describes one image's variables. server/load-settings.ts takes three steps:
+// A dialect (dialects/) describes one image's variables. server/load-settings.ts takes four steps:
 //
 // 1. `readVariables` detects the image, from the variables and the layout of the data, and reads its variables.
 // 2. `translateVariables` converts them to settings.
-// 3. `checkLayout` reports data that the resulting directories would leave behind.
+// 3. `findOtherLayout` looks for a volume to use instead of a default directory that has none.
+// 4. `checkLayout` reports data that the resulting directories would leave behind.
 
 export { withPodList } from './k8szk.ts';
 export { dialects, unknownVariables } from './known-variables.ts';
 export { type Directory, emptyStorage, type Layout, type Storage } from './layout.ts';
 export { checkLayout } from './layout-checks.ts';
+export { findOtherLayout, type OtherLayout } from './other-layout.ts';
 export { type ImageVariables, readVariables } from './read-variables.ts';
 export { translateVariables } from './translate-variables.ts';

@@ -7,13 +7,13 @@ import { closestMatch } from '../../base/suggest.ts';
 import { variableNames } from '../../settings/definition.ts';
 import type { Environment } from '../../settings/sources.ts';
 import { settingEntries, settingsTable } from '../../settings/table.ts';
-import { findTargetSetting } from '../setting-keys.ts';
+import { findTargetSetting, mapSettingsToVariables } from '../setting-keys.ts';
 import { bitnami } from './dialects/bitnami.ts';
 import { confluent } from './dialects/confluent.ts';
 import type { Dialect, DialectName } from './dialects/dialect.ts';
 import { official } from './dialects/official.ts';
 import { podListVariable } from './k8szk.ts';
-import { findDefinition, isSetByUser, stripFileSuffix } from './variables.ts';
+import { findDefinition, hasValue, isSetByUser, stripFileSuffix } from './variables.ts';
 
 export const dialects: readonly Dialect[] = [official, bitnami, confluent];
 
@@ -47,12 +47,15 @@ const settingVariables = settingEntries.flatMap(([, definition]) => variableName
 const settingAndFileVariables = [...settingVariables, ...settingVariables.map((name) => `${name}_FILE`)];
 const imageVariables = dialects.flatMap(({ variables }) => Object.keys(variables));
 
+/** The settings that replace the TLS and authentication variables of every image. */
+export const securitySettings = `${settingsTable.tlsDir.env}, ${settingsTable.quorumTlsDir.env}, ${settingsTable.saslUsers.env} or ${settingsTable.quorumPassword.env}`;
+
 /** Warns about each unknown ZK_, ZOO_ or ZOOKEEPER_ variable, and suggests the closest known name. */
 export function unknownVariables(environment: Environment, activeDialect?: DialectName): readonly Problem[] {
   return Object.keys(environment)
     .filter((name) => /^(?:ZK|ZOO|ZOOKEEPER)_/.test(name) && !isKnown(name))
     .filter((name) => !serviceVariable.test(name) && !isServiceLink(environment[name] ?? ''))
-    .map((name) => unknownVariable(name, activeDialect));
+    .map((name) => unknownVariable(name, environment[name] ?? '', activeDialect));
 }
 
 function isKnown(name: string): boolean {
@@ -64,28 +67,55 @@ function isKnown(name: string): boolean {
   );
 }
 
-function unknownVariable(name: string, activeDialect: DialectName | undefined): Problem {
+function unknownVariable(name: string, text: string, activeDialect: DialectName | undefined): Problem {
   const hasSettingPrefix = name.startsWith('ZK_');
-  const suggestion = hasSettingPrefix
-    ? closestMatch(name, settingAndFileVariables)
-    : suggestForImageVariable(name, activeDialect);
+  const fix = hasSettingPrefix
+    ? suggestSettingVariable(closestMatch(name, settingAndFileVariables), text)
+    : suggestForImageVariable(name, text, activeDialect);
   return {
     id: 'unknown-variable',
     severity: 'warning',
     subject: name,
     message: `${name} is ${hasSettingPrefix ? 'not a setting' : 'not a variable of a supported image'} and has no effect`,
-    fix: suggestion === undefined ? 'remove it, or check its spelling' : `use ${suggestion} instead`,
+    fix: fix ?? 'remove it, or check its spelling',
   };
 }
 
-/** The closest name may belong to an inactive dialect, and would be ignored too. Its native equivalent is suggested then. */
-function suggestForImageVariable(name: string, activeDialect: DialectName | undefined): string | undefined {
-  const closest = closestMatch(name.replace(/_FILE$/, ''), imageVariables);
+/** Describes the expected value if the variable would reject the current one. */
+function suggestSettingVariable(variable: string | undefined, text: string): string | undefined {
+  if (variable === undefined) return undefined;
+  const parser = settingEntries.find(([, definition]) => variableNames(definition).includes(variable))?.[1]
+    .parser;
+  const isAccepted = parser === undefined || !hasValue(text) || parser.parse(text.trim()).ok;
+  return `use ${variable} instead${isAccepted ? '' : `, set to ${parser.expected}`}`;
+}
+
+/** The closest name may be rejected, or belong to an inactive dialect. A variable that works is suggested then. */
+function suggestForImageVariable(
+  name: string,
+  text: string,
+  activeName: DialectName | undefined,
+): string | undefined {
+  const baseName = name.replace(/_FILE$/, '');
+  const fileSuffix = name.slice(baseName.length);
+  const closest = closestMatch(baseName, imageVariables);
   if (closest === undefined) return undefined;
-  const matches = findInAllDialects(closest).filter(({ definition }) => definition.treatedAs !== 'ignored');
-  if (matches.some(({ dialect }) => dialect.name === activeDialect)) return closest;
+  const matches = findInAllDialects(closest).filter(
+    ({ definition }) => definition.treatedAs !== 'ignored' && definition.treatedAs !== 'config file name',
+  );
+  if (matches.some(({ definition }) => definition.treatedAs === 'security switch'))
+    return `remove it, and configure TLS or authentication with ${securitySettings}`;
+
+  const active = dialects.find((dialect) => dialect.name === activeName);
+  const isReadable = fileSuffix === '' || active?.supportsFileVariables;
+  if (isReadable && matches.some(({ dialect }) => dialect === active))
+    return `use ${closest}${fileSuffix} instead`;
   const setting = matches
     .map(({ dialect, definition }) => findTargetSetting(dialect, closest, definition))
     .find((target) => target !== 'extraConfig');
-  return setting && settingsTable[setting].env;
+  if (setting === undefined) return undefined;
+  // ZK_MY_ID and ZK_SERVERS would turn off all variables of the active dialect.
+  if (active && (setting === 'myId' || setting === 'members'))
+    return `use ${mapSettingsToVariables(active)[setting]} instead, with a value in the ${active.title} image's format`;
+  return suggestSettingVariable(`${settingsTable[setting].env}${fileSuffix}`, text);
 }

@@ -26,6 +26,8 @@ export interface Directory {
   readonly hasData: boolean;
   /** True if zk-bootstrap has started a server on the directory. */
   readonly isManaged: boolean;
+  /** True if zk-bootstrap has written any file to the directory, even if no server has started on it yet. */
+  readonly isClaimed: boolean;
   /** True if the directory contains unrelated files, so that it may be mounted for another purpose. */
   readonly hasOtherFiles: boolean;
 }
@@ -38,6 +40,7 @@ export const emptyStorage: Storage = () => ({
   mount: { path: '/', kind: 'none' },
   hasData: false,
   isManaged: false,
+  isClaimed: false,
   hasOtherFiles: false,
 });
 

@@ -10,7 +10,7 @@ import type { SettingSources } from '../../settings/sources.ts';
 import { settingsTable } from '../../settings/table.ts';
 import type { Dialect } from './dialects/dialect.ts';
 import { parseMebibytes } from './dialects/treatments.ts';
-import { findImageVariables, findInAllDialects } from './known-variables.ts';
+import { findImageVariables, findInAllDialects, securitySettings } from './known-variables.ts';
 import { type ConfiguredVariable, stripFileSuffix } from './variables.ts';
 
 /**
@@ -49,7 +49,7 @@ function securityNotSupported(
     severity: 'error',
     subject: name,
     message: `${name}=${redact(text)} ${effect} in the ${title} image, but is not supported here; the server would run unprotected`,
-    fix: `configure it with ${settingsTable.tlsDir.env}, ${settingsTable.quorumTlsDir.env}, ${settingsTable.saslUsers.env} or ${settingsTable.quorumPassword.env}, then set ${name}=${offValue}`,
+    fix: `configure it with ${securitySettings}, then set ${name}=${offValue}`,
   };
 }
 

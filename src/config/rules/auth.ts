@@ -10,6 +10,7 @@ import type { ConfigContext } from '../context.ts';
 import { findRejectedPasswordModule, isFipsRequested } from '../fips.ts';
 import { jaasProperty } from '../jaas.ts';
 import { findProperty } from '../jvm/flags.ts';
+import { describeSaslSource } from '../require-auth.ts';
 import { type Finding, fipsMode, type Rules } from './rule.ts';
 
 /** The settings that cause jaas.conf to be generated. */
@@ -153,7 +154,7 @@ function checkRequiredSasl({ settings, jvmFlags }: ConfigContext): Finding | und
   return {
     subject,
     message: `${subject} requires sasl, but no client can authenticate without ${settingsTable.saslUsers.env}`,
-    fix: `set ${settingsTable.saslUsers.env}_FILE, or remove sasl from ${subject}`,
+    fix: `set ${describeSaslSource(settings)}, or remove sasl from ${subject}`,
   };
 }
 

@@ -5,7 +5,7 @@
 import { displayName, nativeName, type Settings } from '../../settings/resolve.ts';
 import { settingsTable } from '../../settings/table.ts';
 import { isLoopback, isWildcard } from '../../zookeeper/address.ts';
-import { isAtLeast } from '../../zookeeper/version.ts';
+import { enforcesSchemes, isAtLeast } from '../../zookeeper/version.ts';
 import { formatProperty } from '../../zookeeper/zoo-cfg.ts';
 import { findKeyOrFlag } from '../jvm/flags.ts';
 import { isPlaintextLoopbackOnly } from '../security.ts';
@@ -39,7 +39,7 @@ export const dynamicRules = {
       return {
         subject: customConfig.path,
         message: `the user-supplied ${customConfig.path} conflicts with ${formatAssignment(settings, 'membership')}, which lets ZooKeeper rewrite zoo.cfg`,
-        fix: `move its keys to ${settingsTable.extraConfig.env} and remove the file, or ${useStatic(settings)}`,
+        fix: `${useStatic(settings)}; or remove the file, after you move its server lines to ${settingsTable.members.env} and its other keys, including the directories, to ${settingsTable.extraConfig.env}`,
       };
     },
   },
@@ -73,15 +73,18 @@ export const dynamicRules = {
   'dynamic-with-required-login': {
     severity: 'error',
     reads: ['membership', 'requireAuth'],
-    find({ settings }) {
+    find({ settings, version }) {
       const subject = displayName(settings, 'requireAuth');
       const { requireAuth } = settings.values;
       // zk-member authenticates with the digest scheme.
       if (requireAuth === undefined || requireAuth.includes('digest')) return undefined;
+      const addDigest = enforcesSchemes(version)
+        ? `, or to ${[...requireAuth, 'digest'].join(',')}, which admits any client that sends digest credentials`
+        : '';
       return {
         subject,
         message: `${formatAssignment(settings, 'requireAuth')} rejects the sessions that zk-member uses to change the membership`,
-        fix: `${useStatic(settings)}; or set ${subject} to an empty string, or to ${[...requireAuth, 'digest'].join(',')}, which admits any client that sends digest credentials`,
+        fix: `${useStatic(settings)}; or set ${subject} to an empty string${addDigest}`,
       };
     },
   },

@@ -25,7 +25,7 @@ export const joinRules = {
         findings.push({
           subject,
           message: `${subject} needs dynamic membership, but this server has ${formatAssignment(settings, 'membership')}`,
-          fix: `set ${nativeName(settings, 'membership')}=dynamic; after a completed move, ${unsetInstruction(settings, 'joinServers')}`,
+          fix: `set ${nativeName(settings, 'membership')}=dynamic with zk-entrypoint; after a completed move, ${unsetInstruction(settings, 'joinServers')}`,
         });
       if (restoreFrom !== undefined)
         findings.push({

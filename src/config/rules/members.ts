@@ -3,6 +3,8 @@
 import { displayName, nativeName, type Settings } from '../../settings/resolve.ts';
 import { settingsTable } from '../../settings/table.ts';
 import { addressText, isWildcard } from '../../zookeeper/address.ts';
+import type { ConfigContext } from '../context.ts';
+import { dynamicRules } from './dynamic.ts';
 import { duplicates, type EnsembleContext, formatAssignment, memberSource, type Rules } from './rule.ts';
 
 const maxServerId = 255;
@@ -105,7 +107,8 @@ export const memberSettingRules = {
   'reconfig-enabled': {
     severity: 'warning',
     reads: ['extraConfig'],
-    find({ settings }) {
+    find(context) {
+      const { settings } = context;
       const subject = displayName(settings, 'extraConfig');
       const isEnabled = settings.values.extraConfig?.some(
         ([key, value]) => key === 'reconfigEnabled' && value.toLowerCase() === 'true',
@@ -114,7 +117,7 @@ export const memberSettingRules = {
       return {
         subject,
         message: `reconfigEnabled=true in ${subject} allows membership changes that the next restart reverts`,
-        fix: `remove it and set ${nativeName(settings, 'membership')}=dynamic, or change the member list with a rolling restart`,
+        fix: `remove it, and change the member list with a rolling restart${suggestDynamic(context)}`,
       };
     },
   },
@@ -197,3 +200,10 @@ export const portRules = {
     },
   },
 } as const satisfies Rules<EnsembleContext>;
+
+/** Empty if a setting other than reconfigEnabled, or the ZooKeeper version, rules out dynamic membership. */
+function suggestDynamic(context: ConfigContext): string {
+  const { 'dynamic-managed-key': _reconfigEnabled, ...otherRules } = dynamicRules;
+  if (Object.values(otherRules).some((rule) => [rule.find(context) ?? []].flat().length > 0)) return '';
+  return `; or remove it, and start the server with zk-entrypoint and ${nativeName(context.settings, 'membership')}=dynamic`;
+}

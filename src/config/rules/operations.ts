@@ -1,5 +1,5 @@
 // Checks the operational settings: timeouts, data directories, purging and the 4lw command whitelist.
-import { displayName, nativeName, type Settings } from '../../settings/resolve.ts';
+import { displayName, nativeName, type Settings, variableFor } from '../../settings/resolve.ts';
 import { settingsTable } from '../../settings/table.ts';
 import { isAtLeast } from '../../zookeeper/version.ts';
 import { chooseInitLimit, requiredInitLimit } from '../init-limit.ts';
@@ -94,7 +94,7 @@ export const storageRules = {
           .map((otherDir) => ({
             subject: displayName(settings, dataDir),
             message: `${displayName(settings, dataDir)} and ${displayName(settings, otherDir)} are the same directory, ${values[dataDir]}`,
-            fix: `unset ${displayName(settings, dataDir)} for the default (${settingsTable[dataDir].default})`,
+            fix: `set ${variableFor(settings, otherDir)} to another directory`,
           })),
       );
     },

@@ -10,6 +10,7 @@ import { isNewerThanTested, newestTestedLine } from '../../zookeeper/release-lin
 import { enforcesSchemes, isAtLeast, isKnownIn } from '../../zookeeper/version.ts';
 import type { ConfigContext } from '../context.ts';
 import { findJavaHomeScript } from '../jvm/scripts.ts';
+import { suggestRequiredAuth } from '../require-auth.ts';
 import { findRemovedFlags } from './removed-flags.ts';
 import type { Finding, Rules } from './rule.ts';
 
@@ -131,7 +132,8 @@ function checkAuthSchemes({ settings, mode }: ConfigContext, version: string): r
   if (requireAuth === undefined || isSaslOnly || enforcesSchemes(version)) return [];
   const subject = displayName(settings, 'requireAuth');
   // Dynamic membership needs the digest scheme for the zk-member command, so the fix cannot require only sasl.
-  const change = mode === 'dynamic' ? `set ${subject} to an empty string` : `set ${subject}=sasl`;
+  const change =
+    mode === 'dynamic' ? `set ${subject} to an empty string` : suggestRequiredAuth(settings, version, 'sasl');
   const message = `${subject}=${requireAuth.join(',')} needs ZooKeeper 3.7.0 or newer; this is ${version}, which can enforce only sasl`;
   return [{ subject, message, fix: `${change}, or use ZooKeeper 3.7.0 or newer` }];
 }

@@ -150,7 +150,7 @@ export const quorumRules = {
       return {
         subject,
         message: `${subject} results in ${count} voters; each write waits for ${majorityOf(count)} of them`,
-        fix: `use five voters and make the other members observers (${nativeName(settings, 'observers')})`,
+        fix: `use five voters and make the other members observers (${nativeName(settings, 'observers')}), one member per rolling restart`,
       };
     },
   },

@@ -41,7 +41,7 @@ function checkKeptMembers(
     severity: 'error',
     subject,
     message: `${subject} lists the members ${configured}, but dynamic membership changed them to ${stored}; this static list would form a separate ensemble`,
-    fix: `set ${subject} to those members, or ${nativeName(settings, 'membership')}=dynamic`,
+    fix: `set ${subject} to those members, or ${nativeName(settings, 'membership')}=dynamic with zk-entrypoint`,
   };
 }
 

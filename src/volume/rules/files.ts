@@ -62,7 +62,7 @@ export function checkMisplaced({ volume, settings }: VolumeRuleInput): Problem |
     severity: 'error',
     subject,
     message: `${subject} has ${volume.misplaced}, but ZooKeeper looks for them in ${expectedDir}/version-2: it would not start, or start without them`,
-    fix: `set ${suggestSetting(settings, 'dataLogDir', dataDir)} if this volume keeps both in one directory; otherwise move ${areLogs ? 'log.*' : 'snapshot.*'} to ${expectedDir}/version-2`,
+    fix: `set ${suggestSetting(settings, areLogs ? 'dataLogDir' : 'dataDir', actualDir)} if this volume keeps both in one directory; otherwise swap the two mounts if they are reversed, or move ${areLogs ? 'log.*' : 'snapshot.*'} to ${expectedDir}/version-2`,
   };
 }
 

@@ -1,6 +1,7 @@
 // Validates a volume against the configuration that is about to start on it, so that no data is lost, hidden or mixed.
 
 import type { Problem } from '../../base/problem.ts';
+import { checkAnonymousLogs } from './anonymous-logs.ts';
 import {
   checkDataLoss,
   checkEnsembleState,
@@ -31,6 +32,7 @@ const rules: readonly VolumeRule[] = [
   checkMisplaced,
   checkLogDirectory,
   checkOlderLogs,
+  checkAnonymousLogs,
   checkSnapshotTrust,
   checkTornSnapshot,
   checkLogsWithoutSnapshot,

@@ -77,7 +77,7 @@ function suggestDynamicMembership(
   const canBeDynamic = version === undefined || isAtLeast(version, '3.6.0');
   const hasGroupsOrWeights = before.quorumLines.length + current.quorumLines.length > 0;
   if (!canBeDynamic || hasGroupsOrWeights) return '';
-  return `; or keep the voters ${before.voters.join(' ')}, set ${nativeName(settings, 'membership')}=dynamic, and then change them in one step`;
+  return `; or keep the voters ${before.voters.join(' ')}, set ${nativeName(settings, 'membership')}=dynamic with zk-entrypoint, and then change them in one step`;
 }
 
 function suggestSteps(before: QuorumConfig, current: QuorumConfig): string {

@@ -79,6 +79,17 @@ export const volumeProblems: readonly ProblemCase[] = [
   volumeCase('first-start-may-have-data', { ZK_REPLICAS: '1' }, { marker: 'bootstrap 2 3 of 1 2 3' }),
   volumeCase('files-in-wrong-folder', {}, { ...data, misplaced: 'transaction logs' }),
   volumeCase('files-in-wrong-folder', {}, { ...data, misplaced: 'snapshots' }),
+  {
+    id: 'logs-on-anonymous-volume',
+    problems: () => {
+      const directories = { ZK_REPLICAS: '1', ZK_DATA_DIR: '/data', ZK_DATA_LOG_DIR: '/datalog' };
+      const containerMounts = [
+        { path: '/data', kind: 'explicit' },
+        { path: '/datalog', kind: 'anonymous' },
+      ] as const;
+      return buildPlan(buildServer(directories, buildHost('zk-0'), { containerMounts })).problems;
+    },
+  },
   volumeCase('transaction-logs-missing', {}, { ...data, lacksLogDirectory: true }),
   ...['1', '3'].map(logsWithoutVolumeCase),
   volumeCase('snapshot-trust-not-needed', { ZK_SNAPSHOT_TRUST_EMPTY: 'true' }, data),

@@ -9,7 +9,7 @@ describe('unknownVariables: misspelled names', () => {
     ['ZK_HEAP_SIZE_FIEL', '/run/heap', 'ZK_HEAP_SIZE_FILE'],
     ['ZOO_MYID', '1', 'ZK_MY_ID'],
     ['ZOOKEEPER_SERVERID', '1', 'ZK_MY_ID'],
-    ['ZOO_MY_ID_FILE', '/run/id', 'ZK_MY_ID'],
+    ['ZOO_MY_ID_FILE', '/run/id', 'ZK_MY_ID_FILE'],
   ])('reports %s=%s and suggests %s', (name, value, suggestion) => {
     expect(unknownVariables({ [name]: value })).toEqual([
       expect.objectContaining({

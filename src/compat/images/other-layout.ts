@@ -1,0 +1,59 @@
+// If the operator has set no data directory, a new server would write to the default directory even if its only volume is
+// mounted where another image keeps its data. This file finds that volume, and decides whether the server adopts it.
+
+import { type Directory, directoryWithData, type Layout, layouts, type Storage } from './layout.ts';
+
+export interface OtherLayout {
+  readonly layout: Layout;
+  /** True if the server uses the layout. Otherwise the operator must choose it. */
+  readonly isAdopted: boolean;
+}
+
+/**
+ * A server adopts the only empty volume, and on later startups the only volume that it has claimed. It never adopts another
+ * image's data, which may be stale.
+ * @param defaults the directories that the server would use, and ZK_RESTORE_FROM
+ */
+export function findOtherLayout(
+  defaults: Layout & { readonly restoreFrom?: string | undefined },
+  inspect: Storage,
+): OtherLayout | undefined {
+  const { mount, isManaged } = inspect(defaults.dataDir);
+  if (mount.kind === 'explicit' || isManaged || directoryWithData(defaults, inspect)) return undefined;
+
+  const others = Object.values(layouts).filter(
+    (layout) => layout.dataDir !== defaults.dataDir && !holdsBackup(layout, defaults.restoreFrom, inspect),
+  );
+  const mounted = others.filter(({ dataDir }) => isVolume(inspect(dataDir)));
+  const claimed = mounted.filter(({ dataDir }) => inspect(dataDir).isClaimed);
+  if (claimed.length === 1) return claimed[0] && { layout: claimed[0], isAdopted: true };
+
+  const [withData, secondCopy] = others.filter((layout) => directoryWithData(layout, inspect));
+  if (withData) return secondCopy ? undefined : { layout: withData, isAdopted: false };
+
+  const [empty, secondEmpty] = mounted.filter(({ dataDir }) => !inspect(dataDir).hasOtherFiles);
+  return empty && { layout: empty, isAdopted: secondEmpty === undefined };
+}
+
+/** A tmpfs does not survive even a restart of the container. */
+function isVolume({ mount }: Directory): boolean {
+  return mount.kind === 'explicit' && mount.scratch !== 'tmpfs';
+}
+
+/** The source of a restore is never written to. A server may, however, keep a backup on the volume that it already uses. */
+function holdsBackup(
+  { dataDir, dataLogDir }: Layout,
+  restoreFrom: string | undefined,
+  inspect: Storage,
+): boolean {
+  if (restoreFrom === undefined) return false;
+  return [dataDir, dataLogDir].some((directory) => {
+    const { mount } = inspect(directory);
+    if (isWithin(`${directory}/version-2`, restoreFrom)) return true;
+    return mount.kind !== 'none' && isWithin(restoreFrom, mount.path) && !inspect(dataDir).isClaimed;
+  });
+}
+
+function isWithin(path: string, directory: string): boolean {
+  return `${path}/`.startsWith(directory.replace(/\/*$/, '/'));
+}
