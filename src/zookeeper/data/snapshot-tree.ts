@@ -42,6 +42,8 @@ export interface ZnodeSize {
 
 /** What the walk knows about a znode without buffering or decoding it. */
 export interface ZnodeOutline extends ZnodeSize {
+  /** Starts with the path in UTF-8. It is valid only while the znode is being visited. */
+  readonly encodedPath: DataView;
   readonly ephemeralOwner: bigint;
 }
 
@@ -122,6 +124,7 @@ export class TreeWalker {
       pathBytes: this.#path.byteLength,
       parentPathBytes: this.#path.parentByteLength(),
       dataBytes: this.#dataBytes,
+      encodedPath: this.#path.view,
       ephemeralOwner: view.getBigUint64(at + stat.ephemeralOwner),
     });
     this.#input.at += stat.bytes;
@@ -138,6 +141,10 @@ class DepthFirstPath {
   #isCut = false;
   /** The length of the prefix that the path shares with the previous path. It includes the parent's path. */
   #sharedLength = 0;
+
+  get view(): DataView {
+    return this.#view;
+  }
 
   get byteLength(): number {
     return this.#length - 1;

@@ -14,6 +14,12 @@ const states = { unchanged: 0, updated: 1, created: 2, deleted: 3 } as const;
 /** The children of a row form a linked list. The root is never a child, so its row can mark the end. */
 const noRow = rootRow;
 
+interface Ancestor {
+  readonly row: Row;
+  /** Identifies the ancestor without a path string, because the ancestors of one znode all differ in length. */
+  readonly pathBytes: number;
+}
+
 type Emit = (znode: ZnodeSize) => void;
 
 export class LoggedChanges {
@@ -34,17 +40,15 @@ export class LoggedChanges {
   /** Returns a visitor for the snapshot's znodes, which passes the final tree to `emit` in depth-first order. */
   applyTo(emit: Emit): (znode: ZnodeOutline) => void {
     this.#linkChildren();
-    // Building path strings is slow, so an ancestor is identified by the length of its path, which is unique among the
-    // ancestors of one znode. `changedAncestorLengths` is a stack of the ancestors that have a changed descendant.
-    const changedAncestorLengths: number[] = [];
+    // A stack of the current znode's ancestors that have a changed descendant.
+    const ancestorsWithChanges: Ancestor[] = [];
     let droppedAncestorLength = Number.POSITIVE_INFINITY;
     return (znode) => {
       const { pathBytes, parentPathBytes } = znode;
       // Skip the descendants of a dropped znode, which follow it directly.
       if (parentPathBytes >= droppedAncestorLength) return;
-      while ((changedAncestorLengths.at(-1) ?? 0) > parentPathBytes) changedAncestorLengths.pop();
-      const mayBeChanged = pathBytes === 0 || changedAncestorLengths.at(-1) === parentPathBytes;
-      const row = mayBeChanged ? this.#paths.find(znode.path()) : undefined;
+      while ((ancestorsWithChanges.at(-1)?.pathBytes ?? 0) > parentPathBytes) ancestorsWithChanges.pop();
+      const row = this.#findRow(znode, ancestorsWithChanges.at(-1));
       const state = row === undefined ? states.unchanged : this.#states.get(row);
       // Drop a deleted znode. Drop a created one too: the logs have its whole subtree, which is emitted after its parent.
       const isDropped =
@@ -53,9 +57,19 @@ export class LoggedChanges {
       if (isDropped) return;
       if (row === undefined) return emit(znode);
       emit(state === states.updated ? { ...znode, dataBytes: this.#dataBytes.get(row) } : znode);
-      if (this.#firstChildren.get(row) !== noRow) changedAncestorLengths.push(pathBytes);
+      if (this.#firstChildren.get(row) !== noRow) ancestorsWithChanges.push({ row, pathBytes });
       this.#emitCreatedDescendants(row, pathBytes, emit);
     };
+  }
+
+  /** Returns undefined if the logs change nothing in the znode's subtree. */
+  #findRow(
+    { encodedPath, pathBytes, parentPathBytes }: ZnodeOutline,
+    nearest: Ancestor | undefined,
+  ): Row | undefined {
+    if (pathBytes === 0) return rootRow;
+    if (nearest?.pathBytes !== parentPathBytes) return undefined;
+    return this.#paths.findChild(nearest.row, encodedPath, parentPathBytes + 1, pathBytes);
   }
 
   #addOperation({ name, path, dataBytes, isEphemeral }: Operation, session: bigint): void {
@@ -86,15 +100,27 @@ export class LoggedChanges {
     }
   }
 
-  #emitCreatedDescendants(parent: Row, parentPathBytes: number, emit: Emit): void {
-    let row = this.#firstChildren.get(parent);
+  /** Walks the subtree without recursion, because it can be deeper than the call stack. */
+  #emitCreatedDescendants(top: Row, topPathBytes: number, emit: Emit): void {
+    let parent = top;
+    let parentPathBytes = topPathBytes;
+    let row = this.#firstChildren.get(top);
     const path = (): string => this.#paths.path(row);
-    for (; row !== noRow; row = this.#nextSiblings.get(row)) {
-      if (this.#states.get(row) !== states.created || this.#isClosed(this.#ephemeralOwners.get(row)))
-        continue;
-      const pathBytes = parentPathBytes + 1 + this.#paths.nameBytes(row);
-      emit({ path, pathBytes, parentPathBytes, dataBytes: this.#dataBytes.get(row) });
-      if (this.#firstChildren.get(row) !== noRow) this.#emitCreatedDescendants(row, pathBytes, emit);
+    while (row !== noRow || parent !== top) {
+      if (row === noRow) {
+        // The parent has no more children, so continue with its next sibling.
+        row = this.#nextSiblings.get(parent);
+        parentPathBytes -= 1 + this.#paths.nameBytes(parent);
+        parent = this.#paths.parent(parent);
+      } else if (this.#states.get(row) !== states.created || this.#isClosed(this.#ephemeralOwners.get(row))) {
+        row = this.#nextSiblings.get(row);
+      } else {
+        const pathBytes = parentPathBytes + 1 + this.#paths.nameBytes(row);
+        emit({ path, pathBytes, parentPathBytes, dataBytes: this.#dataBytes.get(row) });
+        parent = row;
+        parentPathBytes = pathBytes;
+        row = this.#firstChildren.get(row);
+      }
     }
   }
 }

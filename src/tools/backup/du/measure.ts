@@ -22,6 +22,7 @@ const builtInZnodes: readonly ZnodeOutline[] = ['', '/zookeeper', '/zookeeper/qu
   pathBytes: path.length,
   parentPathBytes: Math.max(0, path.lastIndexOf('/')),
   dataBytes: 0,
+  encodedPath: new DataView(new TextEncoder().encode(path).buffer),
   ephemeralOwner: 0n,
 }));
 

@@ -68,14 +68,17 @@ export class Tally {
 
   readonly add = (znode: ZnodeSize): void => {
     const { pathBytes, parentPathBytes, dataBytes } = znode;
-    const parent = this.#advanceToParent(znode);
-    if (parent) {
+    while ((this.#ancestors.at(-1)?.pathBytes ?? 0) > parentPathBytes) this.#leave();
+    const nearest = this.#ancestors.at(-1);
+    if (nearest) {
+      const parent = nearest.pathBytes === parentPathBytes ? nearest : this.#enterPrevious(znode, nearest);
       addTo(parent.subtree, 1, dataBytes, pathBytes);
       parent.childList.children += 1;
       parent.childList.bytes += 4 + (pathBytes - parentPathBytes - 1);
-    } else if (pathBytes === this.#selectedPathBytes && znode.path() === this.#selection.path) {
+    } else {
+      if (!this.#isSelected(znode)) return;
       this.#enter(this.#selection.path, pathBytes, dataBytes);
-    } else return;
+    }
     this.#previousDataBytes = dataBytes;
     if (this.#values.accepts(dataBytes))
       this.#values.add(dataBytes, { path: znode.path(), bytes: dataBytes });
@@ -94,14 +97,19 @@ export class Tally {
     };
   }
 
-  /** Returns undefined if the parent is outside the selected subtree. */
-  #advanceToParent({ parentPathBytes, path }: ZnodeSize): Ancestor | undefined {
-    while ((this.#ancestors.at(-1)?.pathBytes ?? 0) > parentPathBytes) this.#leave();
-    const nearest = this.#ancestors.at(-1);
-    if (!nearest || nearest.pathBytes === parentPathBytes) return nearest;
-    // The previous znode was counted as a leaf, as most znodes are. It now moves into a subtree of its own.
-    addTo(nearest.subtree, -1, -this.#previousDataBytes, -parentPathBytes);
-    return this.#enter(parentOf(path()), parentPathBytes, this.#previousDataBytes);
+  #isSelected({ path, pathBytes }: ZnodeSize): boolean {
+    return pathBytes === this.#selectedPathBytes && path() === this.#selection.path;
+  }
+
+  /**
+   * Makes the previous znode an ancestor, because its first child has arrived. Most znodes are leaves, so `add` counts each
+   * directly in its parent's subtree. The previous znode moves from there into its own subtree, which `#leave` adds back.
+   */
+  #enterPrevious(firstChild: ZnodeSize, grandparent: Ancestor): Ancestor {
+    const pathBytes = firstChild.parentPathBytes;
+    const dataBytes = this.#previousDataBytes;
+    addTo(grandparent.subtree, -1, -dataBytes, -pathBytes);
+    return this.#enter(parentOf(firstChild.path()), pathBytes, dataBytes);
   }
 
   #enter(path: string, pathBytes: number, dataBytes: number): Ancestor {
@@ -111,6 +119,7 @@ export class Tally {
     return ancestor;
   }
 
+  /** Completes the nearest ancestor: adds its subtree to its parent's, and ranks it. */
   #leave(): void {
     const completed = this.#ancestors.pop();
     if (!completed) return;

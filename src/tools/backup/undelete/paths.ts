@@ -1,11 +1,14 @@
 // Numbers the paths of a tree. The number is the path's row in every column (columns.ts). To fit millions of paths in little
 // memory, a path is stored as its parent's row and its last segment, in buffers outside the JavaScript heap.
-import { childPath } from '../../../zookeeper/znode.ts';
+// Nothing here recurses, because ZooKeeper accepts trees that are deeper than the call stack.
+import { childPath, isInSubtree, parentOf } from '../../../zookeeper/znode.ts';
 import { Column, type Row, uint32Column } from './columns.ts';
 
 export const rootRow: Row = 0;
 
 const namePageBytes = 256 * 1024;
+/** A UTF-16 code unit takes at most this many bytes in UTF-8. */
+const maxBytesPerCharacter = 3;
 
 /** Invariant: the root is row 0, and every other row is higher than its parent's. */
 export class PathIndex {
@@ -14,10 +17,14 @@ export class PathIndex {
   readonly #namePages: Buffer[] = [];
   readonly #namePageIndexes = new Column(Uint16Array, 0);
   readonly #nameEnds = uint32Column();
-  /** A hash table with linear probing. The root is not in it, so 0 marks a free slot. */
+  /** A hash table with linear probing, keyed by parent and name. The root is not in it, so 0 marks a free slot. */
   #slots = new Uint32Array(1024);
   #size = 1;
-  /** A cache for `path`, because siblings are usually read one after another. */
+  /** The last name page. A name is encoded into its free space, and stays there if it is added. */
+  #page: Buffer = Buffer.alloc(0);
+  #pageView: DataView = new DataView(new ArrayBuffer(0));
+  #pageUsedBytes = 0;
+  /** Consecutive paths are usually close in the tree, so each search starts here. */
   #lastParent = { row: rootRow, path: '/' };
   /** A cache for `find` and `add`, because a log's reader looks up each path several times in a row. */
   #lastFound = { row: rootRow, path: '/' };
@@ -27,36 +34,17 @@ export class PathIndex {
   }
 
   find(path: string): Row | undefined {
-    return path === this.#lastFound.path ? this.#lastFound.row : this.#findHashed(path, hashOf(path));
-  }
-
-  #findHashed(path: string, hash: number): Row | undefined {
-    if (path === '/') return rootRow;
-    const mask = this.#slots.length - 1;
-    for (let slot = hash & mask; ; slot = (slot + 1) & mask) {
-      const row = this.#slots[slot];
-      if (!row) return undefined;
-      if (this.#hashes.get(row) !== hash || this.path(row) !== path) continue;
-      this.#lastFound = { row, path };
-      return row;
-    }
+    return this.#resolve(path, this.#findName);
   }
 
   /** Returns the row of the path, after adding the path and its ancestors if they are new. */
   add(path: string): Row {
-    if (path === this.#lastFound.path) return this.#lastFound.row;
-    const hash = hashOf(path);
-    const known = this.#findHashed(path, hash);
-    if (known !== undefined) return known;
-    const lastSlash = path.lastIndexOf('/');
-    const parent = this.add(path.slice(0, lastSlash) || '/');
-    const row = this.#size++;
-    this.#parents.set(row, parent);
-    this.#hashes.set(row, hash);
-    this.#appendName(row, path.slice(lastSlash + 1));
-    if (2 * this.#size <= this.#slots.length) this.#insert(row);
-    else this.#growTable();
-    return row;
+    return this.#resolve(path, this.#addName);
+  }
+
+  /** Finds a child by its UTF-8 name, which `bytes` holds from `start` to `end`. This is faster than decoding a path. */
+  findChild(parent: Row, bytes: DataView, start: number, end: number): Row | undefined {
+    return this.#findHashed(hashOf(parent, bytes, start, end), parent, bytes, start, end);
   }
 
   parent(row: Row): Row {
@@ -66,12 +54,104 @@ export class PathIndex {
   path(row: Row): string {
     if (row === rootRow) return '/';
     const parent = this.parent(row);
-    if (parent !== this.#lastParent.row) this.#lastParent = { row: parent, path: this.path(parent) };
+    if (parent !== this.#lastParent.row) this.#lastParent = { row: parent, path: this.#buildPath(parent) };
     return childPath(this.#lastParent.path, this.#name(row));
   }
 
   nameBytes(row: Row): number {
     return this.#nameEnds.get(row) - this.#nameStart(row);
+  }
+
+  /** Walks down to the path from its nearest known ancestor. `step` returns the row of each name on the way. */
+  #resolve<Result extends Row | undefined>(
+    path: string,
+    step: (parent: Row, name: string) => Result,
+  ): Row | Result {
+    if (path === this.#lastFound.path) return this.#lastFound.row;
+    if (path === '/') return rootRow;
+    const parentPath = parentOf(path);
+    while (parentPath !== this.#lastParent.path) {
+      const { row, path: known } = this.#lastParent;
+      if (row !== rootRow && !isInSubtree(parentPath, known)) {
+        this.#lastParent = { row: this.parent(row), path: parentOf(known) };
+        continue;
+      }
+      const nameStart = row === rootRow ? 1 : known.length + 1;
+      const nameEnd = path.indexOf('/', nameStart);
+      const child = step(row, path.slice(nameStart, nameEnd));
+      if (child === undefined) return child;
+      this.#lastParent = { row: child, path: path.slice(0, nameEnd) };
+    }
+    const row = step(this.#lastParent.row, path.slice(path.lastIndexOf('/') + 1));
+    if (row !== undefined) this.#lastFound = { row, path };
+    return row;
+  }
+
+  readonly #findName = (parent: Row, name: string): Row | undefined => {
+    const end = this.#encode(name);
+    return this.findChild(parent, this.#pageView, this.#pageUsedBytes, end);
+  };
+
+  readonly #addName = (parent: Row, name: string): Row => {
+    const end = this.#encode(name);
+    const start = this.#pageUsedBytes;
+    const hash = hashOf(parent, this.#pageView, start, end);
+    const known = this.#findHashed(hash, parent, this.#pageView, start, end);
+    if (known !== undefined) return known;
+    const row = this.#size++;
+    this.#parents.set(row, parent);
+    this.#hashes.set(row, hash);
+    this.#namePageIndexes.set(row, this.#namePages.length - 1);
+    this.#nameEnds.set(row, end);
+    this.#pageUsedBytes = end;
+    if (2 * this.#size <= this.#slots.length) this.#insert(row);
+    else this.#growTable();
+    return row;
+  };
+
+  /** Writes the name to the free space of the last page, and returns the offset after it. */
+  #encode(name: string): number {
+    const maxBytes = maxBytesPerCharacter * name.length;
+    if (this.#pageUsedBytes + maxBytes > this.#page.length) {
+      // A page that only lookups have used is replaced.
+      if (this.#pageUsedBytes === 0) this.#namePages.pop();
+      this.#page = Buffer.allocUnsafeSlow(Math.max(namePageBytes, maxBytes));
+      this.#pageView = new DataView(this.#page.buffer);
+      this.#pageUsedBytes = 0;
+      this.#namePages.push(this.#page);
+    }
+    return this.#pageUsedBytes + this.#page.write(name, this.#pageUsedBytes);
+  }
+
+  #findHashed(hash: number, parent: Row, bytes: DataView, start: number, end: number): Row | undefined {
+    const mask = this.#slots.length - 1;
+    for (let slot = hash & mask; ; slot = (slot + 1) & mask) {
+      const row = this.#slots[slot];
+      if (!row) return undefined;
+      if (
+        this.#hashes.get(row) === hash &&
+        this.parent(row) === parent &&
+        this.#hasName(row, bytes, start, end)
+      )
+        return row;
+    }
+  }
+
+  #hasName(row: Row, bytes: DataView, start: number, end: number): boolean {
+    if (this.nameBytes(row) !== end - start) return false;
+    const page = this.#namePages[this.#namePageIndexes.get(row)];
+    const shift = this.#nameStart(row) - start;
+    for (let index = start; index < end; index += 1)
+      if (page?.[index + shift] !== bytes.getUint8(index)) return false;
+    return true;
+  }
+
+  #buildPath(row: Row): string {
+    const names: string[] = [];
+    let ancestor = row;
+    for (; ancestor !== rootRow && ancestor !== this.#lastParent.row; ancestor = this.parent(ancestor))
+      names.push(this.#name(ancestor));
+    return childPath(ancestor === rootRow ? '/' : this.#lastParent.path, names.reverse().join('/'));
   }
 
   #name(row: Row): string {
@@ -83,19 +163,6 @@ export class PathIndex {
     return this.#namePageIndexes.get(row - 1) === this.#namePageIndexes.get(row)
       ? this.#nameEnds.get(row - 1)
       : 0;
-  }
-
-  #appendName(row: Row, name: string): void {
-    const bytes = Buffer.byteLength(name);
-    let page = this.#namePages.at(-1);
-    let start = this.#nameEnds.get(row - 1);
-    if (!page || start + bytes > page.length) {
-      page = Buffer.allocUnsafeSlow(Math.max(namePageBytes, bytes));
-      start = 0;
-      this.#namePages.push(page);
-    }
-    this.#namePageIndexes.set(row, this.#namePages.length - 1);
-    this.#nameEnds.set(row, start + page.write(name, start));
   }
 
   #insert(row: Row): void {
@@ -111,10 +178,17 @@ export class PathIndex {
   }
 }
 
-/** FNV-1a, without its top bit, because V8 allocates memory for larger numbers. */
-function hashOf(text: string): number {
-  let hash = 0x811c9dc5 | 0;
-  for (let index = 0; index < text.length; index += 1)
-    hash = Math.imul(hash ^ text.charCodeAt(index), 0x01000193);
-  return hash & 0x7fff_ffff;
+/** Hashes four bytes at a time. The top bit is dropped, because V8 allocates memory for larger numbers. */
+function hashOf(parent: Row, bytes: DataView, start: number, end: number): number {
+  let hash = mix(0, parent);
+  let index = start;
+  for (; index + 4 <= end; index += 4) hash = mix(hash, bytes.getInt32(index, true));
+  for (; index < end; index += 1) hash = mix(hash, bytes.getUint8(index));
+  return mix(hash, 0) & 0x7fff_ffff;
+}
+
+/** The product spreads each bit upward, and the shift folds the high bits into the low bits, which select the slot. */
+function mix(hash: number, value: number): number {
+  const product = Math.imul(hash ^ value, 0x9e3779b1);
+  return product ^ (product >>> 15);
 }

@@ -149,3 +149,18 @@ it.each<[string, () => Files]>([
     { id: 'backup-large-record', message: expect.stringContaining('/large') },
   ]);
 });
+
+it.each(['snapshot', 'log'])('counts a chain of 7,000 znodes in the %s', (place) => {
+  const chain = Array.from({ length: 7000 }, (_, depth) => '/a'.repeat(depth + 1));
+  const update = setData(chain.at(-1) ?? '', '4444');
+  const files =
+    place === 'log'
+      ? filesOf([], [...chain.map((path) => create(path, '')), update])
+      : filesOf(
+          chain.map((path) => ({ path, data: '' })),
+          [update],
+        );
+  const { usage } = measureFiles(files, { path: '/a', depth: 0 });
+  expect(usage?.subtrees).toMatchObject([{ znodes: 7000, dataBytes: 4 }]);
+  expect(usage?.largestValues).toEqual([{ path: chain.at(-1), bytes: 4 }]);
+});

@@ -19,6 +19,14 @@ it('finds every path and its parent while the table and the name pages grow', ()
 
 it('distinguishes two paths with the same hash', () => {
   const index = new PathIndex();
-  index.add('/n1549599');
-  expect(index.find('/n1712382')).toBeUndefined();
+  index.add('/n1030321');
+  expect(index.find('/n1041723')).toBeUndefined();
+});
+
+it('adds and rebuilds a path that is deeper than the call stack', () => {
+  const index = new PathIndex();
+  const path = '/a'.repeat(20_000);
+  const row = index.add(path);
+  expect(index.path(index.add('/b/c'))).toBe('/b/c');
+  expect(index.path(row)).toBe(path);
 });
