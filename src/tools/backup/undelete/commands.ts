@@ -1,4 +1,5 @@
 // Implements `zk-backup deletes`, which finds an accidental delete, and `zk-backup undelete`, which undoes it.
+
 import { ignoreErrors } from '../../../base/files.ts';
 import { logInfo, logProblems } from '../../../base/log.ts';
 import { exitCodes, OperationalError, type Problem } from '../../../base/problem.ts';
@@ -11,10 +12,11 @@ import { loadSettings } from '../cli.ts';
 import { resolveSourceDirs } from '../directories.ts';
 import { backupSpec, overlapsPeriod } from '../options.ts';
 import { withDataFiles } from '../read-data.ts';
+import { adviseOnIncidents } from './advice.ts';
 import { UndeleteTransactions } from './authorship.ts';
 import type { Row } from './columns.ts';
 import { findServer, findServerProvenance, readCredentials, readLocalProvenance } from './connect.ts';
-import { findIncidents, groupIncidents, type IncidentGroup } from './incidents.ts';
+import { findIncidents, groupIncidents } from './incidents.ts';
 import { keepHeapSmall, MemoryGuard } from './memory.ts';
 import { deletesSpec, undeleteSpec } from './options.ts';
 import { isIncomplete } from './plan.ts';
@@ -30,7 +32,7 @@ import {
 } from './problems.ts';
 import { checkProvenance, sameEnsemble } from './provenance.ts';
 import { type Reconstruction, reconstruct } from './reconstruct.ts';
-import { formatIncidents, formatIncidentsAsJson, formatOutcome, formatUndeleteCommand } from './report.ts';
+import { formatIncidents, formatIncidentsAsJson, formatOutcome } from './report.ts';
 import { type Outcome, runUndelete } from './run.ts';
 import { Values } from './values.ts';
 
@@ -41,7 +43,7 @@ const outputChunkLength = 64 * 1024;
 const adviceAfterPreview =
   'this is a preview; stop any client that creates sequential znodes in this subtree, then add --apply';
 const adviceAfterApply =
-  'start the clients that you stopped; restart any client that had ephemeral znodes in this subtree, or does not see the restored znodes';
+  'start the clients that you stopped; restart every client that ran during the delete, because it may have lost watches or ephemeral znodes';
 
 export interface Context {
   readonly memory: MemoryGuard;
@@ -62,7 +64,7 @@ function systemContext(): Context {
 
 export async function listDeletes(
   { options, flags, args }: Invocation,
-  { memory, print, warn }: Context = systemContext(),
+  { memory, print, advise, warn }: Context = systemContext(),
 ): Promise<void> {
   const settings = loadSettings(flags);
   const { path = '/', since, until, json } = parseOptionValues(deletesSpec.options, options);
@@ -79,21 +81,9 @@ export async function listDeletes(
   const groups = groupIncidents(incidents);
   print(json ? formatIncidentsAsJson(groups) : formatIncidents(groups));
   warn(warnings);
-  const last = groups.at(-1);
-  if (!last) logInfo(name, 'no matching deletes were found');
-  else if (!json) {
-    const settingFlags = [...flags].flatMap(([flag, values]) => values.map((value) => `--${flag}=${value}`));
-    suggestUndelete(last, [...settingFlags, ...args]);
-  }
-}
-
-function suggestUndelete(group: IncidentGroup, sourceArgs: readonly string[]): void {
-  const count = group.ranges.length;
-  const incidents = count === 1 ? 'incident' : `${count} incidents (remove any that was intended)`;
-  logInfo(
-    name,
-    `to preview an undelete of the last ${incidents}, run: ${formatUndeleteCommand(group, sourceArgs)}`,
-  );
+  if (json && groups.length > 0) return;
+  const settingFlags = [...flags].flatMap(([flag, values]) => values.map((value) => `--${flag}=${value}`));
+  for (const message of adviseOnIncidents(groups, [...settingFlags, ...args])) advise(message);
 }
 
 export async function undelete(

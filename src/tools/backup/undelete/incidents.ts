@@ -23,7 +23,9 @@ export interface Incident extends ZxidRange {
   readonly firstMs: number;
   readonly lastMs: number;
   readonly deletes: number;
-  /** True if the session went on to write in the same top-level subtree, as an application does in normal operation. */
+  /** True if the session has created ephemeral znodes, as a running application does and an operator's tool does not. */
+  readonly isByApplication: boolean;
+  /** True if the session is an application's, or went on to write in the same top-level subtree. */
   readonly isRoutine: boolean;
 }
 
@@ -35,7 +37,7 @@ export interface IncidentGroup extends Selection {
 /** Long enough for a recursive delete to continue after an election. */
 const maxPauseMs = 10_000;
 /** Long enough for an operator to repeat a recursive delete that failed. */
-const maxAccidentMs = 600_000;
+export const maxAccidentMs = 600_000;
 /** Linux limits a command-line argument, such as --incident, to 128 KiB. */
 const maxGroupSize = 3500;
 /** The number of groups that an incident is compared with, which keeps the grouping linear. */
@@ -67,7 +69,7 @@ export async function findIncidents(
   { subtree, isInPeriod }: IncidentFilter,
   afterEachTransaction: () => void,
 ): Promise<{ readonly incidents: readonly Incident[]; readonly warnings: readonly Problem[] }> {
-  type Series = Omit<Incident, 'isRoutine'>;
+  type Series = Omit<Incident, 'isByApplication' | 'isRoutine'>;
   const keyOf = (session: bigint, path: string): string => `${session} ${topLevelName(path)}`;
   const finished: Series[] = [];
   const finish = (series: Series): void => {
@@ -75,7 +77,9 @@ export async function findIncidents(
   };
   const latest = new Map<string, Series>();
   const routineKeys = new Set<string>();
+  const applicationSessions = new Set<bigint>();
   const visit = visitChanges({
+    onEphemeral: ({ session }) => applicationSessions.add(session),
     onWrite({ session }, path) {
       const key = keyOf(session, path);
       if (latest.has(key)) routineKeys.add(key);
@@ -114,7 +118,14 @@ export async function findIncidents(
   for (const series of latest.values()) finish(series);
   const incidents = finished
     .sort((a, b) => compareZxids(a.first, b.first))
-    .map((series) => ({ ...series, isRoutine: routineKeys.has(keyOf(series.session, series.path)) }));
+    .map((series) => {
+      const isByApplication = applicationSessions.has(series.session);
+      return {
+        ...series,
+        isByApplication,
+        isRoutine: isByApplication || routineKeys.has(keyOf(series.session, series.path)),
+      };
+    });
   return { incidents, warnings };
 }
 
@@ -123,13 +134,15 @@ type OnChange = (transaction: Transaction, path: string) => void;
 /** Returns a visitor that leaves out the deletes of ephemeral znodes. Every lock release is one, and they would fill the list. */
 function visitChanges({
   onWrite,
+  onEphemeral,
   onDelete,
-}: Readonly<Record<'onWrite' | 'onDelete', OnChange>>): (transaction: Transaction) => void {
+}: Readonly<Record<'onWrite' | 'onEphemeral' | 'onDelete', OnChange>>): (transaction: Transaction) => void {
   const ephemeralPaths = new Set<string>();
   return (transaction) => {
     for (const { name, path, isEphemeral } of transaction.operations) {
       if (path === undefined) continue;
       if (name.startsWith('create') || name === 'setData') onWrite(transaction, path);
+      if (isEphemeral) onEphemeral(transaction, path);
       if (isEphemeral) ephemeralPaths.add(path);
       // Before ZooKeeper 3.6, the log does not name the znodes that vanish with a session, so their paths stay in the
       // set. A later create of another mode shows that the path is no longer ephemeral.

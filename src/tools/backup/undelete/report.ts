@@ -53,7 +53,7 @@ export function formatUndeleteCommand(selection: Selection, sourceArgs: readonly
   return ['zk-backup undelete', formatSelection(selection), ...sourceArgs.map(quoteForShell)].join(' ');
 }
 
-function formatSelection({ ranges, path }: Selection): string {
+export function formatSelection({ ranges, path }: Selection): string {
   return shell`--incident=${formatRanges(ranges)} --path=${path}`;
 }
 

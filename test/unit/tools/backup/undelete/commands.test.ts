@@ -240,6 +240,8 @@ it('says when to stop and restart the clients, unless there is nothing to restor
   expect((await zk.run('undelete', `--incident=${incident}`, '--path=/')).advice.join()).toContain(
     'stop any client',
   );
-  expect((await zk.undo(incident)).advice.join()).toContain('restart any client');
+  expect((await zk.undo(incident)).advice.join()).toContain(
+    'restart every client that ran during the delete',
+  );
   expect((await zk.undo(incident)).advice).toEqual([]);
 });

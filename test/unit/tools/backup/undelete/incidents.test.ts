@@ -1,6 +1,8 @@
 // Tests how deletes are grouped into incidents.
+
 import { writeFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
+import { adviseOnIncidents } from '../../../../../src/tools/backup/undelete/advice.ts';
 import {
   findIncidents,
   formatRanges,
@@ -127,3 +129,49 @@ it.each<[string, Transaction[], string[]]>([
   const groups = groupIncidents(await incidentsOf(transactions, '/'));
   expect(groups.map(({ ranges, path }) => `${ranges.map(({ first }) => first)} ${path}`)).toEqual(expected);
 });
+
+const application = 9n;
+const applicationStart = { ...createEphemeral('/app/leader'), session: application, timeMs: 0 };
+
+// Columns: title, transactions, the suggested incident if any, the listed candidates.
+it.each<[string, Transaction[], string | undefined, string[]]>([
+  ['a single incident', [removeAt(0, '/app/a', 1n)], '0x1-0x1', []],
+  [
+    "an application's reaction in a sibling",
+    [applicationStart, removeAt(0, '/app/a', 1n), removeAt(10 * minutes, '/app/b', application)],
+    '0x2-0x2',
+    [],
+  ],
+  [
+    "an application's delete long after a cleanup",
+    [applicationStart, removeAt(0, '/app/a', 1n), removeAt(10 * minutes + 1, '/app/b', application)],
+    undefined,
+    ['0x2-0x2'],
+  ],
+  ["only an application's delete", [applicationStart, removeAt(0, '/app/b', application)], undefined, []],
+  [
+    'two unrelated incidents',
+    [removeAt(0, '/a', 1n), removeAt(0, '/b', 2n)],
+    undefined,
+    ['0x1-0x1', '0x2-0x2'],
+  ],
+  [
+    'a second session that recreated what it deleted',
+    [removeAt(0, '/a', 1n), removeAt(0, '/b', 2n), { ...create('/b'), session: 2n }],
+    undefined,
+    ['0x1-0x1'],
+  ],
+  [
+    'more candidates than are listed',
+    [...'abcdef'].map((name) => removeAt(0, `/${name}`, 1n)),
+    undefined,
+    ['0x2-0x2', '0x3-0x3', '0x4-0x4', '0x5-0x5', '0x6-0x6'],
+  ],
+])(
+  'suggests an undelete only if the accident is clear, for %s',
+  async (_, transactions, suggested, candidates) => {
+    const advice = adviseOnIncidents(groupIncidents(await incidentsOf(transactions, '/')), []).join('\n');
+    expect(/run: zk-backup undelete --incident=(\S+)/.exec(advice)?.[1]).toBe(suggested);
+    expect(advice.match(/(?<=a candidate.*--incident=)\S+/g) ?? []).toEqual(candidates);
+  },
+);

@@ -1,0 +1,55 @@
+// Tells the operator which of the listed incidents may be the accident. The newest is often not: an application reacts to an
+// accidental delete with deletes of its own.
+import { shell } from '../../../base/shell.ts';
+import { type IncidentGroup, maxAccidentMs } from './incidents.ts';
+import { formatSelection, formatUndeleteCommand } from './report.ts';
+
+const maxListedCandidates = 5;
+
+/**
+ * Returns the messages to log.
+ * @param groups oldest first
+ * @param sourceArgs the arguments that select the volume or backup
+ */
+export function adviseOnIncidents(
+  groups: readonly IncidentGroup[],
+  sourceArgs: readonly string[],
+): readonly string[] {
+  if (groups.length === 0) return ['no matching deletes were found'];
+  const candidates = groups.filter(({ ranges }) => ranges.every(({ isRoutine }) => !isRoutine));
+  const [first] = candidates;
+  if (first && isOnlyPlausibleAccident(first, groups)) return [suggestUndelete(first, sourceArgs)];
+  const anyIncident = shell`zk-backup undelete --incident=INCIDENT --path=PATH ${sourceArgs}`.trimEnd();
+  const listed = candidates.slice(-maxListedCandidates);
+  return [
+    `the logs do not show which incident was an accident; choose one, and preview it with ${anyIncident}`,
+    ...listed.map(
+      (group) => `a candidate, because its session then wrote nothing there: ${formatSelection(group)}`,
+    ),
+    ...(candidates.length > listed.length
+      ? [
+          `${candidates.length - listed.length} earlier candidates are omitted; narrow the list with --since, --until or --path`,
+        ]
+      : []),
+  ];
+}
+
+/**
+ * True if every other incident is a running application's, and none began long after the candidate. Otherwise the candidate
+ * could be an old, intended cleanup, and an application's delete the accident.
+ */
+function isOnlyPlausibleAccident(candidate: IncidentGroup, groups: readonly IncidentGroup[]): boolean {
+  const endMs = Math.max(...candidate.ranges.map(({ lastMs }) => lastMs));
+  return groups
+    .flatMap((group) => (group === candidate ? [] : group.ranges))
+    .every(({ isByApplication, firstMs }) => isByApplication && firstMs - endMs <= maxAccidentMs);
+}
+
+function suggestUndelete(group: IncidentGroup, sourceArgs: readonly string[]): string {
+  const count = group.ranges.length;
+  const incidents =
+    count === 1
+      ? 'incident that does not look routine'
+      : `${count} incidents that do not look routine (remove any that was intended)`;
+  return `to preview an undelete of the ${incidents}, run: ${formatUndeleteCommand(group, sourceArgs)}`;
+}
