@@ -36,6 +36,7 @@ export type ProblemId =
   | 'backup-large-record'
   | 'backup-limit-exceeded'
   | 'backup-listing-incomplete'
+  | 'backup-log-truncated'
   | 'backup-not-found'
   | 'backup-not-rotated'
   | 'backup-of-damaged-data'

@@ -1,13 +1,16 @@
 // Checks that a set of snapshots and transaction logs restores with nothing missing. Backup, verify and restore all use
 // the same check. `subject` names the backup or the directories in messages.
+
 import type { Problem } from '../../base/problem.ts';
-import type { DataSet } from '../../zookeeper/data/files.ts';
+import type { DataSet, Log } from '../../zookeeper/data/files.ts';
 import { type DataState, loadState } from '../../zookeeper/data/state.ts';
+import { maxZxid } from '../../zookeeper/data/zxid.ts';
 import { lastApplied } from './fuzzy-snapshot.ts';
 import {
   dataWarning,
   incompleteData,
   largeRecord,
+  logTruncated,
   noData,
   rejection,
   snapshotAhead,
@@ -50,9 +53,23 @@ export function findDataWarnings(subject: string, state: DataState, maxBuffer: n
   if (!hasTransactions) warnings.push(snapshotOnly(subject));
   else if (snapshot && lastApplied(snapshot) > last.zxid)
     warnings.push(dataWarning(subject, snapshotAhead(snapshot, last.zxid)));
+  warnings.push(...findTruncatedLogs(logs, snapshot?.zxid).map((log) => logTruncated(subject, log)));
   if (largestRecordBytes > maxBuffer + minExtraSize) {
     const file = [snapshot, ...logs].find((scan) => scan?.largestRecordBytes === largestRecordBytes);
     warnings.push(largeRecord(subject, file?.largestRecordPath, largestRecordBytes, maxBuffer));
   }
   return warnings;
+}
+
+/**
+ * Returns the logs that end inside a record, and may therefore lack transactions. A server loads them without an error. A log
+ * is exempt if the next log starts right after the last transaction that this log or the snapshot has.
+ */
+export function findTruncatedLogs(logs: readonly Log[], snapshotZxid = 0n): readonly Log[] {
+  return logs.filter((log, index) => {
+    if (!log.endsInsideRecord || log.fault) return false;
+    const reachedZxid = maxZxid(snapshotZxid, log.runs.at(-1)?.last.zxid ?? log.zxid - 1n);
+    const next = logs[index + 1];
+    return next === undefined || next.zxid > reachedZxid + 1n;
+  });
 }

@@ -1,7 +1,8 @@
 // Defines the problems that zk-backup and zk-restore report when they read data files and archives.
+
 import { errorCode, exitCodes, OperationalError, type Problem, quote } from '../../base/problem.ts';
 import { quoteForShell } from '../../base/shell.ts';
-import type { DataFile } from '../../zookeeper/data/files.ts';
+import type { DataFile, Log } from '../../zookeeper/data/files.ts';
 import type { Damage } from '../../zookeeper/data/state.ts';
 import { zxidText } from '../../zookeeper/data/zxid.ts';
 import { formatPath } from './format.ts';
@@ -55,6 +56,19 @@ export function dataWarning(subject: string, { file, description }: Finding): Pr
     subject,
     message: `in ${subject}, ${file.name} ${description}`,
     fix: 'ignore this for a snapshot that the server was still writing; otherwise prefer a backup of another server',
+  };
+}
+
+export function logTruncated(
+  subject: string,
+  { name, validBytes }: Pick<Log, 'name' | 'validBytes'>,
+): Problem {
+  return {
+    id: 'backup-log-truncated',
+    severity: 'warning',
+    subject,
+    message: `in ${subject}, ${name} ends inside a record after byte ${validBytes}, as an interrupted copy does; any later transactions in that log are missing`,
+    fix: 'copy the log again and compare its size with the original, or use the data of another server',
   };
 }
 

@@ -5,19 +5,20 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { errorCode, OperationalError, type Problem } from '../../base/problem.ts';
 import type { Settings } from '../../settings/resolve.ts';
 import type { DataDirs } from '../../volume/volume.ts';
-import { type DataFile, type DataSet, openDataSet, scanFile } from '../../zookeeper/data/files.ts';
-import { logScanner, type VisitTransaction } from '../../zookeeper/data/log.ts';
+import { type DataFile, type DataSet, type Log, openDataSet, scanFile } from '../../zookeeper/data/files.ts';
+import { type LogScan, logScanner, type VisitTransaction } from '../../zookeeper/data/log.ts';
 import { describeFault } from '../../zookeeper/data/state.ts';
 import type { Transaction } from '../../zookeeper/data/transaction.ts';
 import { counterOf, zxidText } from '../../zookeeper/data/zxid.ts';
 import { tap } from './archive/byte-stream.ts';
-import type { Provenance } from './archive/description.ts';
 import { scratchDirectory } from './archive/extract.ts';
 import type { Manifest } from './archive/manifest.ts';
+import type { Provenance } from './archive/provenance.ts';
 import { extractBackup } from './archive/read.ts';
 import { openSource, type Source } from './archive/source.ts';
+import { findTruncatedLogs } from './check.ts';
 import { formatDirs, resolveSourceDirs } from './directories.ts';
-import { listingIncomplete, noLogs, rejection, unreadable } from './problems.ts';
+import { listingIncomplete, logTruncated, noLogs, rejection, unreadable } from './problems.ts';
 
 type NeededFiles = 'logs' | 'snapshots and logs';
 /**
@@ -74,7 +75,7 @@ async function withVolumeFiles<Result>(
 }
 
 /**
- * Visits every readable transaction, and returns a warning for each gap.
+ * Visits every readable transaction, and returns a warning for each gap and each truncated log.
  * @param afterEachLog returns false to stop
  */
 export async function visitLogs(
@@ -85,6 +86,7 @@ export async function visitLogs(
 ): Promise<readonly Problem[]> {
   if (logs.length === 0) throw rejection(noLogs(subject));
   const gaps: string[] = [];
+  const scannedLogs: Log[] = [];
   let previousZxid: bigint | undefined;
   const checkAndVisit = (transaction: Transaction): void => {
     const { zxid } = transaction;
@@ -95,22 +97,26 @@ export async function visitLogs(
     visit(transaction);
   };
   for (const log of logs) {
-    const failure = visitLog(log, checkAndVisit);
-    if (failure) gaps.push(failure);
+    const scan = visitLog(log, checkAndVisit);
+    if (!scan) gaps.push(`${log.name} was purged`);
+    else scannedLogs.push({ ...log, ...scan });
+    if (scan?.fault) gaps.push(`${log.name} ${describeFault(scan.fault, scan.validBytes)}`);
     if (!afterEachLog()) break;
     // Signals are delivered only between turns of the event loop.
     await nextTurn();
   }
-  return gaps.map((gap) => listingIncomplete(subject, gap));
+  return [
+    ...gaps.map((gap) => listingIncomplete(subject, gap)),
+    ...findTruncatedLogs(scannedLogs).map((log) => logTruncated(subject, log)),
+  ];
 }
 
-/** Returns the reason if the log cannot be read to its end. */
-function visitLog({ path, name }: DataFile, visit: VisitTransaction): string | undefined {
+/** Returns undefined if the log has been purged. */
+function visitLog({ path }: DataFile, visit: VisitTransaction): LogScan | undefined {
   try {
-    const { fault, validBytes } = scanFile(path, logScanner('full', visit));
-    return fault && `${name} ${describeFault(fault, validBytes)}`;
+    return scanFile(path, logScanner('full', visit));
   } catch (error) {
-    if (errorCode(error) === 'ENOENT') return `${name} was purged`;
+    if (errorCode(error) === 'ENOENT') return undefined;
     throw error instanceof OperationalError ? error : unreadable(path, error);
   }
 }

@@ -54,6 +54,8 @@ export interface LogScan {
   readonly largestRecordPath: string | undefined;
   /** The length field of a partial record at `validBytes`, which a crash leaves behind; otherwise 0. */
   readonly partialRecordBytes: number;
+  /** True if the file itself ends inside a record, as after an interrupted copy. A crash leaves preallocated zeros. */
+  readonly endsInsideRecord: boolean;
   /** The server lines and version of the last reconfiguration. */
   readonly config: string | undefined;
 }
@@ -124,6 +126,7 @@ class LogParser {
   #config: string | undefined;
   #largestRecordPath: string | undefined;
   #endsAtBlankSector = false;
+  #endsInsideRecord = false;
 
   constructor(input: Input, depth: Depth | ZxidRange, visit: VisitTransaction | undefined, detail: Detail) {
     this.#input = input;
@@ -138,6 +141,7 @@ class LogParser {
     const endOfLog = { skipped: this.#skipped, endsAtBlankSector: this.#endsAtBlankSector };
     return {
       runs: this.#runs,
+      endsInsideRecord: this.#endsInsideRecord,
       fault,
       config: this.#config,
       largestRecordPath: this.#largestRecordPath,
@@ -158,7 +162,10 @@ class LogParser {
     const sizes = this.#sizes;
     for (;;) {
       sizes.validBytes = input.offset;
-      if (!input.has(prefixBytes) && !(yield* input.fill(prefixBytes))) return undefined;
+      if (!input.has(prefixBytes) && !(yield* input.fill(prefixBytes))) {
+        this.#endsInsideRecord = input.has(1);
+        return undefined;
+      }
       const length = peekRecordLength(input);
       if (length < 0) return 'bad-length';
       if (length > maxBufferedBytes) {
@@ -171,6 +178,7 @@ class LogParser {
       // This is the normal end of a log: preallocated zeros (length 0), or a record that a crash cut short.
       if (length === 0 || !isComplete(input, length)) {
         sizes.partialRecordBytes = length;
+        this.#endsInsideRecord = length > 0 && !input.has(recordBytes);
         // Look at the byte that ended the log: the start of an empty record, or the missing end-of-record marker.
         this.#endsAtBlankSector = yield* isInBlankSector(input, length === 0 ? 0 : recordBytes - 1);
         return undefined;
@@ -201,6 +209,7 @@ class LogParser {
     if (!isPresent || input.bytes[input.at + sectorBytes - 1] !== endOfRecord) {
       if (length > maxPartialRecordBytes) return 'bad-length';
       this.#sizes.partialRecordBytes = length;
+      this.#endsInsideRecord = !isPresent;
       this.#endsAtBlankSector = yield* isInBlankSector(input, endOffset - input.offset - 1);
       this.#startedSearch = search;
       return 'incomplete';

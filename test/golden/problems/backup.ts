@@ -20,6 +20,7 @@ import {
   fileMissing,
   limitExceeded,
   listingIncomplete,
+  logTruncated,
   manifestMissing,
   multipleDataSets,
   unreadable,
@@ -145,6 +146,10 @@ export const backupProblems: readonly ProblemCase[] = [
   { id: 'transaction-logs-missing', problems: () => [logsMissing(dataDir, '/var/lib/zookeeper/log')] },
   { id: 'backup-source-stale', problems: () => [sourceRemoved(dataDir), sourceStale(dataDir, timeMs)] },
   { id: 'backup-not-rotated', problems: () => [notRotated(file, 'it is a backup of a different volume')] },
+  {
+    id: 'backup-log-truncated',
+    problems: () => [logTruncated(dataDir, { name: 'log.1', validBytes: 4096 })],
+  },
   { id: 'backup-listing-incomplete', problems: () => [listingIncomplete(dataDir, 'log.1 was purged')] },
   {
     id: 'backup-format-unsupported',

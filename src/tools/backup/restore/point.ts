@@ -113,5 +113,5 @@ function truncateLog(log: Log, lastZxid: bigint): Log {
     if (zxid <= lastZxid) validBytes = endOffset;
   };
   scanFile(log.path, logScanner('full', visit));
-  return { ...log, validBytes };
+  return { ...log, validBytes, endsInsideRecord: false };
 }

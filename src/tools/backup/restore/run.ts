@@ -24,7 +24,7 @@ import type { DataState } from '../../../zookeeper/data/state.ts';
 import { scratchDirectory } from '../archive/extract.ts';
 import { type Backup, readBackup } from '../archive/read.ts';
 import { openSource, type Source } from '../archive/source.ts';
-import { findDataWarnings } from '../check.ts';
+import { findDataWarnings, findTruncatedLogs } from '../check.ts';
 import { formatContents } from '../contents.ts';
 import { formatPoint } from '../format.ts';
 import { findMaxBuffer } from '../max-buffer.ts';
@@ -103,7 +103,9 @@ async function dryRun(
   // The files are extracted only if there is a target, because the search for it reads them a second time.
   using scratch = target && scratchDirectory();
   const backup = await readBackup(source, scratch && { snapshot: scratch.path, log: scratch.path });
-  logResult(backup, 'whole', loadRestoreState(backup, target), settings);
+  const state = loadRestoreState(backup, target);
+  const isTruncated = findTruncatedLogs(state.logs, state.snapshot?.zxid).length > 0;
+  logResult(backup, isTruncated ? 'truncated' : 'whole', state, settings);
   const approval = await approveRestore(options, dirs, surveyPeers);
   // The epoch is not needed here, but a real restore fails if it would exceed the maximum, so the dry run must fail too.
   if (approval) chooseEpochAbove(backup, dirs, approval.peers);
@@ -160,7 +162,7 @@ async function applyPendingRestore(dirs: DataDirs): Promise<void> {
 /** @param result `whole` is the output's word for a backup that is intact */
 function logResult(
   { path, contents }: Backup,
-  result: 'whole' | 'staged',
+  result: 'whole' | 'truncated' | 'staged',
   state: DataState,
   settings: Settings,
 ): void {
