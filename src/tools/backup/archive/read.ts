@@ -10,7 +10,6 @@ import type { ContentCounter } from '../contents.ts';
 import { corruptArchive, limitExceeded, rejection, unsupportedFormat } from '../problems.ts';
 import { CorruptArchiveError, discard, readAll, tap } from './byte-stream.ts';
 import { DataFileCollector, type DirectoryByKind } from './data-files.ts';
-import { type Provenance, parseProvenance } from './description.ts';
 import { checkLimit, LimitError } from './limits.ts';
 import {
   checksumsPath,
@@ -20,6 +19,7 @@ import {
   parseManifest,
   renderChecksums,
 } from './manifest.ts';
+import { type Provenance, parseProvenance } from './provenance.ts';
 import { decompressEntries, type Source } from './source.ts';
 
 export interface Backup {

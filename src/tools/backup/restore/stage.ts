@@ -23,7 +23,7 @@ import { renderClosingLog } from '../../../zookeeper/data/log.ts';
 import type { DataState } from '../../../zookeeper/data/state.ts';
 import { zxidOf, zxidToHex } from '../../../zookeeper/data/zxid.ts';
 import type { DirectoryByKind } from '../archive/data-files.ts';
-import { lineageOf } from '../archive/description.ts';
+import { lineageOf } from '../archive/provenance.ts';
 import { type Backup, readBackup } from '../archive/read.ts';
 import type { Source } from '../archive/source.ts';
 import { restoreSpec } from '../options.ts';

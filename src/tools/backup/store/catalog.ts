@@ -3,7 +3,8 @@
 // In object storage, a backup is PREFIX/ID/zookeeper-TIME.tar, where ID is the ensemble ID or, without one, the volume
 // ID. `groupOf` returns that ID. A directory holds its backups directly. Files with other names are ignored.
 import { exitCodes, OperationalError } from '../../../base/problem.ts';
-import { type Description, groupOf, readDescription } from '../archive/description.ts';
+import { type Description, groupOf } from '../archive/description.ts';
+import { readDescription } from '../archive/read-description.ts';
 import { mapInBatches } from '../batches.ts';
 import { corruptArchive } from '../problems.ts';
 import type { CatalogEntry, ListedBackup, StoredBackup } from './entry.ts';

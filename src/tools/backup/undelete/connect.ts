@@ -15,7 +15,7 @@ import type { SessionServer } from '../../../zookeeper/client.ts';
 import type { Credentials } from '../../../zookeeper/connection.ts';
 import { sendCommand } from '../../../zookeeper/four-letter.ts';
 import { parsePublishedState } from '../../../zookeeper/published-state.ts';
-import { parseProvenance } from '../archive/description.ts';
+import { parseProvenance } from '../archive/provenance.ts';
 import { resolveDataDirs } from '../directories.ts';
 import { invalidFlag } from '../options.ts';
 import { attemptRead } from '../problems.ts';

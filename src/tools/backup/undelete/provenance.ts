@@ -1,7 +1,7 @@
 // Decides whether the snapshots and logs come from the ensemble that an undelete writes to.
 
 import type { Problem } from '../../../base/problem.ts';
-import type { Provenance } from '../archive/description.ts';
+import type { Provenance } from '../archive/provenance.ts';
 import { rejection } from '../problems.ts';
 import { ensembleUnknown, otherEnsemble } from './problems.ts';
 

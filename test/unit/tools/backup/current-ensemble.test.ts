@@ -2,7 +2,7 @@
 import { expect, it } from 'vitest';
 import { exitCodes, OperationalError } from '../../../../src/base/problem.ts';
 import type { PeerState } from '../../../../src/startup/decision/peer-state.ts';
-import { parseProvenance } from '../../../../src/tools/backup/archive/description.ts';
+import { parseProvenance } from '../../../../src/tools/backup/archive/provenance.ts';
 import { readCurrentHistory } from '../../../../src/tools/backup/create/current-ensemble.ts';
 import type { SurveyPeers } from '../../../../src/tools/backup/survey.ts';
 import { readVolume } from '../../../../src/volume/read.ts';
