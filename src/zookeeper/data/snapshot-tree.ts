@@ -70,6 +70,7 @@ export class TreeWalker {
     this.#visitOutline = visitOutline;
   }
 
+  /** Walks over znodes until the tree ends, the input runs out, or the caller has to read a znode's data. */
   advance(): Stop {
     const input = this.#input;
     for (;;) {
@@ -138,6 +139,7 @@ class DepthFirstPath {
   #view: DataView = new DataView(new ArrayBuffer(0));
   /** Includes a trailing slash. */
   #length = 0;
+  /** True if the path is longer than the buffer limit, so that only its start is kept. */
   #isCut = false;
   /** The length of the prefix that the path shares with the previous path. It includes the parent's path. */
   #sharedLength = 0;
