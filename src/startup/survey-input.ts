@@ -2,7 +2,7 @@
 // evaluate. decision/state.ts documents its fields.
 
 import type { Problem } from '../base/problem.ts';
-import { findProperty } from '../config/jvm/flags.ts';
+import { findKeyOrFlag, findProperty } from '../config/jvm/flags.ts';
 import type { DesiredMembers } from '../server/desired-members.ts';
 import { bootstrapSizeTooLarge, waitingForMembers } from '../server/membership-problems.ts';
 import type { MemberServer, Server } from '../server/server.ts';
@@ -22,6 +22,7 @@ import {
   toMembers,
 } from '../zookeeper/member-list.ts';
 import { type QuorumConfig, toQuorumConfig } from '../zookeeper/quorum.ts';
+import { isAtLeast } from '../zookeeper/version.ts';
 import type { LocalState } from './decision/state.ts';
 import type { QuorumPortFallback } from './peers/addresses.ts';
 import type { SurveyInput } from './peers/survey-once.ts';
@@ -44,6 +45,7 @@ export function buildSurveyInput(server: MemberServer, desired?: DesiredMembers)
     ...describeVolume(server),
     content: classifyContent(server, desired),
     ...describeMemberLists(server, lists),
+    ...describeLineParser(server),
     hasNewAddresses: server.volumeState.content === 'data' && sources.hasNewAddresses,
     startsWithoutQuorum: !server.settings.values.waitForQuorum || hasReadOnlyMode(server),
     queriedIds: toIds(peers),
@@ -51,6 +53,7 @@ export function buildSurveyInput(server: MemberServer, desired?: DesiredMembers)
     // `none` means that there is no replica count to query, as outside Kubernetes, so no answer is outstanding.
     knowsDesiredMembers: server.mode !== 'dynamic' || desired?.kind === 'members' || desired?.kind === 'none',
     foreignIds: findForeignIds(server, lists, sources),
+    hasSource: sources.source.length > 0,
     hosts: listKnownHosts(lists, [
       ...(server.settings.values.joinServers ?? []),
       ...server.ensemble.members,
@@ -211,6 +214,14 @@ function findMemberStatus(
   // A future voter first joins as an observer, and is not a member until it has been promoted.
   const staysObserver = !isJoining && members.some(({ id, role }) => id === myId && role === 'observer');
   return staysObserver && storedList.observers.includes(myId) ? 'in-stored-list' : 'outside-stored-list';
+}
+
+function describeLineParser({ version, settings, allJvmFlags }: Server) {
+  const multiAddress = findKeyOrFlag(settings, allJvmFlags, 'multiAddress.enabled');
+  return {
+    rejectsSecurePortInLine: version !== undefined && !isAtLeast(version, '3.10.0'),
+    rejectsSeveralAddresses: multiAddress?.value.toLowerCase() !== 'true',
+  } satisfies Partial<LocalState>;
 }
 
 /** In read-only mode, ZooKeeper serves reads without a quorum. */

@@ -6,7 +6,7 @@
 //
 // These rules check the peers that reply. own-quorum.ts covers the case in which too few do.
 
-import { idOf } from '../../zookeeper/ensemble-id.ts';
+import { descendsFrom, idOf } from '../../zookeeper/ensemble-id.ts';
 import { hasQuorum } from '../../zookeeper/quorum.ts';
 import type { BlockCause } from './blocker.ts';
 import type { Decision } from './decision.ts';
@@ -53,6 +53,7 @@ function rejectIfForeignVolume(
 ): Decision | undefined {
   const { serverId: id, identity } = serving;
   if (isSameEnsemble(self, serving) || hasInheritedAllWrites(identity, self)) return undefined;
+  if (hasMissedRestoreOfSource(self, serving)) return { kind: 'set-aside', id };
   const peer = peers.get(id);
   // Without an ID on this volume, only the addresses distinguish a successor from another deployment.
   const isSuperseded =
@@ -60,6 +61,18 @@ function rejectIfForeignVolume(
     (self.identity !== undefined || !listsOnlyOtherHosts(self, peer)) &&
     supersedes({ identity, isUnused: peer.isUnused }, self);
   return { kind: 'reject-identity', id, identity, isSuperseded };
+}
+
+/**
+ * True if this server is attached, and a restore of its source has named this volume's ensemble in `--replace-ensemble`.
+ * Such a restore waits only for the source's members, which set their data aside (restore.ts). This copy follows them.
+ */
+function hasMissedRestoreOfSource(self: LocalState, { identity }: ServingEnsemble): boolean {
+  // With a pending list, a cut-over may have made this volume more than a copy.
+  const isOnlyCopying = self.hasSource && self.foreignIds && !self.pendingList && !self.isRecoverySource;
+  if (!isOnlyCopying) return false;
+  const isRestore = identity?.forkZxid === undefined;
+  return isRestore && descendsFrom(identity, self.identity);
 }
 
 /** True if the peer is holding an election in a different ensemble, or is waiting in an ensemble that replaced this one. */

@@ -88,6 +88,10 @@ export interface LocalState extends WaitingPeer, KnownPeers {
   readonly mayHaveServed?: boolean | undefined;
   /** True if the data is a restored backup, and the deadline of that restore has passed. */
   readonly isRestoreOverdue?: boolean | undefined;
+  /** True if this ZooKeeper release cannot parse a server line that has a TLS client port. */
+  readonly rejectsSecurePortInLine?: boolean | undefined;
+  /** True if ZooKeeper, as configured here, cannot parse a server line that has several addresses. */
+  readonly rejectsSeveralAddresses?: boolean | undefined;
   /** True if the server need not see a quorum of its ensemble before it starts; see own-quorum.ts. */
   readonly startsWithoutQuorum?: boolean | undefined;
 }
@@ -100,6 +104,8 @@ interface KnownPeers {
   readonly knowsDesiredMembers: boolean;
   /** Set if all voters belong to another deployment: the IDs of its servers. See without-vote.ts. */
   readonly foreignIds?: readonly number[] | undefined;
+  /** True while ZK_JOIN_SERVERS applies to this volume. */
+  readonly hasSource?: boolean | undefined;
   /** The hosts of all known members. */
   readonly hosts: readonly string[];
 }

@@ -6,6 +6,7 @@
 
 import { isWildcard } from '../../zookeeper/address.ts';
 import { epochOf } from '../../zookeeper/data/zxid.ts';
+import type { ReportedConfiguration } from '../../zookeeper/startup-outcome.ts';
 import { type Blocker, describeBlocker } from './blocker.ts';
 import type { Decision } from './decision.ts';
 import {
@@ -22,26 +23,40 @@ export function decideWithoutVote(
   peers: PeerStates,
   foreignIds: readonly number[],
 ): Decision {
-  const [newest] = [...peers]
-    .flatMap(([id, state]) => {
-      if (state.kind !== 'serving' || !state.configuration || findListDefect(state)) return [];
-      // If the source has no reconfiguration, each attached peer reports a private list that includes that peer.
-      const isShared = state.configuration.version > 0n || foreignIds.includes(id);
-      const leaderEpoch = state.mode === 'leader' ? epochOf(state.zxid ?? 0n) : 0;
-      return isShared
-        ? [{ id, mode: state.mode, configuration: { ...state.configuration, leaderEpoch } }]
-        : [];
-    })
-    .sort(
-      ({ configuration: a }, { configuration: b }) =>
-        Number(b.version - a.version) || b.leaderEpoch - a.leaderEpoch,
-    );
+  const [newest] = listJoinablePeers(self, peers, foreignIds).sort(byNewestList);
   if (newest) return { kind: 'join', ...newest };
   // An interrupted cut-over needs a quorum of both sides, and a running peer may need the newer list from this volume.
   const hasList = self.memberStatus !== 'needs-list-from-peer';
   const mayBeVoter = self.pendingList?.voters.includes(self.id) === true;
   if (mayBeVoter || (hasList && [...peers.values()].some(runsZooKeeper))) return { kind: 'start' };
   return { kind: 'wait', waitingFor: foreignIds.map((id) => describeForeignServer(self, id, peers.get(id))) };
+}
+
+/** A serving peer, and the member list that this server would start with if it joined that peer. */
+interface JoinablePeer {
+  readonly id: number;
+  readonly mode: string;
+  readonly configuration: ReportedConfiguration & { readonly leaderEpoch: number };
+}
+
+function listJoinablePeers(
+  self: LocalState,
+  peers: PeerStates,
+  foreignIds: readonly number[],
+): JoinablePeer[] {
+  return [...peers].flatMap(([id, state]) => {
+    if (state.kind !== 'serving' || !state.configuration || findListDefect(self, state)) return [];
+    // Without reconfiguration on the source, all lists have version 0, and each attached peer has added itself to its copy.
+    const isPrivateCopy = state.configuration.version === 0n && !foreignIds.includes(id);
+    if (isPrivateCopy) return [];
+    const leaderEpoch = state.mode === 'leader' ? epochOf(state.zxid ?? 0n) : 0;
+    return [{ id, mode: state.mode, configuration: { ...state.configuration, leaderEpoch } }];
+  });
+}
+
+/** Among equal versions the leader's list comes first, because its epoch shows whether a pending list was abandoned. */
+function byNewestList({ configuration: a }: JoinablePeer, { configuration: b }: JoinablePeer): number {
+  return Number(b.version - a.version) || b.leaderEpoch - a.leaderEpoch;
 }
 
 /**
@@ -61,18 +76,23 @@ export function hasSourceRetired({ content, foreignIds = [] }: LocalState, peers
 function describeForeignServer(self: LocalState, id: number, state: PeerState | undefined): Blocker {
   if (state?.kind === 'standalone')
     return { id, reason: 'is a standalone server, which cannot replicate', cause: 'source-standalone' };
-  const defect = state?.kind === 'serving' ? findListDefect(state) : undefined;
+  const defect = state?.kind === 'serving' ? findListDefect(self, state) : undefined;
   if (defect) return { id, reason: defect, cause: 'source-list-unusable' };
   const blocker = describeBlocker(self, id, state);
   return blocker.cause === 'source-retired' ? blocker : { ...blocker, cause: 'voters-unreachable' };
 }
 
-function findListDefect({ configuration }: ServingPeer): string | undefined {
+function findListDefect(self: LocalState, { configuration }: ServingPeer): string | undefined {
   if (configuration === undefined)
     return 'does not report its members: conf is not allowed, or it runs ZooKeeper 3.4';
   if (configuration.quorumLines.length > 0) return 'uses groups or weights';
-  const hasWildcard = [...configuration.servers.values()].some(({ endpoints }) =>
-    isWildcard(endpoints?.host ?? ''),
-  );
-  return hasWildcard ? 'has a wildcard address in its member list' : undefined;
+  const servers = [...configuration.servers.values()];
+  if (servers.some(({ endpoints }) => isWildcard(endpoints?.host ?? '')))
+    return 'has a wildcard address in its member list';
+  // ZooKeeper exits at startup if it cannot parse a line.
+  if (self.rejectsSecurePortInLine && servers.some(({ endpoints }) => endpoints?.secureClient))
+    return 'has a TLS client port in its member list, which ZooKeeper parses only from 3.10';
+  if (self.rejectsSeveralAddresses && servers.some(({ text }) => text.includes('|')))
+    return 'lists a member with several addresses, which ZooKeeper parses only with multiAddress.enabled';
+  return undefined;
 }

@@ -14,7 +14,7 @@ import type { WaitingPeer } from '../decision/state.ts';
 const fixes: Readonly<Record<BlockCause, string>> = {
   'source-standalone': 'move its data with zk-backup and zk-restore instead of attaching to it',
   'source-list-unusable':
-    'run the source on ZooKeeper 3.5 or later, with conf in 4lw.commands.whitelist, a host name in every server line, and no groups or weights',
+    'run the source on ZooKeeper 3.5 or later, with conf in 4lw.commands.whitelist, one host name and no TLS port in every server line, and no groups or weights',
   'source-retired': "start this deployment's other servers, which have the votes",
   'voters-unreachable':
     'check that these servers are serving, that their IDs and hosts match their own server lines, and that their client port admits this server (firewall, NetworkPolicy, TLS); if they are permanently gone, see docs/moving.md',

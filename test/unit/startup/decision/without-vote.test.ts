@@ -1,12 +1,15 @@
 // Tests the startup of server 1, which is attached to the source servers 2 and 3. Server 4 is attached too.
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { decide } from '../../../../src/startup/decision/decide.ts';
 import { noReply, type PeerState } from '../../../../src/startup/decision/peer-state.ts';
 import type { LocalState } from '../../../../src/startup/decision/state.ts';
+import type { EnsembleIdentity } from '../../../../src/zookeeper/ensemble-id.ts';
 import { parseMemberList } from '../../../../src/zookeeper/member-list.ts';
 import {
   leader,
   localState,
+  originalIdentity,
+  recoveredIdentity,
   runningMember,
   toPeerStates,
   waiting,
@@ -70,6 +73,41 @@ it.each<[string, PeerState, string]>([
       { id: 2, cause, reason: expect.stringContaining(reason) },
       { id: 3, cause: 'voters-unreachable' },
     ],
+  });
+});
+
+it.each([
+  ['a TLS client port', 'server.3=old-1:2888:3888;2181;2281', 'rejectsSecurePortInLine'],
+  ['several addresses', 'server.3=old-1:2888:3888|other-1:2888:3888', 'rejectsSeveralAddresses'],
+])('joins a source that lists %s only if ZooKeeper can parse the line', (reason, line, limit) => {
+  expect(decideWith([serving(9n, line)], { [limit]: true })).toMatchObject({
+    waitingFor: [{ cause: 'source-list-unusable', reason: expect.stringContaining(reason) }, {}],
+  });
+  expect(decideWith([serving(9n, line)]).kind).toBe('join');
+  expect(decideWith([serving(9n)], { [limit]: true }).kind).toBe('join');
+});
+
+describe('a volume that was not running while its source changed its ID', () => {
+  const restored = { ...recoveredIdentity, forkZxid: undefined };
+  const attached = { ...withData, identity: originalIdentity, hasSource: true };
+  const decideUnder = (identity: EnsembleIdentity, overrides: Partial<LocalState> = {}) => {
+    const configuration = parseMemberList(['server.2=old-0:2888:3888'], 9n);
+    return decideWith([leader(identity, { configuration })], { ...attached, ...overrides }).kind;
+  };
+
+  it('is set aside if a restore has replaced its ensemble', () => {
+    expect(decideUnder(restored)).toBe('set-aside');
+  });
+
+  it.each<[string, EnsembleIdentity, Partial<LocalState>]>([
+    ['the restore did not name its ensemble', { ...restored, ancestors: [] }, {}],
+    ['a recovery may lack its writes', recoveredIdentity, {}],
+    ['it belongs to a retired source', restored, { hasSource: false }],
+    ['its deployment has a vote', restored, { foreignIds: undefined }],
+    ['it has logged a cut-over', restored, { pendingList: list(1, 4) }],
+    ['it is to be recovered', restored, { isRecoverySource: true }],
+  ])('is rejected if %s', (_reason, identity, overrides) => {
+    expect(decideUnder(identity, overrides)).toBe('reject-identity');
   });
 });
 
