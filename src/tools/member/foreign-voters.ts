@@ -5,12 +5,15 @@ import { hasOnlyForeignVoters } from '../../settings/ownership.ts';
 import { addressText } from '../../zookeeper/address.ts';
 import { type ListedServer, listVoters, type Servers } from '../../zookeeper/member-list.ts';
 import { probeProtocol, quorumProbeMs } from '../../zookeeper/peer-ports.ts';
+import { explainInterruption } from './cut-over/interruption.ts';
 import type { LocalMember } from './local-member.ts';
 import { queryServing } from './query.ts';
 
 /** Returns undefined if this deployment has voters of its own. */
 export async function explainMissingSync(local: LocalMember, servers: Servers): Promise<string | undefined> {
   if (!hasOnlyForeignVoters(local.instance, servers)) return undefined;
+  const interruption = await explainInterruption(local);
+  if (interruption) return interruption;
   const voters = listVoters(servers);
   const states = await Promise.all(voters.map((voter) => queryServing(local, voter)));
   const checks = voters.flatMap((voter, index) =>
@@ -20,7 +23,7 @@ export async function explainMissingSync(local: LocalMember, servers: Servers): 
     return `none of the voters ${voters.map(({ id }) => id).join(', ')} is serving and reachable`;
   return (
     (await Promise.all(checks)).find((fault) => fault !== undefined) ??
-    "the voters are serving and their ports are open; after an interrupted cut-over, restart this server; otherwise, unless a snapshot is still being copied, check that both sides have the same quorum SASL settings, trust each other's quorum certificates, and can connect in both directions"
+    "the voters are serving and their ports are open; unless a snapshot is still being copied, check that both sides have the same quorum SASL settings, trust each other's quorum certificates, and can connect in both directions"
   );
 }
 

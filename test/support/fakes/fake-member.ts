@@ -1,4 +1,4 @@
-// A fake ensemble member for zk-member tests. It answers `srvr` and `conf`, and applies reconfig requests or fails them
+// A fake ensemble member for zk-member tests. It answers four-letter commands, and applies reconfig requests or fails them
 // with the error codes that a test specifies.
 
 import { encodePacket, type PacketField } from '../../../src/zookeeper/jute.ts';
@@ -17,6 +17,7 @@ interface Behavior {
   /** The error codes for the first reconfig requests, such as -103 (bad version). Later requests succeed. */
   readonly codes?: readonly number[];
   readonly port?: number;
+  readonly mode?: string;
 }
 
 const reconfigOpCode = 16;
@@ -26,6 +27,7 @@ export async function fakeMember({
   version: initialVersion = 0x100000000n,
   codes = [],
   port = 0,
+  mode,
 }: Behavior): Promise<FakeMember> {
   let servers = initialServers;
   const remainingCodes = [...codes];
@@ -80,7 +82,8 @@ export async function fakeMember({
         const command = received.toString('latin1', 0, 4);
         if (command === 'ruok') return void socket.end('imok');
         if (command === 'conf') return void socket.end(`membership: \n${formatConfig()}`);
-        if (command === 'srvr') return void socket.end(srvrReply(version));
+        if (command === 'srvr') return void socket.end(srvrReply(version, mode));
+        if (command === 'envi') return void socket.end('Environment:\n');
         while (received.length >= 4 && received.length >= 4 + received.readInt32BE()) {
           const end = 4 + received.readInt32BE();
           socket.write(encodePacket(replyTo(received.subarray(4, end), isHandshake)));
@@ -94,7 +97,7 @@ export async function fakeMember({
   return Object.assign(server, { changes });
 }
 
-export function srvrReply(zxid: bigint): string {
+export function srvrReply(zxid: bigint, mode = 'leader'): string {
   return [
     'Zookeeper version: 3.9.5-0, built on 2026-01-01 00:00 UTC',
     'Latency min/avg/max: 0/0.0/0',
@@ -103,7 +106,7 @@ export function srvrReply(zxid: bigint): string {
     'Connections: 1',
     'Outstanding: 0',
     `Zxid: 0x${zxid.toString(16)}`,
-    'Mode: leader',
+    `Mode: ${mode}`,
     'Node count: 5',
     '',
   ].join('\n');

@@ -2,7 +2,7 @@
 // and its result is read back, because the leader change often loses the reply.
 
 import { deadlineAfter, poll } from '../../../base/poll.ts';
-import { errorCode, exitCodes, OperationalError } from '../../../base/problem.ts';
+import { errorCode, exitCodes, OperationalError, type Problem } from '../../../base/problem.ts';
 import { listVoters, type MemberList, type Servers } from '../../../zookeeper/member-list.ts';
 import { type LocalMember, withSyncedSession } from '../local-member.ts';
 import { findMissingMembers } from '../plan.ts';
@@ -19,26 +19,38 @@ const adoptionTimeoutMs = 15_000;
  * Commits the unchanged members, and returns the list with its new version once every voter reports that version.
  * @throws {OperationalError} if a voter does not
  */
-export async function runTrial(
+export async function runTrial(local: LocalMember, { current, target }: CutOver): Promise<MemberList> {
+  await submit(local, current, current.servers);
+  const polling = { deadlineMs: deadlineAfter(adoptionTimeoutMs), intervalMs };
+  const committed = await poll(() => queryNewerVersion(local, current), polling);
+  if (committed === undefined)
+    throw new OperationalError(
+      exitCodes.configuration,
+      cutOverRefused('the ensemble', 'did not commit a trial reconfiguration', 'run the command again'),
+    );
+
+  const findProblems = () => findTrialProblems(local, committed, target);
+  const hasPassed = await poll(async () => (await findProblems()).length === 0, polling);
+  const problems = hasPassed ? [] : await findProblems();
+  if (problems.length > 0) throw new OperationalError(exitCodes.configuration, problems);
+  return committed;
+}
+
+/** Returns the local server's list if it has the same members as `previous`, and a higher version. */
+async function queryNewerVersion(local: LocalMember, previous: MemberList): Promise<MemberList | undefined> {
+  const list = await queryLocalConfiguration(local);
+  return list && list.version > previous.version && hasMembers(list, previous.servers) ? list : undefined;
+}
+
+/** Repeats the first checks too, because a server may have stopped since. */
+async function findTrialProblems(
   local: LocalMember,
-  { current: before, target }: CutOver,
-): Promise<MemberList> {
-  await submit(local, before, before.servers);
-  let problems = [
-    cutOverRefused('the ensemble', 'did not commit a trial reconfiguration', 'run the command again'),
-  ];
-  const confirm = async (): Promise<MemberList | undefined> => {
-    const current = await queryLocalConfiguration(local);
-    if (!current || current.version <= before.version || !hasMembers(current, before.servers))
-      return undefined;
-    const cutOver = { current, target, reports: await queryReports(local, listServers({ current, target })) };
-    const obstacles = checkCutOver(cutOver);
-    problems = [...(obstacles.length > 0 ? obstacles : checkTrial(cutOver))];
-    return problems.length === 0 ? current : undefined;
-  };
-  const confirmed = await poll(confirm, { deadlineMs: deadlineAfter(adoptionTimeoutMs), intervalMs });
-  if (confirmed === undefined) throw new OperationalError(exitCodes.configuration, problems);
-  return confirmed;
+  current: MemberList,
+  target: Servers,
+): Promise<readonly Problem[]> {
+  const cutOver = { current, target, reports: await queryReports(local, listServers({ current, target })) };
+  const problems = checkCutOver(cutOver);
+  return problems.length > 0 ? problems : checkTrial(cutOver);
 }
 
 /**

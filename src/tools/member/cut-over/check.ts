@@ -5,7 +5,13 @@
 
 import type { Problem } from '../../../base/problem.ts';
 import { isSameOrEarlierVersionOf } from '../../../volume/dynamic-config/format.ts';
-import type { ListedServer, MemberList, Servers } from '../../../zookeeper/member-list.ts';
+import { isLater } from '../../../zookeeper/ensemble-id.ts';
+import {
+  type ListedServer,
+  listVoters,
+  type MemberList,
+  type Servers,
+} from '../../../zookeeper/member-list.ts';
 import {
   enableReconfigurationFix,
   findStaticEvidence,
@@ -33,7 +39,7 @@ export function checkCutOver(cutOver: CutOver): readonly Problem[] {
       checkToolkit(report) ??
       (isVoterIn(current.servers, server) ? checkVoter(report, current) : undefined) ??
       // Without reconfiguration on the source, attached servers are observers. That is not their fault.
-      (isVoterIn(target, server) && current.version > 0n ? checkFutureVoter(report, current) : undefined);
+      (isVoterIn(target, server) && current.version > 0n ? checkFutureVoter(report, cutOver) : undefined);
     return obstacle ? [cutOverRefused(nameOf(server), ...obstacle)] : [];
   });
 }
@@ -79,6 +85,11 @@ function checkToolkit({ startup }: ServerReport): Obstacle | undefined {
 function checkVoter(report: ServerReport, current: MemberList): Obstacle | undefined {
   const evidence = findStaticEvidence(report);
   if (evidence) return [`${evidence}, and would ignore the change`, enableReconfigurationFix];
+  if (report.mode === undefined && report.startup !== undefined)
+    return [
+      'is not serving, although ZooKeeper is running',
+      'wait until it is serving; restart it if it stays without a quorum',
+    ];
   if (report.mode === undefined || report.startup === undefined)
     return [
       'is not serving, or its client port is unreachable',
@@ -90,11 +101,29 @@ function checkVoter(report: ServerReport, current: MemberList): Obstacle | undef
   return ['serves with a different member list', 'check that it belongs to this ensemble, and restart it'];
 }
 
-function checkFutureVoter(report: ServerReport, current: MemberList): Obstacle | undefined {
-  if (report.mode !== 'observer') return checkVoter(report, current);
+function checkFutureVoter(report: ServerReport, cutOver: CutOver): Obstacle | undefined {
+  if (report.mode !== 'observer')
+    return checkVoter(report, cutOver.current) ?? checkIdentity(report, cutOver);
   return [
     'is an observer, which ZooKeeper does not count toward the new quorum',
     'remove it from the member list if it is listed, and restart it, so that it syncs as a follower',
+  ];
+}
+
+/**
+ * A server that keeps running while its source is restored syncs with the new ensemble, but keeps the old ID until it
+ * restarts. Voters with different IDs would wait for each other at their next restart.
+ */
+function checkIdentity({ startup }: ServerReport, { current, reports }: CutOver): Obstacle | undefined {
+  if (startup === undefined || startup === 'plain') return undefined;
+  const isOutdated = listVoters(current.servers).every(({ id }) => {
+    const voter = reports.get(id)?.startup;
+    return typeof voter === 'object' && isLater(voter.identity, startup.identity);
+  });
+  if (!isOutdated) return undefined;
+  return [
+    "started before the voters' ensemble was restored or recovered, and has the old ensemble ID",
+    'restart it',
   ];
 }
 

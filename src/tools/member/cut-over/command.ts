@@ -11,7 +11,13 @@ import { queryNewestConfiguration, queryReports } from '../query.ts';
 import { throwUnlessRetryable } from '../retry.ts';
 import { hasMembers, runTrial, submit, waitForAdoption } from './apply.ts';
 import { type CutOver, checkCutOver, listServers } from './check.ts';
-import { readPreviousServers, resolveOwnServers, savePreviousServers } from './target.ts';
+import { explainInterruption, queryRestartAdvice } from './interruption.ts';
+import {
+  readPreviousServers,
+  rejectIfNeverAttached,
+  resolveOwnServers,
+  savePreviousServers,
+} from './target.ts';
 
 export const cutOver = defineSubcommand({
   about: 'Move the votes from a source ensemble to the attached servers',
@@ -32,13 +38,15 @@ export const cutOver = defineSubcommand({
     becomeServerUser(server);
     const current = await waitForCommittedList(local, deadlineAfter(timeout * 1000));
     if (current === undefined) {
-      log('timed out: this server is not serving; zk-member status shows the reason');
+      const reason = (await explainInterruption(local)) ?? 'zk-member status shows the reason';
+      log(`timed out: this server is not serving; ${reason}`);
       return exitCodes.unhealthy;
     }
     const target = reverse
       ? readPreviousServers(local)
       : await resolveOwnServers(local, server.ensemble, current.servers);
     if (hasMembers(current, target)) {
+      if (!reverse) rejectIfNeverAttached(local, server.volumeState, current);
       log(`nothing to do: the voters are ${formatVoters(target)}`);
       return exitCodes.done;
     }
@@ -82,9 +90,8 @@ async function reportResult(
     deadlineMs,
   );
   if (!hasMembers(await waitForCommittedList(local, deadlineMs), target)) {
-    log(
-      'timed out: the change is not confirmed; start any stopped server, restart those that do not serve, and run the command again',
-    );
+    const advice = await queryRestartAdvice(local, listServers({ current, target }));
+    log(`timed out: the change is not confirmed; ${advice ? `${advice}; then ` : ''}run the command again`);
     return exitCodes.unhealthy;
   }
   log(`the voters are now ${formatVoters(target)}`);
@@ -92,6 +99,8 @@ async function reportResult(
   log(
     `servers ${silentIds.join(', ')} have not confirmed the new member list; check them before you stop either side`,
   );
+  const advice = await queryRestartAdvice(local, listServers({ current, target }));
+  if (advice) log(advice);
   return exitCodes.unhealthy;
 }
 

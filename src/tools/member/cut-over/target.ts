@@ -1,5 +1,6 @@
 // Determines the members that a cut-over installs: this deployment's servers, or the members from before the last cut-over.
 
+import { existsSync } from 'node:fs';
 import { readTextIfExists, writeFile } from '../../../base/files.ts';
 import { exitCodes, OperationalError } from '../../../base/problem.ts';
 import { describeTakenId } from '../../../config/rules/join.ts';
@@ -9,7 +10,9 @@ import { isForeign } from '../../../settings/ownership.ts';
 import { matchLineFormat } from '../../../volume/dynamic-config/client-addresses.ts';
 import { dynamicConfigDir } from '../../../volume/dynamic-config/directory.ts';
 import { parseDynamicConfig, renderServers, toDynamicServer } from '../../../volume/dynamic-config/format.ts';
-import { indexById, type Servers, toMembers } from '../../../zookeeper/member-list.ts';
+import type { VolumeState } from '../../../volume/state.ts';
+import { epochOf, zxidOf } from '../../../zookeeper/data/zxid.ts';
+import { indexById, type MemberList, type Servers, toMembers } from '../../../zookeeper/member-list.ts';
 import { type LocalMember, resolveMember } from '../local-member.ts';
 import { cutOverRefused } from './check.ts';
 
@@ -46,6 +49,30 @@ export async function resolveOwnServers(
   return indexById(
     members.map((member) => matchLineFormat(current, toDynamicServer(member, instance.settings.values))),
   );
+}
+
+/**
+ * A deployment has all votes both after a cut-over, and if it has bootstrapped an ensemble instead of attaching. In the second
+ * case, an operator who saw a success would retire the source, which has the only copy of the data.
+ */
+export function rejectIfNeverAttached(local: LocalMember, state: VolumeState, current: MemberList): void {
+  if (existsSync(previousServersPath(local)) || mayHaveBeenAttached(state, current)) return;
+  throw new OperationalError(
+    exitCodes.configuration,
+    cutOverRefused(
+      'this deployment',
+      'was never attached to a source, and serves an ensemble of its own',
+      "keep the source running; set ZK_JOIN_SERVERS (the chart's join.servers) to its server lines, and start every new server on a new volume, which discards what clients have written here",
+    ),
+  );
+}
+
+function mayHaveBeenAttached({ history, identity }: VolumeState, { version }: MemberList): boolean {
+  if (history?.origin === 'bootstrapped' || history?.origin === 'adopted') return false;
+  // A restore or a recovery replaces the member list, and so hides an earlier cut-over.
+  if (identity && identity.epoch > 0) return true;
+  // The first leader versions the list with the start of its epoch. A cut-over would have replaced that version.
+  return version !== zxidOf(epochOf(version), 0);
 }
 
 /** Saves the exact lines, because the client address in a line decides where that server listens. */

@@ -3,8 +3,10 @@ import { expect, it } from 'vitest';
 import { hasAdopted } from '../../../../src/tools/member/cut-over/apply.ts';
 import { type CutOver, checkCutOver, checkTrial } from '../../../../src/tools/member/cut-over/check.ts';
 import type { ServerReport } from '../../../../src/tools/member/server-report.ts';
+import type { EnsembleIdentity } from '../../../../src/zookeeper/ensemble-id.ts';
 import { parseMemberList } from '../../../../src/zookeeper/member-list.ts';
 import { parsePublishedState, publishedPath } from '../../../../src/zookeeper/published-state.ts';
+import { originalIdentity, recoveredIdentity } from '../../../support/fixtures/peer-states.ts';
 
 const current = parseMemberList(['server.1=old-0:2888:3888', 'server.2=old-1:2888:3888:observer'], 9n);
 const next = parseMemberList(['server.11=zk-0:2888:3888', 'server.12=zk-1:2888:3888:observer'], 9n);
@@ -22,8 +24,8 @@ function withReport(changedId: number, changes: Partial<ServerReport>): CutOver 
 }
 
 it.each<[number, string, Partial<ServerReport>]>([
-  [1, 'is not serving', { mode: undefined }],
-  [1, 'is not serving', { startup: undefined }],
+  [1, 'is not serving, although ZooKeeper is running', { mode: undefined }],
+  [1, 'is not serving, or its client port', { startup: undefined }],
   [1, 'does not report its members', { list: undefined }],
   [1, 'reports version=0', { list: { ...current, version: 0n } }],
   [1, 'uses static membership', published('/kept')],
@@ -43,6 +45,24 @@ it('accepts a source that runs this release', () => {
     publishedPath({ voters: [1], startedAs: 'same', membershipMode: 'dynamic' }) ?? '',
   );
   expect(checkCutOver(withReport(1, { startup }))).toEqual([]);
+});
+
+it.each([
+  ['an earlier', recoveredIdentity, originalIdentity, ['restart it']],
+  ['no', recoveredIdentity, undefined, ['restart it']],
+  ['the same', recoveredIdentity, recoveredIdentity, []],
+  ['a later', originalIdentity, recoveredIdentity, []],
+])('checks a future voter with %s ensemble ID', (_name, sourceIdentity, ownIdentity, fixes) => {
+  const reportWith = (identity: EnsembleIdentity | undefined): ServerReport => ({
+    mode: 'follower',
+    list: current,
+    startup: { voters: [1], startedAs: 'same', keepsForeignMembers: true, identity },
+  });
+  const reports = new Map([
+    [1, reportWith(sourceIdentity)],
+    [11, reportWith(ownIdentity)],
+  ]);
+  expect(checkCutOver({ current, target: next.servers, reports }).map(({ fix }) => fix)).toEqual(fixes);
 });
 
 it.each([2, 12])('does not need observer %i', (id) => {

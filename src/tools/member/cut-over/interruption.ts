@@ -1,0 +1,45 @@
+// Names the servers to start or restart after an interrupted cut-over.
+//
+// If the leader fails when only some servers have logged the change, the others elect a leader without it. A server with the
+// pending list does not follow that leader, and only startup discards the list (`withoutAbandonedList`).
+
+import { readDynamicConfig } from '../../../volume/dynamic-config/files.ts';
+import { parseDynamicConfig } from '../../../volume/dynamic-config/format.ts';
+import { indexById, type ListedServer } from '../../../zookeeper/member-list.ts';
+import type { LocalMember } from '../local-member.ts';
+import { queryReports } from '../query.ts';
+
+/** Returns undefined unless this volume has logged a change of the members, and has not committed it. */
+export async function explainInterruption(local: LocalMember): Promise<string | undefined> {
+  const { dataDir } = local.instance.settings.values;
+  const { storedList, pendingList, pendingListCopy } = readDynamicConfig(dataDir);
+  const pending = parseDynamicConfig(pendingList || pendingListCopy || '');
+  if (storedList === undefined || pending.version <= storedList.version) return undefined;
+  const advice = await queryRestartAdvice(local, [
+    ...storedList.servers.values(),
+    ...pending.servers.values(),
+  ]);
+  return advice && `a change of the members was interrupted; ${advice}`;
+}
+
+/** Returns undefined if all servers are serving. */
+export async function queryRestartAdvice(
+  local: LocalMember,
+  servers: readonly ListedServer[],
+): Promise<string | undefined> {
+  const distinct = [...indexById(servers).values()].sort((a, b) => a.id - b.id);
+  const reports = await queryReports(local, distinct);
+  const notServing = distinct.filter(({ id }) => reports.get(id)?.mode === undefined);
+  // Only ZooKeeper answers `envi`. A server that is still waiting in startup does not.
+  const running = notServing.filter(({ id }) => reports.get(id)?.startup !== undefined);
+  const silent = notServing.filter((server) => !running.includes(server));
+  const steps: string[] = [];
+  if (silent.length > 0) steps.push(`start ${nameAll(silent)} if stopped`);
+  if (running.length > 0) steps.push(`restart ${nameAll(running)}, where ZooKeeper runs without a quorum`);
+  return steps.length > 0 ? steps.join('; ') : undefined;
+}
+
+function nameAll(servers: readonly ListedServer[]): string {
+  const names = servers.map(({ id, endpoints }) => `${id} (${endpoints?.host})`);
+  return `${names.length === 1 ? 'server' : 'servers'} ${names.join(', ')}`;
+}
