@@ -1,10 +1,13 @@
 // Tests the chart values that attach a release to a running ensemble.
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import {
   containerEnvironment,
   findManifest,
   helmTemplate,
+  helmTemplateWith,
+  type Manifest,
   parseManifests,
+  renderChart,
 } from '../support/kubernetes/manifests.ts';
 
 const servers = ['server.1=old-0.example:2888:3888;2181', 'server.2=old-1.example:2888:3888'];
@@ -40,4 +43,29 @@ it.each([
   const { status, stderr } = await helmTemplate({ ...attached, ...values });
   expect(stderr).toContain(message);
   expect(status).toBe(1);
+});
+
+describe('an upgrade of a release with ZK_ID_OFFSET=11', async () => {
+  const running = findManifest(await renderChart({ settings: attached.settings }), 'StatefulSet');
+
+  async function renderPod(values: object, lookups: Manifest = { StatefulSet: running }): Promise<Manifest> {
+    const { stdout, stderr } = await helmTemplateWith(values, { lookups });
+    expect(stderr).toBe('');
+    return findManifest(parseManifests(stdout), 'StatefulSet').spec.template;
+  }
+
+  it.each([
+    ['its StatefulSet', { StatefulSet: running }],
+    ['an orphaned pod', { Pod: running.spec.template }],
+  ])('takes an omitted offset from %s, and restarts no pod', async (_source, lookups) => {
+    expect(await renderPod({}, lookups)).toEqual(running.spec.template);
+  });
+
+  it.each([
+    [{ settings: { ZK_ID_OFFSET: 0 } }, '0'],
+    [{ extraEnv: [{ name: 'ZK_ID_OFFSET', value: '1' }] }, '1'],
+  ])('prefers %j', async (values, value) => {
+    const { env } = (await renderPod(values)).spec.containers[0];
+    expect(env.filter(({ name }: Manifest) => name === 'ZK_ID_OFFSET')).toMatchObject([{ value }]);
+  });
 });

@@ -45,17 +45,22 @@ export function checkMyId({ volume, ensemble, settings }: VolumeRuleInput): Prob
     severity: 'error',
     subject: path,
     message: `${path} is ${displayed} but this server is ${expected}: the volume belongs to another pod, or the IDs have changed`,
-    fix: `attach the volume of server ${expected}; if every pod reports this, ${suggestKeepingIds(settings)}`,
+    fix: `attach the volume of server ${expected}; if every pod reports this, ${suggestKeepingIds(settings, Number.parseInt(actual, 10) - ensemble.myId)}`,
   };
 }
 
-/** ZK_ID_OFFSET applies only to the IDs that ZK_REPLICAS derives from pod ordinals. */
-function suggestKeepingIds(settings: Settings): string {
+/**
+ * ZK_ID_OFFSET applies only to the IDs that ZK_REPLICAS derives from pod ordinals.
+ * @param difference the volume's ID minus this server's ID; NaN if myid is not a number
+ */
+function suggestKeepingIds(settings: Settings, difference: number): string {
   const listMembers = `list the members with their existing IDs in ${variableFor(settings, 'members')}`;
   const hasIdsFromOrdinals = settings.values.members === undefined && settings.values.myId === undefined;
   if (!hasIdsFromOrdinals)
     return `set ${variableFor(settings, 'myId')} to the ID on each volume, and ${listMembers}`;
-  return `set ${nativeName(settings, 'idOffset')} to match the volumes (0 if their IDs start at 0), or ${listMembers}`;
+  const offset = settings.values.idOffset + difference;
+  const setOffset = `set ${nativeName(settings, 'idOffset')}=${offset}, which matches this volume`;
+  return offset >= 0 ? `${setOffset}, or ${listMembers}` : listMembers;
 }
 
 function firstLine(text: string | undefined): string | undefined {

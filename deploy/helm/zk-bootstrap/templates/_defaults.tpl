@@ -51,6 +51,7 @@ because a parent chart reads the original. It also sets .resolved:
   {{- /* 4. Adapt to the cluster. */ -}}
   {{- include "zk.resolveStorageClass" . -}}
   {{- include "zk.adaptToOpenShift" . -}}
+  {{- include "zk.keepIdOffset" . -}}
 
   {{- $_ := set .resolved "problems" (print $translationProblems $schemaProblems $takeoverProblems) -}}
 {{- end -}}

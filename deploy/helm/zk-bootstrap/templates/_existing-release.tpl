@@ -1,6 +1,30 @@
 {{/* Checks the values against what an earlier release left in the cluster. Without cluster access, as under
 `helm template`, Helm finds nothing and the checks pass. */}}
 
+{{/* Returns the running servers' container as YAML, or nothing if Helm finds none. After a deletion with
+--cascade=orphan, only the pods are left. */}}
+{{- define "zk.runningContainer" -}}
+{{- $name := include "zk.fullname" . -}}
+{{- $pod := lookup "apps/v1" "StatefulSet" .Release.Namespace $name | dig "spec" "template" dict -}}
+{{- with or $pod (lookup "v1" "Pod" .Release.Namespace (print $name "-0")) -}}
+{{- $server := first .spec.containers -}}
+{{- range .spec.containers }}{{ if eq .name "zookeeper" }}{{ $server = . }}{{ end }}{{ end -}}
+{{- toYaml $server -}}
+{{- end -}}
+{{- end -}}
+
+{{/* Keeps the running ZK_ID_OFFSET if the values omit it. The volumes record their server IDs, so a server with another
+offset would not start. */}}
+{{- define "zk.keepIdOffset" -}}
+{{- $isSet := false -}}
+{{- range .Values.extraEnv }}{{ if eq (get . "name") "ZK_ID_OFFSET" }}{{ $isSet = true }}{{ end }}{{ end -}}
+{{- range get (include "zk.runningContainer" . | fromYaml) "env" | default list -}}
+{{- if and (not $isSet) (eq .name "ZK_ID_OFFSET") .value -}}
+{{- include "zk.addMissing" (list $.Values.settings (dict .name .value)) -}}
+{{- end -}}
+{{- end -}}
+{{- end -}}
+
 {{/* Kubernetes rejects a change of these StatefulSet fields, and would leave the upgrade half applied. */}}
 {{- define "zk.immutableFieldProblems" -}}
 {{- with $running := include "zk.running" . | fromYaml }}

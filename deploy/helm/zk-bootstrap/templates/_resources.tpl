@@ -65,15 +65,10 @@ could be too low for the data, so a limit comes only from a named preset or from
 {{- toYaml $resources -}}
 {{- end -}}
 
-{{/* Returns `resources: ...` for the running servers, or nothing if Helm finds none. After a deletion with
---cascade=orphan, only the pods are left. */}}
+{{/* Returns `resources: ...` for the running servers, or nothing if Helm finds none. */}}
 {{- define "zk.runningResources" -}}
-{{- $name := include "zk.fullname" . -}}
-{{- $pod := lookup "apps/v1" "StatefulSet" .Release.Namespace $name | dig "spec" "template" dict -}}
-{{- with $pod | default (lookup "v1" "Pod" .Release.Namespace (print $name "-0")) -}}
-{{- $server := first .spec.containers -}}
-{{- range .spec.containers }}{{ if eq .name "zookeeper" }}{{ $server = . }}{{ end }}{{ end -}}
-resources: {{ default dict $server.resources | toJson }}
+{{- with include "zk.runningContainer" . | fromYaml -}}
+resources: {{ default dict .resources | toJson }}
 {{- end -}}
 {{- end -}}
 
