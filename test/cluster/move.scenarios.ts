@@ -117,12 +117,13 @@ async function move(source: Namespace, target: Namespace, values: object = {}): 
   });
   const check = () => target.runShell('kubectl exec zk-0 -- zk-ok --all --strict --wait=60');
   expect(await check()).toContain('this deployment has no vote');
+  const runSection = (heading: string) =>
+    target.runShell(['ZK=zk', ...readSectionLines('docs/moving.md', heading, 'kubectl exec')].join('\n'));
+  await runSection('Attach');
 
   const servers = ordinals.map((ordinal) => `zk-${ordinal}.zk-headless:2181`);
   const measurements = await traffic.measureSessionDuring('zk:2181', servers, async () => {
-    await target.runShell(
-      ['ZK=zk', ...readSectionLines('docs/moving.md', 'Cut over', 'kubectl exec')].join('\n'),
-    );
+    await runSection('Cut over');
     await source.kubectl('delete', 'statefulset/zk', '--cascade=foreground');
   });
 

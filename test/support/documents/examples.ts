@@ -24,6 +24,7 @@ const scaling = 'test/cluster/scaling.scenarios.ts';
 const lifecycle = 'test/cluster/release.ts';
 const backupJob = 'test/cluster/backup.scenarios.ts';
 const restricted = 'test/cluster/restricted.scenarios.ts';
+const move = 'test/cluster/move.scenarios.ts';
 const otherChart = 'test/cluster/bitnami-migration.scenarios.ts';
 
 /** For each page and heading, lists one entry per `sh` or `console` block: its test, or the reason why it has none. */
@@ -105,7 +106,7 @@ export const exampleTests: Readonly<Record<string, Readonly<Record<string, reado
     Verify: [containers],
     'Change the configuration': [clientSide],
   },
-  'docs/moving.md': { 'Cut over': ['test/cluster/move.scenarios.ts'] },
+  'docs/moving.md': { Attach: [move], 'Cut over': [move], 'Retire the source': [clientSide] },
   'docs/repair.md': {
     Resync: [clientSide],
     'Comparison with plain ZooKeeper': ['runs 200 fault histories against real servers'],
