@@ -49,7 +49,7 @@ function formatSyncCounts(results: readonly CatchUp[]): string {
 }
 
 async function measure(image: string, volume: Volume, mode: string): Promise<readonly string[]> {
-  const settings = { ZK_MEMBERSHIP: mode, ZK_HEAP_SIZE: '2g' };
+  const settings = { ZK_MEMBERSHIP: mode };
   // The leader chooses how to sync, so each variant needs its own ensemble.
   await using plain = await Ensemble.create(image, 3, settings);
   await using toolkit = await Ensemble.create(image, 3, settings);

@@ -64,8 +64,6 @@ export class Ensemble {
     this.#network = network;
     this.#settings = {
       ZK_REPLICAS: String(size),
-      // Matches zkServer.sh's default.
-      ZK_HEAP_SIZE: '1000m',
       // A purge would change the volume between rounds.
       ZK_PURGE_INTERVAL: '0',
       ...settings,

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # The baseline for startup: writes the configuration, checks nothing and executes zkServer.sh. It uses the same values
-# as zk-entrypoint, so the servers differ only in how they are started.
+# as zk-entrypoint, so the servers differ only in how they are started. Its heap is fixed at zk-entrypoint's maximum.
 data=/var/lib/zookeeper/data log=/var/lib/zookeeper/log conf=/opt/zookeeper/conf
 name=${HOSTNAME%-*} ordinal=${HOSTNAME##*-}
 mkdir -p $data $log
@@ -30,6 +30,6 @@ echo $((ordinal + 1)) >$data/myid
 } >$conf/zoo.cfg
 {
   echo "ZOO_LOG_DIR=/var/log/zookeeper"
-  echo "SERVER_JVMFLAGS=\"-Xmx$ZK_HEAP_SIZE -Xms$ZK_HEAP_SIZE $ZK_JVM_FLAGS\""
+  echo "SERVER_JVMFLAGS=\"-Xmx2G -Xms2G $ZK_JVM_FLAGS\""
 } >$conf/java.env
 exec zkServer.sh start-foreground

@@ -20,9 +20,7 @@ async function measure(image: string, volume: Volume): Promise<void> {
   const compressed = volume === volumes.large ? formats.slice(1) : [];
   // All ensembles run concurrently, so that their restarts can be interleaved. Idle servers use almost no CPU.
   for (const mode of modes) {
-    const ensemble = stack.use(
-      await Ensemble.create(image, 3, { ZK_MEMBERSHIP: mode, ZK_HEAP_SIZE: '1536m' }),
-    );
+    const ensemble = stack.use(await Ensemble.create(image, 3, { ZK_MEMBERSHIP: mode }));
     await startWithData(ensemble, 'toolkit', volume);
     const restart = async (launcher: 'plain' | 'toolkit', format: (typeof formats)[number] = 'checked') => {
       await ensemble.remove([follower]);

@@ -29,7 +29,7 @@ type Format = (typeof formats)[number];
 /** A log holds this many transactions on average with the default snapCount. */
 const transactionsPerLog = 75_000;
 
-/** Bootstraps three servers, then restarts them with the data. The last one starts late, so it is a follower. */
+/** Bootstraps the servers, then restarts them with the data. The last of three starts late, so it is a follower. */
 export async function startWithData(
   ensemble: Ensemble,
   launcher: Launcher,
@@ -46,8 +46,8 @@ export async function startWithData(
     replaceFiles(join(ensemble.volume(ordinal), 'log'), 'log', await ensureLogs(volume));
     await useSnapshot(ensemble, ordinal, volume, 'checked');
   }
-  await ensemble.start(launcher, [0, 1]);
-  await ensemble.start(launcher, [2]);
+  await ensemble.start(launcher, ensemble.ordinals.slice(0, 2));
+  await ensemble.start(launcher, ensemble.ordinals.slice(2));
 }
 
 /** Replaces the snapshots of a stopped server. */
@@ -91,7 +91,6 @@ async function ensureLogs(volume: Volume): Promise<readonly DataFile[]> {
 async function ensureSnapshots(image: string, volume: Volume, format: Format): Promise<readonly DataFile[]> {
   const directory = await fillOnce(cacheDirectory(volume, format), async (target) => {
     await using server = await Ensemble.create(image, 1, {
-      ZK_HEAP_SIZE: '2g',
       ZK_JVM_FLAGS: `-Dzookeeper.snapshot.trust.empty=true -Dzookeeper.snapshot.compression.method=${format}`,
     });
     replaceFiles(join(server.volume(0), 'log'), 'log', (await ensureLogs(volume)).slice(0, -1));

@@ -13,6 +13,7 @@ import { chooseDnsCache, type DnsCacheChoice, runtimeFlags } from './jvm/default
 import { jmxVariable } from './jvm/flags.ts';
 import { chooseGuard, type GuardChoice } from './jvm/guard.ts';
 import { checkImageHeap, fitUnderCeiling, resolveHeap, type ServerHeap } from './jvm/heap.ts';
+import { chooseInitialHeap } from './jvm/initial-heap.ts';
 import { findJavaHomeScript, findJmxScript } from './jvm/scripts.ts';
 import { chooseLogging, type LoggingChoice } from './logging.ts';
 import { checkRules } from './rules/index.ts';
@@ -72,12 +73,14 @@ export function buildConfiguration(
   };
 }
 
-function chooseHeap({ settings, jvmFlags, memoryLimitBytes, memoryCeilingBytes }: ConfigContext) {
+function chooseHeap(context: ConfigContext) {
+  const { settings, jvmFlags, memoryLimitBytes, memoryCeilingBytes } = context;
   const result = resolveHeap(settings, jvmFlags, memoryLimitBytes);
   if (isProblem(result)) return { heap: undefined, heapProblems: [result] };
-  const heap =
+  const fitted =
     memoryCeilingBytes === undefined ? result : fitUnderCeiling(result, settings, memoryCeilingBytes);
   return { heap, heapProblems: checkImageHeap(settings, heap, memoryCeilingBytes ?? memoryLimitBytes) };
+  const heap = chooseInitialHeap(fitted, context);
 }
 
 function chooseArchive(context: ConfigContext, heap: ServerHeap | undefined): ArchiveChoice {

@@ -30,6 +30,8 @@ export interface ConfFile {
   /** Empty if the file cannot be read. */
   readonly text: string;
   readonly author: Author;
+  /** True if startup can neither replace nor overwrite the file. Determined only for a generated file. */
+  readonly isReadOnly?: true;
   /** The error code, if the server's user cannot read the file. */
   readonly readError?: string;
 }

@@ -5,6 +5,7 @@ import { diffArrays } from 'diff';
 import { readTextIfExists } from '../base/files.ts';
 import { errorCode, exitCodes, OperationalError, redact } from '../base/problem.ts';
 import { withoutChecksum } from '../config/conf-files.ts';
+import { withoutInitialHeap } from '../config/jvm/initial-heap.ts';
 import { dynamicConfigDirName } from '../volume/dynamic-config/directory.ts';
 import type { PlannedFile } from '../volume/next-state.ts';
 import { displayMyId } from '../volume/volume.ts';
@@ -25,7 +26,7 @@ export function comparePlan({ files, volumeFiles }: Plan): readonly Comparison[]
   // With dynamic membership, ZooKeeper rewrites zoo.cfg, so it is on the data volume. The rest of `volumeFiles` is skipped.
   const storedZooCfg = volumeFiles.find(({ path }) => path.endsWith(`/${dynamicConfigDirName}/zoo.cfg`));
   return [
-    ...files.map((file) => compareFile(file, withoutStartupState)),
+    ...files.map((file) => compareFile(file, (text) => withoutInitialHeap(withoutStartupState(text)))),
     ...(storedZooCfg
       ? [compareFile({ path: storedZooCfg.path, text: storedZooCfg.text }, stableEntries)]
       : []),

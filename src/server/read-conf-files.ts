@@ -1,6 +1,6 @@
 // Reads the scripts, log configurations and other files that exist in the configuration directory before startup.
 
-import { realpathSync, statSync } from 'node:fs';
+import { accessSync, constants, realpathSync, statSync } from 'node:fs';
 import { actAs, type ServerAccount } from '../base/accounts.ts';
 import { ignoreErrors, readText } from '../base/files.ts';
 import { readMounts } from '../base/host.ts';
@@ -20,9 +20,11 @@ export function readConfFiles(
   const readConfFile = (path: string): ConfFile => {
     try {
       const text = readText(path);
-      const author = findAuthor(text, { isMounted: isMountPoint(path, mounts), environment });
+      const isMounted = isMountPoint(path, mounts);
+      const author = findAuthor(text, { isMounted, environment });
       if (author === 'user') actAs(serverAccount, () => assertReadable(path));
-      return { path, text, author };
+      const isReadOnly = author === 'toolkit' && !canWrite(path) && (isMounted || !canWrite(confDir));
+      return { path, text, author, ...(isReadOnly && { isReadOnly }) };
     } catch (error) {
       // The author is unknown, so the file must not be overwritten.
       return { path, text: '', author: 'user', readError: errorCode(error) };
@@ -43,6 +45,15 @@ export function isMountPoint(path: string, mounts = readMounts()): boolean {
  */
 function assertReadable(path: string): void {
   if (isFile(path)) readText(path);
+}
+
+function canWrite(path: string): boolean {
+  try {
+    accessSync(path, constants.W_OK);
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 function isFile(path: string): boolean {

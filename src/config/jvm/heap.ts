@@ -16,7 +16,11 @@ export interface ResolvedHeapSize extends HeapSize {
 export interface ServerHeap {
   readonly max: ResolvedHeapSize;
   readonly initial: ResolvedHeapSize;
+  /** The limit of the young generation. Undefined leaves it to the JVM. */
+  readonly maxYoung?: HeapSize;
 }
+
+export type HeapBound = 'max' | 'initial';
 
 const mebibyte = 1024 ** 2;
 
@@ -26,9 +30,9 @@ export function resolveHeap(
   jvmFlags: readonly JvmFlag[],
   memoryLimitBytes: number | undefined,
 ): ServerHeap | Problem {
-  const maxFromFlag = parseLastHeapFlag(settings, jvmFlags, /^-(?:Xmx|XX:MaxHeapSize=)(.*)$/);
+  const maxFromFlag = parseLastHeapFlag(settings, jvmFlags, 'max');
   if (maxFromFlag && isProblem(maxFromFlag)) return maxFromFlag;
-  const initialFromFlag = parseLastHeapFlag(settings, jvmFlags, /^-(?:Xms|XX:InitialHeapSize=)(.*)$/);
+  const initialFromFlag = parseLastHeapFlag(settings, jvmFlags, 'initial');
   if (initialFromFlag && isProblem(initialFromFlag)) return initialFromFlag;
 
   const max = maxFromFlag ?? resolveHeapSetting(settings, memoryLimitBytes);
@@ -112,11 +116,17 @@ export function heapSize(heap: Heap, memoryLimitBytes: number | undefined): Heap
 
 const units = ['', 'k', 'm', 'g', 't'];
 
-function parseLastHeapFlag(
+const flagPatterns: Readonly<Record<HeapBound, RegExp>> = {
+  max: /^-(?:Xmx|XX:MaxHeapSize=)(.*)$/,
+  initial: /^-(?:Xms|XX:InitialHeapSize=)(.*)$/,
+};
+
+export function parseLastHeapFlag(
   settings: Settings,
   jvmFlags: readonly JvmFlag[],
-  pattern: RegExp,
+  size: HeapBound,
 ): ResolvedHeapSize | Problem | undefined {
+  const pattern = flagPatterns[size];
   const sourceFlag = jvmFlags.findLast(({ flag }) => pattern.test(flag));
   if (!sourceFlag) return undefined;
   const text = pattern.exec(sourceFlag.flag)?.[1] ?? '';
@@ -129,9 +139,13 @@ function parseLastHeapFlag(
  * Returns the flags for the heap. If a script mentions a maximum, the initial size is left to the JVM: the script may
  * compute a smaller maximum than the resolved one, and the JVM does not start with an initial size above the maximum.
  */
-export function heapFlags({ max, initial }: ServerHeap, userScripts: readonly Script[]): readonly string[] {
+export function heapFlags(
+  { max, initial, maxYoung }: ServerHeap,
+  userScripts: readonly Script[],
+): readonly string[] {
   const mayLowerMaximum = findScript(userScripts, /-Xmx|-XX:MaxHeapSize/) !== undefined;
-  return [`-Xmx${max.text}`, ...(mayLowerMaximum ? [] : [`-Xms${initial.text}`])];
+  if (mayLowerMaximum) return [`-Xmx${max.text}`];
+  return [`-Xmx${max.text}`, `-Xms${initial.text}`, ...(maxYoung ? [`-XX:MaxNewSize=${maxYoung.text}`] : [])];
 }
 
 function invalidFlag({ flag, from }: JvmFlag, settings: Settings): Problem {

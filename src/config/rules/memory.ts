@@ -58,7 +58,7 @@ export const memoryRules = {
       return {
         subject: sourceFlag.from,
         message: `${sourceFlag.flag} in ${sourceFlag.from} is more than the maximum heap of ${max.text}; the JVM would not start`,
-        fix: `remove ${sourceFlag.flag}; the heap then starts at its maximum`,
+        fix: `remove ${sourceFlag.flag}, or raise the maximum`,
       };
     },
   },

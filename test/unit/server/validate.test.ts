@@ -48,7 +48,7 @@ describe('buildPlan', () => {
 
   it.each([
     ['60% of the memory limit by default', {}, gibibyte, '-Xmx614m -Xms614m'],
-    ['2G without a memory limit', {}, undefined, '-Xmx2G -Xms2G'],
+    ['2G without a memory limit', {}, undefined, '-Xmx2G -Xms32m'],
     ['a configured size', { ZK_HEAP_SIZE: '300m' }, gibibyte, '-Xmx300m -Xms300m'],
     ['a configured percentage', { ZK_HEAP_SIZE: '50%' }, gibibyte, '-Xmx512m -Xms512m'],
   ])('sets the heap to %s', (_what, environment, memoryLimitBytes, flags) => {
@@ -99,7 +99,7 @@ describe('buildPlan with a class archive', () => {
     });
     const lines = files.get('/opt/zookeeper/conf/java.env');
     expect(lines).toContain('SERVER_JVMFLAGS=');
-    expect(lines).not.toMatch(/-XX:(?!\+ExitOnOutOfMemoryError)/);
+    expect(lines).not.toMatch(/-XX:(?!\+ExitOnOutOfMemoryError|MaxNewSize)/);
   });
 
   it('omits the flag if a user-supplied flag excludes it', () => {

@@ -163,7 +163,7 @@ describe('resolveHeap', () => {
 // Columns: title, variables, the parent's limit in MiB, the maximum and initial heap, problems.
 it.each([
   ['reduces the default heap', {}, 512, '307m 307m', []],
-  ['never enlarges the heap', {}, 65_536, '2G 2G', []],
+  ['never enlarges the heap', {}, 65_536, '2G 32m', []],
   ['starts a fixed heap smaller', { ZK_HEAP_SIZE: '1g' }, 512, '1g 307m', ['heap-near-limit']],
   ['starts a heap from -Xmx smaller', { JVMFLAGS: '-Xmx1g' }, 512, '1g 307m', ['heap-near-limit']],
   ['keeps a small -Xms', { JVMFLAGS: '-Xms64m' }, 512, '307m 64m', []],
