@@ -76,6 +76,13 @@ function takeFlagsOrExec(argv: readonly string[]): readonly string[] {
   if (command === undefined || command.startsWith('-') || command === 'completion') return argv;
   if (basename(command) === 'zkServer.sh' && args[0] === 'start-foreground') return args.slice(1);
   const warning = checkCustomCommand([command, ...args], process.env);
+  // The general fix for a missing command is to correct its path, but no path has Kafka's script.
+  if (warning?.id === 'kafka-start-script-missing' && warning.subject === command)
+    throw new OperationalError(exitCodes.notFound, {
+      ...warning,
+      id: 'program-not-found',
+      severity: 'error',
+    });
   if (warning) logProblems(name, [warning]);
   return execCommand([command, ...args], process.env);
 }

@@ -187,11 +187,17 @@ async function probeUntilHealthy(
 ): Promise<{ readonly result: CheckResult; readonly attempts: number }> {
   const start = startTime();
   const end = start + (plan.waitMs ?? plan.timeoutMs);
+  let previous: CheckResult | undefined;
   for (let attempts = 1; ; attempts += 1) {
     // The first timeout counts from the start of the probe, so it includes the time that Node took to start.
     const deadline = (attempts === 1 ? start : now()) + plan.timeoutMs;
     const result = await probe(plan, plan.targets[0] as Target, Math.min(end, deadline));
-    if (result.reason === 'ok' || plan.waitMs === undefined || now() >= end) return { result, attempts };
+    if (result.reason === 'ok' || plan.waitMs === undefined) return { result, attempts };
+    // An attempt that the end of the wait has cut short says nothing about the server.
+    const isCutShort = deadline > end && (result.reason === 'timeout' || now() >= end);
+    if (isCutShort && previous) return { result: previous, attempts: attempts - 1 };
+    if (isCutShort || now() >= end) return { result, attempts };
+    previous = result;
     await pause(Math.min(200, end - now()));
   }
 }

@@ -2,6 +2,7 @@
 // It never proposes a sample value, because operators paste fixes, and a sample can harm the server or select other data.
 
 import type { Parser } from './parsers.ts';
+import { hasSecret } from './problem.ts';
 import { closestMatch } from './suggest.ts';
 
 /** The factors that convert other units to the unit of a setting. */
@@ -21,6 +22,8 @@ export function findIntendedValue(
   parser: Pick<Parser<unknown>, 'parse' | 'choices'>,
   unit = '',
 ): string | undefined {
+  // A fix must not repeat a secret.
+  if (hasSecret(input)) return undefined;
   // Neither zoo.cfg nor an env file has trailing comments or quotes, so both become part of the value.
   const text = input.replace(/\s+[#!;].*$/, '').replace(/^(["'])(.*)\1$/, '$2');
   const spellings = [
@@ -33,6 +36,7 @@ export function findIntendedValue(
 }
 
 function spellNumber(text: string, unit: string): readonly string[] {
+  if (/^0x[\da-f]{1,12}$/i.test(text)) return [String(Number(text))];
   const ungrouped = /^\d{1,3}(?:[,_ ]\d{3})+$/.test(text) ? text.replace(/\D/g, '') : text;
   const [, digits, suffix = ''] =
     /^(\d+(?:\.\d+)?(?:e[+-]?\d+)?) ?([a-z]*)$/.exec(ungrouped.toLowerCase()) ?? [];

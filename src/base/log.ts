@@ -4,7 +4,7 @@ import { closeSync, constants, openSync, writeSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import type { LoggerOptions, pino } from 'pino';
 import type { Severity } from './problem.ts';
-import { formatProblem, type Problem } from './problem.ts';
+import { formatProblem, type Problem, redactProblem, redactSentence } from './problem.ts';
 import { writeStderr } from './streams.ts';
 
 export type LogFormat = 'text' | 'json';
@@ -48,7 +48,7 @@ export function logDetail(program: string, message: string): void {
 
 /** Formats a problem in the current log format. */
 export function problemEntry(program: string, problem: Problem): string {
-  const { id, severity, subject, message, fix } = problem;
+  const { id, severity, subject, message, fix } = redactProblem(problem);
   if (format === 'text') return formatProblem(program, problem);
   return jsonLine(levelBySeverity[severity] ?? 'info', program, message, { problem: id, subject, fix });
 }
@@ -60,10 +60,13 @@ export function infoEntry(
   values: Fields = {},
   text = `${program}: ${message}\n`,
 ): string {
-  return format === 'text' ? text : jsonLine('info', program, message, values);
+  return format === 'text'
+    ? redactSentence(text)
+    : jsonLine('info', program, redactSentence(message), values);
 }
 
-export function logBug(program: string, stack: string): void {
+export function logBug(program: string, rawStack: string): void {
+  const stack = redactSentence(rawStack);
   const message = 'this is a bug in zk-bootstrap; please report it with this text';
   const text = `${program}: ${message}\n${stack}\n`;
   writeStderr(format === 'text' ? text : jsonLine('error', program, `${message}\n${stack}`, {}));

@@ -1,6 +1,6 @@
 // Parses the values of settings and flags. Each parser also describes the input that it expects, for error messages and
 // docs/settings.md. Member lists, times and extra zoo.cfg entries have longer grammars, and are parsed elsewhere.
-import { type Problem, quote, redact } from './problem.ts';
+import { type Problem, quote } from './problem.ts';
 
 /** A parsed value, or a description of the expected input. */
 export type ParseResult<T> =
@@ -53,7 +53,7 @@ export function invalidValue(subject: string, expected: string, text: string, fi
     id: 'invalid-value',
     severity: 'error',
     subject,
-    message: `${subject}: expected ${expected}, got ${quote(redact(text))}`,
+    message: `${subject}: expected ${expected}, got ${quote(text)}`,
     fix,
   };
 }
@@ -264,9 +264,9 @@ function heapSize(count: string, unit = ''): HeapSize {
 
 /** A smaller number was probably meant as MiB. At 1G, the sum of the limit and ZooKeeper's margin overflows a Java int. */
 export const bufferSize = matching(
-  'a size from 64K to 512M, such as 4M or 4194304',
-  /^([1-9][0-9]{0,14})(?:([km])i?)?$/i,
-  ([, count = '', unit]) => {
+  'a size from 64K to 512M, such as 4M, 4194304 or 0x400000',
+  /^(?:([1-9][0-9]{0,14})(?:([km])i?)?|0x[0-9a-f]{1,8})$/i,
+  ([text, count = text, unit]) => {
     const { bytes } = heapSize(count, unit);
     return bytes >= 64 * 1024 && bytes <= 512 * 1024 ** 2 ? bytes : undefined;
   },

@@ -17,6 +17,7 @@ export type Reason =
 export type ProblemId =
   | Reason
   | 'accepted-epoch-stale'
+  | 'agent-missing'
   | 'all-words-allowed'
   | 'argument-missing'
   | 'auth-scheme-without-provider'
@@ -159,9 +160,11 @@ export type ProblemId =
   | 'java-env-ignored'
   | 'java-not-found'
   | 'java-too-old'
+  | 'jmx-port-ignored'
   | 'join-conflicts'
   | 'join-has-no-effect'
   | 'jvm-flag-removed'
+  | 'kafka-start-script-missing'
   | 'kept-members-differ'
   | 'kerberos-needs-export'
   | 'key-needs-newer-zookeeper'
@@ -261,6 +264,7 @@ export type ProblemId =
   | 'secret-has-whitespace'
   | 'secret-in-extra-config'
   | 'secret-in-jvm-flags'
+  | 'secret-on-volume'
   | 'secure-port-without-key-store'
   | 'security-not-supported'
   | 'served-record-inaccessible'

@@ -51,19 +51,21 @@ export class OperationalError extends Error {
     options?: { readonly cause: unknown },
   ) {
     const all = [problems].flat();
-    super(all.map((problem) => problem.message).join('; '), options);
+    super(all.map((problem) => redactSentence(problem.message)).join('; '), options);
     this.status = exitCode;
     this.problems = all;
   }
 }
 
 /** Formats a problem as `program: severity[id]: message`, with the fix on the next line. */
-export function formatProblem(program: string, { severity, id, message, fix }: Problem): string {
+export function formatProblem(program: string, problem: Problem): string {
+  const { severity, id, message, fix } = redactProblem(problem);
   return `${program}: ${severity}[${id}]: ${message}\n  fix: ${fix}\n`;
 }
 
-/** Quotes input for a message, escaping control characters and truncating it to 80 characters. */
-export function quote(text: string): string {
+/** Quotes input for a message. Hides secrets, escapes control characters and truncates it to 80 characters. */
+export function quote(input: string): string {
+  const text = redact(input);
   const truncated = text.length > 80 ? `${text.slice(0, 77)}...` : text;
   return JSON.stringify(truncated);
 }
@@ -75,14 +77,57 @@ export function errorCode(error: unknown): string {
     : String(error);
 }
 
-const secretKey = '[\\w.-]*(?:password|passwd|secret|token|superdigest)[\\w.-]*';
+const secretKey =
+  '[\\w.-]{0,200}?(?:password|passwd|passphrase|(?:key|store)pass|secret|token|superdigest|credential|(?:api|access|license)[._-]?key)[\\w.-]{0,200}';
 
-/** Matches a property or environment variable. The value is the rest of the line, including spaces. */
-const secretLine = new RegExp(`^([ \\t]*(?!-)${secretKey}[ \\t]*[=:][ \\t]*)[^\\s].*$`, 'gim');
-/** Matches a JVM flag. The value ends at whitespace or at the closing quote of a shell string. */
-const secretFlag = new RegExp(`(-D${secretKey}=)\\S+?("?)(?=\\s|$)`, 'gim');
+/** Matches a whole JVM flag. Quotes around the flag or around a value in it can enclose spaces. */
+const jvmFlag = String.raw`(?<!\S)(?:"-[a-z][^"\n]*"|'-[a-z][^'\n]*')\S*|(?<![^\s"'=(])-[a-z](?:=\\?"[^"\n]*"|='[^'\n]*'|\S)*`;
+/**
+ * Matches a property or variable anywhere in a line, such as a comment. A dotted key can also end at a space, as in a
+ * Properties file. The value is the rest of the line, including spaces and continuation lines.
+ */
+const assignment = String.raw`(?<![\w./-])(${secretKey}(?:["']?[ \t]*[=:][ \t]*|(?<=\.\w{0,40}password)[ \t]+))\S(?:\\\r?\n|.)*`;
 
-/** Replaces the values of passwords, secrets, tokens and digests with `[hidden]`. */
+/** Hides the user information and the query of a URL. An AWS secret key can contain slashes. */
+function redactUrls(text: string): string {
+  return text
+    .replace(/(?<=:\/\/)(?:[^\s/:]*:\S*|[^\s/]+)(?=@)/g, '[hidden]')
+    .replace(/(:\/\/[^\s?]{0,2000}\?)[^\s"'=]*=[^\s"']*/g, '$1[hidden]');
+}
+
+/** Hides the rest of a flag after a secret's name, which can also be an option of an agent. Keeps a closing quote. */
+function redactFlag(flag: string): string {
+  return flag.replace(new RegExp(`(?<![\\w./-])(${secretKey}=).+?("?)$`, 'i'), '$1[hidden]$2');
+}
+
+/** Replaces the passwords, secrets, tokens, digests and URL credentials in a value or file with `[hidden]`. */
 export function redact(text: string): string {
-  return text.replace(secretLine, '$1[hidden]').replace(secretFlag, '$1[hidden]$2');
+  return redactUrls(text).replace(new RegExp(`${jvmFlag}|${assignment}`, 'gi'), (match, name?: string) =>
+    name === undefined ? redactFlag(match) : `${name}[hidden]`,
+  );
+}
+
+export function hasSecret(text: string): boolean {
+  return redact(text) !== text;
+}
+
+/** Like `redact`, but for a sentence, in which the name of a secret can be followed by prose. */
+export function redactSentence(text: string): string {
+  return redactUrls(text).replace(new RegExp(jvmFlag, 'gi'), redactFlag);
+}
+
+/** Every problem passes through here before it is shown, because any message can repeat a URL or a JVM flag. */
+export function redactProblem({ id, severity, subject, message, fix }: Problem): Problem {
+  return {
+    id,
+    severity,
+    subject: redactSentence(subject),
+    message: redactSentence(message),
+    fix: redactSentence(fix),
+  };
+}
+
+/** Returns the invalid part of an input for a message. The part alone may not reveal that it belongs to a secret. */
+export function visiblePart(input: string, part = input): string {
+  return hasSecret(part) || !hasSecret(input) || redact(input).includes(part) ? part : '[hidden]';
 }

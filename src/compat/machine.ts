@@ -6,6 +6,8 @@ export interface Machine {
   /** Selects this server's line in the member list. Lowercase, with as much of the domain as is known. */
   readonly hostName: string | undefined;
   readonly volume: DataDirectory | undefined;
+  /** Undefined if the machine's files are unknown. */
+  readonly fileExists?: (path: string) => boolean;
 }
 
 export interface DataDirectory {

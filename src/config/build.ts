@@ -16,6 +16,7 @@ import { checkImageHeap, fitUnderCeiling, resolveHeap, type ServerHeap } from '.
 import { chooseInitialHeap } from './jvm/initial-heap.ts';
 import { findJavaHomeScript, findJmxScript } from './jvm/scripts.ts';
 import { chooseLogging, type LoggingChoice } from './logging.ts';
+import { type PrivateEntries, separateSecrets } from './private-entries.ts';
 import { checkRules } from './rules/index.ts';
 import { checkUserFiles } from './user-files.ts';
 
@@ -23,7 +24,7 @@ export interface ServerConfiguration {
   /** Undefined if the heap size cannot be determined; `problems` then has the reason. */
   readonly heap: ServerHeap | undefined;
   /** The zoo.cfg entries and JVM flags that come from ZK_EXTRA_CONFIG or a user-supplied zoo.cfg. */
-  readonly extra: ExtraKeys;
+  readonly extra: ExtraKeys & Pick<PrivateEntries, 'files'>;
   readonly logging: LoggingChoice;
   /** The JVM's DNS cache settings. */
   readonly dnsCache: DnsCacheChoice;
@@ -79,8 +80,8 @@ function chooseHeap(context: ConfigContext) {
   if (isProblem(result)) return { heap: undefined, heapProblems: [result] };
   const fitted =
     memoryCeilingBytes === undefined ? result : fitUnderCeiling(result, settings, memoryCeilingBytes);
-  return { heap, heapProblems: checkImageHeap(settings, heap, memoryCeilingBytes ?? memoryLimitBytes) };
   const heap = chooseInitialHeap(fitted, context);
+  return { heap, heapProblems: checkImageHeap(settings, heap, memoryCeilingBytes ?? memoryLimitBytes) };
 }
 
 function chooseArchive(context: ConfigContext, heap: ServerHeap | undefined): ArchiveChoice {
@@ -101,12 +102,17 @@ function chooseRuntimeFlags({ settings, installation, userScripts }: ConfigConte
 }
 
 /** A user-supplied zoo.cfg cannot be extended, so JVM flags stand in for the lines that would be generated. */
-function chooseExtraKeys(context: ConfigContext): ExtraKeys {
+function chooseExtraKeys(context: ConfigContext): ServerConfiguration['extra'] {
   const { settings, version, customConfig } = context;
-  if (!customConfig) return classifyExtraKeys(settings, version);
+  if (!customConfig) {
+    const extra = classifyExtraKeys(settings, version);
+    const { lines, jvmFlags, files } = separateSecrets(context, extra.lines);
+    return { ...extra, lines, files, jvmFlags: [...extra.jvmFlags, ...jvmFlags] };
+  }
   const fipsFlags = shouldDisableFips(context) ? ['-Dzookeeper.fips-mode=false'] : [];
   return {
     lines: [],
+    files: [],
     jvmFlags: [...customConfigFlags(settings), ...fipsFlags],
     problems: checkCustomConfig(customConfig, settings, version),
   };

@@ -9,6 +9,7 @@ import { isKnownIn } from '../zookeeper/version.ts';
 import { type ConfigEntry, formatProperty } from '../zookeeper/zoo-cfg.ts';
 import { generatedHeader } from './conf-files.ts';
 import { findProperty, type JvmFlag } from './jvm/flags.ts';
+import { isSecretEntry } from './private-entries.ts';
 
 /**
  * Returns the entries of zoo.cfg, in file order. Omits keys that are newer than the server. Also omits keys that the
@@ -68,12 +69,14 @@ export function zooCfgFile(entries: readonly ConfigEntry[]): {
   readonly mayBeExposed?: boolean;
 } {
   const text = renderZooCfg(entries);
-  const secretKeys = entries.map(([key]) => key).filter((key) => /(?:password|superdigest)$/i.test(key));
+  const secretKeys = entries.filter(isSecretEntry).map(([key]) => key);
   if (secretKeys.length === 0) return { text };
   // The superuser digest that dynamic membership generates may be exposed on a volume without chmod. It is the digest of a
   // random 256-bit password, which cannot be recovered from it.
   const values = new Map(entries);
   const isDynamic = values.has('dynamicConfigFile') && values.get('reconfigEnabled') === 'true';
-  const hasOnlyGeneratedDigest = isDynamic && secretKeys.every((key) => key.endsWith('.superDigest'));
-  return { text, mode: 0o600, ...(hasOnlyGeneratedDigest && { mayBeExposed: true }) };
+  // Any other name, such as token.ttl, only suggests a secret, which is no reason to fail on a share without chmod.
+  const certainSecret = isDynamic ? /password$/i : /(?:password|superdigest)$/i;
+  const mayBeExposed = !secretKeys.some((key) => certainSecret.test(key));
+  return { text, mode: 0o600, ...(mayBeExposed && { mayBeExposed }) };
 }

@@ -11,6 +11,8 @@ import type { Problem } from '../base/problem.ts';
 import { readSettings } from './load-settings.ts';
 
 const serverStart = /\bzkServer\.sh["']?\s+(?:--config\s+(\S+)\s+)?start(?:-foreground)?\b/;
+const kafkaStart =
+  /([\w./-]*\bzookeeper-server-start(?:\.sh)?)(?![\w.-])(?: +-daemon)?(?: +["']?([^\s;&|"']+))?/;
 /** Matches a command that generates a configuration, writes one, or selects another one. */
 const providesConfiguration =
   /zk-entrypoint|zk-gen-config|zkGenConfig|entrypoint\.sh|setup\.sh|docker\/configure|\.cfg\b|ZOOCFG/;
@@ -22,6 +24,8 @@ export function checkCustomCommand(
   environment: NodeJS.ProcessEnv,
 ): Problem | undefined {
   const code = `${command.join(' ')}\n${readScript(command, environment)}`;
+  const kafkaProblem = checkKafkaStart(code, environment);
+  if (kafkaProblem) return kafkaProblem;
   const [subject, configArgument] = serverStart.exec(code) ?? [];
   if (subject === undefined || providesConfiguration.test(code)) return undefined;
   const confDir = configArgument
@@ -38,6 +42,21 @@ export function checkCustomCommand(
     subject,
     message: `the command runs ${subject}, but ${zooCfg} does not exist; a custom command runs unchanged, without a generated configuration`,
     fix: `replace ${subject}, including its directory, with: exec zk-entrypoint`,
+  };
+}
+
+/** Reports Kafka's script for starting ZooKeeper, which Confluent's image has, if it is not installed. */
+function checkKafkaStart(code: string, environment: NodeJS.ProcessEnv): Problem | undefined {
+  const [, subject, file] = kafkaStart.exec(code) ?? [];
+  if (subject === undefined || existsSync(findExecutable(subject, environment.PATH) ?? '')) return undefined;
+  const { confDir } = readSettings(new Map(), environment, readHost(environment)).settings.values;
+  const keepFile = `; to keep the settings in ${file}, mount it at ${confDir}/zoo.cfg and unset the ZOOKEEPER_ variables`;
+  return {
+    id: 'kafka-start-script-missing',
+    severity: 'warning',
+    subject,
+    message: `the command runs ${subject}, a Kafka script that this image does not have`,
+    fix: `remove the command, or replace ${subject} and its arguments with: exec zk-entrypoint${file ? keepFile : ''}`,
   };
 }
 

@@ -1,6 +1,7 @@
 // Reads the settings from flags, variables and files. If the container was set up for another ZooKeeper image, or has a
 // user-supplied zoo.cfg, that image's variables and that file are translated into settings too.
 
+import { existsSync } from 'node:fs';
 import type { Host } from '../base/host.ts';
 import type { CustomConfig } from '../compat/custom-config/index.ts';
 import {
@@ -110,6 +111,7 @@ function inspectMachine(
   return {
     hostName: fullNameOf(resolveHostname(host, settings)),
     volume: inspectDataDirectory(layout, storage),
+    fileExists: existsSync,
   };
 }
 

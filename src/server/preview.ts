@@ -3,7 +3,7 @@
 // volume (`volumeFiles`), such as the epoch files and, with dynamic membership, the member list.
 // The JSON keys are a released interface, so this file spells out each key instead of serializing internal objects.
 
-import { type Problem, redact } from '../base/problem.ts';
+import { type Problem, redact, redactProblem } from '../base/problem.ts';
 import { dynamicConfigDirName } from '../volume/dynamic-config/directory.ts';
 import type { PlannedFile } from '../volume/next-state.ts';
 import type { StartupOutcome } from '../zookeeper/startup-outcome.ts';
@@ -93,7 +93,7 @@ function buildReport<Entry extends { readonly id: number | null }>(
 
 /** Returns the keys that start a member's entry in every report. */
 function encodeIdAndProblems({ result: { plan, problems } }: PreviewedMember) {
-  return { id: plan?.ensemble.myId ?? null, problems: problems.map(encodeProblem) };
+  return { id: plan?.ensemble.myId ?? null, problems: problems.map(redactProblem).map(encodeProblem) };
 }
 
 function encodeProblem({ id, severity, subject, message, fix }: Problem) {

@@ -58,6 +58,7 @@ export function renderPlan(
   const launch = renderLaunch(server, configuration, outcome);
   const configFiles = [
     ...renderZooCfgAndJaas(server, zooCfg),
+    ...configuration.extra.files,
     ...configuration.logging.files,
     ...launch.files,
     ...(configuration.dnsCache.file && !customConfig ? [configuration.dnsCache.file] : []),

@@ -3,7 +3,7 @@
 
 import { findIntendedValue } from '../base/intended-value.ts';
 import { invalidValue } from '../base/parsers.ts';
-import { isProblem, type Problem } from '../base/problem.ts';
+import { isProblem, type Problem, visiblePart } from '../base/problem.ts';
 import { findDependentDefault } from './defaults.ts';
 import { formatAssignment, type SettingDefinition } from './definition.ts';
 import { parseExtraConfig } from './extra-config.ts';
@@ -77,7 +77,7 @@ function resolveSetting(
   const problem = invalidValue(
     configured.displayName,
     result.expected,
-    definition.isSecret ? '[hidden]' : (result.part ?? configured.text),
+    definition.isSecret ? '[hidden]' : visiblePart(configured.text, result.part),
     suggestFix(definition, configured),
   );
   return { origin: configured, value: defaultValue.value, problem };

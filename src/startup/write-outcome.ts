@@ -4,7 +4,7 @@ import { existsSync, readlinkSync, renameSync, rmSync, symlinkSync } from 'node:
 import { dirname, join } from 'node:path';
 import { makeDirectory } from '../base/directories.ts';
 import { removeFile } from '../base/files.ts';
-import { logInfo } from '../base/log.ts';
+import { logInfo, logProblems } from '../base/log.ts';
 import { errorCode } from '../base/problem.ts';
 import type { Plan } from '../server/render.ts';
 import { selectErrors, toOperationalError } from '../server/report.ts';
@@ -13,6 +13,7 @@ import type { MemberServer } from '../server/server.ts';
 import { buildPlan } from '../server/validate.ts';
 import { writeFiles } from '../server/write.ts';
 import { zooCfgPath } from '../volume/dynamic-config/directory.ts';
+import { protectSecrets } from '../volume/dynamic-config/protect-secrets.ts';
 import type { StartupOutcome } from '../zookeeper/startup-outcome.ts';
 import { mustListenOnAllAddresses } from './bind-address.ts';
 import type { Configured } from './configure.ts';
@@ -39,6 +40,7 @@ export async function writeOutcome(
   const changedFiles = plan.files.filter(({ path, text }) => text !== writtenFiles.get(path));
   writeFiles(program, changedFiles);
   updateVolume(program, plan, outcome);
+  logProblems(program, protectSecrets(server.settings.values.dataDir));
   if (server.mode !== 'static') prepareStoredMemberList(program, server);
   await checkQuorumTls(program, server);
   return { server, plan, lockFile };

@@ -4,7 +4,7 @@
 
 import { findIntendedValue } from '../base/intended-value.ts';
 import { invalidValue, matching } from '../base/parsers.ts';
-import { type Problem, quote, redact } from '../base/problem.ts';
+import { type Problem, quote } from '../base/problem.ts';
 import { isAtLeast } from './version.ts';
 
 export interface InvalidValue {
@@ -194,7 +194,7 @@ export function checkValue(
     id: 'value-ignored',
     severity: 'warning',
     subject: origin,
-    message: `${origin} is ${quote(redact(value))}, which ZooKeeper ignores: it reads ${expected}`,
+    message: `${origin} is ${quote(value)}, which ZooKeeper ignores: it reads ${expected}`,
     fix,
   };
 }

@@ -37,6 +37,22 @@ const entryPattern = /^(?:server\.(\d{1,9})=)?([^;|]*?)(?:::(\d{1,9}))?(;.*)?$/i
 
 export const memberList: Parser<readonly Member[]> = { expected, parse: parseMembers };
 
+/** Also accepts a whole `conf` reply or the text of /zookeeper/config, and keeps only the server lines. */
+export const reportedMemberList: Parser<readonly Member[]> = {
+  expected: `${expected}, or a conf reply`,
+  parse(text) {
+    // A reply that has passed through a shell or YAML may have spaces in place of its line breaks.
+    const membership = text.replace(/^(?:.*\s)?membership:/s, '');
+    const result = parseMembers(membership.replace(/(?<!\S)(?:version|group\.\d+|weight\.\d+)=\S*/g, ''));
+    if (result.ok || !/^(?!server\.)\w+=/.test(result.part ?? '')) return result;
+    return {
+      ...result,
+      expected:
+        'only the server.ID= lines, which a serving 3.5 or later member prints after "membership:" in its conf reply',
+    };
+  },
+};
+
 /** Parses ZK_SERVERS. An ID comes from `server.ID=` or `::ID`, or else from the entry's position, starting at 1. */
 export function parseMembers(text: string): ParseResult<readonly Member[]> {
   const entries = text

@@ -135,6 +135,7 @@ it('shortens long CronJob names to 52 characters and keeps them distinct', async
 it.each([
   [{}, '1048575'],
   [{ settings: { ZK_MAX_BUFFER: '4M' } }, '4194304'],
+  [{ settings: { ZK_MAX_BUFFER: '0x9fffff' } }, '0x9fffff'],
   [{ settings: { ZK_MAX_BUFFER: 5_000_000 } }, '5000000'],
   [{ extraEnv: [{ name: 'ZK_MAX_BUFFER', value: '2048Ki' }] }, '2097152'],
   [{ settings: { ZK_MAX_BUFFER: '4M', ZK_JVM_FLAGS: '-Djute.maxbuffer=0x800000 -Xss1m' } }, '0x800000'],

@@ -1,7 +1,7 @@
 // Tests startup on a file system that stores data but lacks other features, as an SMB share does. A preload script limits
 // the file functions of the built command.
 
-import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it, onTestFinished } from 'vitest';
 import { freePorts } from '../support/process/free-port.ts';
@@ -56,9 +56,30 @@ it('prepares a dynamic member without chmod, symbolic links or directory fsync',
   expect(existsSync(path('conf/zk-member/password'))).toBe(true);
 });
 
-it('rejects a password in the zoo.cfg of a dynamic member on such a volume', async () => {
-  const { status, stderr } = await prepare({ ...(await dynamicMember()), ...secret });
+/** Java 8 reads no argument files, so secrets stay in zoo.cfg. */
+async function prepareDynamicMember(javaVersion: string, ZK_EXTRA_CONFIG: string) {
+  using java = temporaryDirectory();
+  mkdirSync(join(java.path, 'bin'));
+  writeFileSync(join(java.path, 'bin/java'), '', { mode: 0o755 });
+  writeFileSync(join(java.path, 'release'), `JAVA_VERSION="${javaVersion}"\n`);
+  return await prepare({ ...(await dynamicMember()), ZK_EXTRA_CONFIG, JAVA_HOME: java.path });
+}
+
+it('keeps the password of a dynamic member off such a volume', async () => {
+  const { status, stderr, path } = await prepareDynamicMember('17.0.1', secret.ZK_EXTRA_CONFIG);
+  expect(status, stderr).toBe(0);
+  expect(readFileSync(path('data/membership/zoo.cfg'), 'utf8')).not.toContain('hunter2');
+});
+
+it('rejects a password that must stay in the zoo.cfg on such a volume', async () => {
+  const { status, stderr } = await prepareDynamicMember('1.8.0', secret.ZK_EXTRA_CONFIG);
   expect(status, stderr).toBe(74);
+});
+
+it('warns about a possible secret in a directory that it cannot close', async () => {
+  const { status, stderr } = await prepareDynamicMember('1.8.0', 'plugin.token=hunter2');
+  expect(status, stderr).toBe(0);
+  expect(printedIds(stderr)).toContain('secret-on-volume');
 });
 
 it('writes a secret only if the fixed mode is private', async () => {

@@ -205,3 +205,16 @@ describe('a custom command that starts ZooKeeper', () => {
     });
   });
 });
+
+it.each([
+  [['zookeeper-server-start', '/etc/my.properties'], ['program-not-found']],
+  [['/opt/kafka/bin/zookeeper-server-start.sh', '/etc/my.properties'], ['program-not-found']],
+  [['sh', '-c', 'true && zookeeper-server-start /etc/my.properties'], ['kafka-start-script-missing']],
+])('says where the properties file of %j goes', async (command, ids) => {
+  const { status, stderr } = await run('zk-entrypoint', command, {
+    PATH: process.env.PATH,
+    ZK_CONF_DIR: '/c',
+  });
+  expect({ status, ids: printedIds(stderr) }).toEqual({ status: 127, ids });
+  expect(stderr).toMatch(/fix: .*\/etc\/my\.properties, mount it at \/c\/zoo\.cfg/);
+});

@@ -317,6 +317,9 @@ describe('a secret', () => {
   it.each([
     ['ZK_JVM_FLAGS', '-Dzookeeper.ssl.trustStore.password=hunter2 oops'],
     ['ZK_EXTRA_CONFIG', 'ssl.keyStore.password=hunter2\noops'],
+    ['ZK_EXTRA_CONFIG', '"ssl.keyStore.password=hunter2"'],
+    ['ZK_JVM_FLAGS', '-Dssl.password="a hunter2"'],
+    ['ZK_RESTORE_FROM', 's3://KEY:hunter2@bucket/zk'],
   ])('is not printed when the rest of %s is invalid', async (env, text) => {
     using zk = createPod({ ...threeServers, [env]: text });
     const { status, stderr } = await zk.generate();

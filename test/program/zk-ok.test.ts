@@ -198,6 +198,17 @@ describe('zk-ok against a slow or hung server', () => {
     expect(ms).toBeLessThan(hungMs);
   });
 
+  it('reports the last complete attempt if --wait ends during another', async () => {
+    let connections = 0;
+    await using server = await fakeServer((socket) => {
+      connections += 1;
+      if (connections === 1) answering('This ZooKeeper instance is not currently serving requests\n')(socket);
+    });
+    const args = ['--wait', '4', '--timeout', '60000', '--ready', '--json', String(server.port)];
+    const { stdout } = await run('zk-ok', args);
+    expect(JSON.parse(stdout)).toMatchObject({ reason: 'not-serving', attempts: 1 });
+  });
+
   it('continues --wait when the wall clock jumps', async () => {
     let connections = 0;
     await using server = await fakeServer((socket) => {

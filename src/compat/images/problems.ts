@@ -4,7 +4,7 @@
 
 import { findIntendedValue } from '../../base/intended-value.ts';
 import { invalidValue } from '../../base/parsers.ts';
-import { type Problem, quote, redact } from '../../base/problem.ts';
+import { type Problem, quote, redact, visiblePart } from '../../base/problem.ts';
 import { formatAssignment } from '../../settings/definition.ts';
 import type { SettingSources } from '../../settings/sources.ts';
 import { settingsTable } from '../../settings/table.ts';
@@ -84,7 +84,7 @@ export function invalidVariable(
     convert && findIntendedValue(text, { parse: convert }, convert === parseMebibytes ? 'MiB' : '');
   const form = 'example' in definition && definition.example ? `, in the form ${definition.example}` : '';
   const fix = intended ? formatAssignment(name, intended) : `correct ${displayName}${form}`;
-  return invalidValue(displayName, expected, invalidPart ?? text, fix);
+  return invalidValue(displayName, expected, visiblePart(text, invalidPart), fix);
 }
 
 /** Warns about each NAME_FILE that cannot be read. This is not an error, because the image falls back to NAME. */

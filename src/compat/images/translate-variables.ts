@@ -21,6 +21,7 @@ import {
   findUntranslatedVariables,
 } from './ineffective-variables.ts';
 import { buildServerEnvironment, jvmFlagsToSettings } from './jvm-variables.ts';
+import { readKafkaLauncher } from './kafka-launcher.ts';
 import { layouts } from './layout.ts';
 import { checkUnreadableFiles, defaultsChanged, tlsOnlyNotSupported, variablesIgnored } from './problems.ts';
 import type { ImageVariables } from './read-variables.ts';
@@ -49,18 +50,20 @@ export function translateVariables(image: DetectedImage, machine: Machine): Tran
   };
 }
 
-/** `errors` are for invalid values and belong to a setting each. `problems` concern the server ID and the client ports. */
+/** `errors` are for invalid values and belong to a setting each. `problems` are all the others. */
 function deriveSettings(image: DetectedImage, machine: Machine) {
   const { dialect, sources, configuredVariables } = image;
   const zooCfg = reconstructZooCfg(dialect, configuredVariables, sources.environment);
   const converted = linesToSettings(zooCfg.lines.map(withProbeCommands), dialect.title);
   const { errors } = zooCfg;
   const ignoredVariables = [...zooCfg.ignoredVariables, ...converted.ignoredVariables];
-  const fromJvmFlags = jvmFlagsToSettings(configuredVariables, dialect.title);
+  const launcher = readKafkaLauncher(dialect.name === 'confluent' ? sources.environment : {}, machine);
+  const fromJvmFlags = jvmFlagsToSettings([...configuredVariables, ...launcher.variables], dialect.title);
   const merged = new Map([...converted.settings, ...fromJvmFlags, ...image.origins]);
   const configured = withDetectedDirectories(merged, image);
   // Without a valid member list, this server cannot be identified.
-  if (errors.has('members')) return { origins: configured, errors, problems: [], ignoredVariables };
+  if (errors.has('members'))
+    return { origins: configured, errors, problems: launcher.problems, ignoredVariables };
 
   const list = {
     members: converted.members,
@@ -71,7 +74,7 @@ function deriveSettings(image: DetectedImage, machine: Machine) {
   const identity = identifyServer(list, configured, machine, sources);
   const logDirectory = deriveLogDirectory(machine, configured, dialect.title);
   const origins = new Map([...configured, ...logDirectory, ...identity.settings]);
-  const problems = [...identity.problems, ...checkPlaintextPort(origins, dialect)];
+  const problems = [...identity.problems, ...checkPlaintextPort(origins, dialect), ...launcher.problems];
   return { origins, errors, problems, ignoredVariables };
 }
 

@@ -9,7 +9,7 @@ function unknownArgument(command: string, arg: string, names: readonly string[])
   const typed = arg.replace(/=.*/s, '');
   const suggestion = closestMatch(typed.replace(/^-+/, ''), names);
   // Escapes control characters, but drops the surrounding quotes.
-  const subject = quote(isFlag ? typed : redact(arg)).slice(1, -1);
+  const subject = quote(isFlag ? typed : arg).slice(1, -1);
   return {
     id: isFlag ? 'unknown-flag' : 'unexpected-argument',
     severity: 'error',
@@ -31,14 +31,14 @@ function flagNeedsValue(name: string, example: string, next?: string): Problem {
     message:
       next === undefined
         ? `--${name} needs a value`
-        : `--${name} needs a value, but the next argument starts with a hyphen: ${quote(redact(next))}`,
+        : `--${name} needs a value, but the next argument starts with a hyphen: ${quote(next)}`,
     fix: formatAssignment(`--${name}`, value),
   };
 }
 
 function duplicateFlag(occurrences: readonly (readonly [name: string, text: string])[]): Problem {
   const name = occurrences[0]?.[0] ?? '';
-  const uses = occurrences.map(([alias, value]) => `--${alias}=${quote(redact(value))}`);
+  const uses = occurrences.map(([alias, value]) => `--${alias}=${quote(value)}`);
   return {
     id: 'flag-given-twice',
     severity: 'error',

@@ -10,7 +10,7 @@ import {
   wholeNumber,
 } from '../../base/parsers.ts';
 import { absoluteTime } from '../../base/time.ts';
-import { memberList } from '../../zookeeper/member.ts';
+import { memberList, reportedMemberList } from '../../zookeeper/member.ts';
 import { type SettingGroup, zooCfg } from '../definition.ts';
 
 export const ensembleSettings = {
@@ -79,7 +79,7 @@ export const ensembleSettings = {
     env: 'ZK_JOIN_SERVERS',
     description:
       'Member list of a running ensemble to attach to instead of bootstrapping; the servers sync and serve without a vote until zk-member cut-over',
-    parser: memberList,
+    parser: reportedMemberList,
     example: 'server.21=old1:2888:3888,server.22=old2:2888:3888,server.23=old3:2888:3888',
   },
   restoreFrom: {

@@ -54,6 +54,14 @@ export const baseProblems: readonly ProblemCase[] = [
   },
   { id: 'program-not-found', problems: () => problemsThrown(() => execCommand(['/opt/run.sh'], {})) },
   {
+    id: 'kafka-start-script-missing',
+    problems: () => {
+      const command = 'zookeeper-server-start /etc/kafka/zookeeper.properties';
+      const problem = checkCustomCommand(['sh', '-c', command], {});
+      return problem ? [problem] : [];
+    },
+  },
+  {
     id: 'command-lacks-configuration',
     problems: () => {
       const problem = checkCustomCommand(['sh', '-c', 'zkServer.sh start-foreground'], {

@@ -76,6 +76,14 @@ export const compatProblems: readonly ProblemCase[] = [
     id: 'foreign-variables-not-read',
     problems: fromVariables({ ZK_REPLICAS: '3', ZOO_INIT_LIMIT: '7', KAFKA_HEAP_OPTS: '-Xmx1G' }),
   },
+  {
+    id: 'agent-missing',
+    problems: fromVariables({
+      ZOOKEEPER_CLIENT_PORT: '2181',
+      EXTRA_ARGS: '-javaagent:/opt/exporter.jar=7071',
+    }),
+  },
+  { id: 'jmx-port-ignored', problems: fromVariables({ ZOOKEEPER_CLIENT_PORT: '2181', JMX_PORT: '9999' }) },
   { id: 'foreign-variables-not-read', problems: fromVariables({ ZOO_TICK_TIME: '3000' }) },
   {
     id: 'foreign-file-unreadable',

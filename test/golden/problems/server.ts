@@ -5,6 +5,7 @@ import { hasEnsemble } from '../../../src/server/server.ts';
 import { buildPlan } from '../../../src/server/validate.ts';
 import { verifyVolume } from '../../../src/startup/verify-volume.ts';
 import { choosePorts } from '../../../src/tools/local/servers/ports.ts';
+import { secretExposed } from '../../../src/volume/dynamic-config/protect-secrets.ts';
 import { lockReleasedOnExit, lockVolume } from '../../../src/volume/lock.ts';
 import { emptyVolume } from '../../../src/volume/volume.ts';
 import { checkNotBootstrapped } from '../../../src/volume/without-wait.ts';
@@ -95,6 +96,7 @@ export const serverProblems: readonly ProblemCase[] = [
   },
   { id: 'lock-not-kept', problems: () => [lockReleasedOnExit('/var/lib/zookeeper/data/zk-bootstrap.lock')] },
   { id: 'volume-changed-while-waiting', problems: () => problemsThrown(changeVolumeWhileWaiting) },
+  { id: 'secret-on-volume', problems: () => [secretExposed('/data/membership')] },
 ];
 
 /** Simulates a volume that is empty when the wait for peers begins, and has data when it is read again. */

@@ -76,3 +76,10 @@ describe('a value without an evident meaning', () => {
     expect(fixesFor(buildImageServer({ ZOO_MY_ID: 'two' }))).toEqual(['correct ZOO_MY_ID']);
   });
 });
+
+it('accepts a hexadecimal buffer size, and converts any other hexadecimal number in the fix', () => {
+  expect(buildSettings({ ZK_MAX_BUFFER: '0x9fffff' }).values.maxBuffer).toBe(10_485_759);
+  expect(buildSettings({ ZK_HEAP_SIZE: '0x40000000' }).problems).toMatchObject([
+    { fix: 'ZK_HEAP_SIZE=1073741824' },
+  ]);
+});

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { hostInAddress } from '../../../src/zookeeper/address.ts';
-import { type Member, parseMembers } from '../../../src/zookeeper/member.ts';
+import { type Member, parseMembers, reportedMemberList } from '../../../src/zookeeper/member.ts';
 import { formatListedServer, toListedServer } from '../../../src/zookeeper/member-list.ts';
 
 const member = (id: number, host: string, overrides: Partial<Member> = {}): Member => ({
@@ -129,4 +129,31 @@ it.each([
   ['a:1:2;2181;65536', false],
 ])('decides whether %j is a valid member list: %s', (text, ok) => {
   expect(parseMembers(text).ok).toBe(ok);
+});
+
+describe('reportedMemberList', () => {
+  const settings = 'clientPort=2181\ndataDir=/data/version-2\nserverId=1\npeerType=0\n';
+  const members =
+    'server.1=a:2888:3888:participant;0.0.0.0:2181\nserver.7=b:2888:3888:observer\nversion=1000000a0';
+  const reply = `${settings}membership: \n${members}`;
+
+  it.each([
+    ['a conf reply', reply],
+    ['a reply on one line', reply.replaceAll('\n', ' ')],
+    ['a reply with Windows line endings', reply.replaceAll('\n', '\r\n')],
+    ['the text of /zookeeper/config', members],
+  ])('takes the server lines from %s', (_title, text) => {
+    const value = [member(1, 'a', { clientPort: 2181 }), member(7, 'b', { role: 'observer' })];
+    expect(reportedMemberList.parse(text)).toEqual({ ok: true, value });
+  });
+
+  it('names the lines to keep if the reply has no membership', () => {
+    expect(reportedMemberList.parse(settings)).toMatchObject({
+      expected: expect.stringContaining('only the server.ID= lines'),
+    });
+  });
+
+  it('rejects a mistyped server line', () => {
+    expect(reportedMemberList.parse(reply.replace('server.7', 'sever.7')).ok).toBe(false);
+  });
 });

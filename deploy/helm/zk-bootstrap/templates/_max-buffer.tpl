@@ -6,6 +6,8 @@
 {{- $size := get $variables "ZK_MAX_BUFFER" | toJson | lower }}
 {{- if $flag }}
 {{- $flag | trim | splitList "=" | last }}
+{{- else if regexMatch `0x[[:xdigit:]]+` $size }}
+{{- regexFind `0x[[:xdigit:]]+` $size }}
 {{- else if regexMatch `\d` $size }}
 {{- $unit := get (dict "" 1 "k" 1024 "m" 1048576) (regexFind "[km]" $size) }}
 {{- mul (regexFind `\d+` $size) $unit }}

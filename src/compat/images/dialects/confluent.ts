@@ -62,6 +62,7 @@ const kafkaScriptVariables: VariableTable = {
   KAFKA_OPTS: { treatedAs: 'jvm flags' },
   KAFKA_JMX_PORT: { treatedAs: 'zkServer.sh variable', passedAs: 'JMXPORT' },
   KAFKA_JMX_HOSTNAME: { treatedAs: 'zkServer.sh variable', passedAs: 'JMXHOSTNAME' },
+  JMXPORT: { treatedAs: 'zkServer.sh variable' },
 };
 
 /** zk-bootstrap does not translate these. Ignoring one would leave the server unprotected, so startup fails instead. */
@@ -135,7 +136,7 @@ export const confluent: Dialect = {
     ...neverReadVariables,
   },
   membersVariable: 'ZOOKEEPER_SERVERS',
-  jvmVariables: ['KAFKA_OPTS'],
+  jvmVariables: ['KAFKA_OPTS', 'EXTRA_ARGS'],
   supportsFileVariables: false,
   overwritesConfig: true,
   defaultLines: () => Object.entries(layouts.confluent),

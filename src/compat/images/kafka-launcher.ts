@@ -1,0 +1,56 @@
+// Translates EXTRA_ARGS and JMX_PORT, which Kafka's startup scripts read in Confluent's image. Any application could use
+// these names, so they are not in the dialect's table, and are read only while that dialect is active.
+
+import type { Problem } from '../../base/problem.ts';
+import { quoteForShell } from '../../base/shell.ts';
+import type { Environment } from '../../settings/sources.ts';
+import type { Machine } from '../machine.ts';
+import { type ConfiguredVariable, hasValue } from './variables.ts';
+
+export interface KafkaLauncher {
+  /** The JVM flags, which follow those of the other variables. */
+  readonly variables: readonly ConfiguredVariable[];
+  readonly problems: readonly Problem[];
+}
+
+/** kafka-run-class takes these arguments itself, and passes the rest to the JVM. */
+const launcherArguments = /(?<!\S)-(?:name\s+\S+|loggc|daemon)(?!\S)/g;
+
+export function readKafkaLauncher(environment: Environment, { fileExists }: Machine): KafkaLauncher {
+  const name = 'EXTRA_ARGS';
+  const flags = environment[name]?.replace(launcherArguments, '').match(/\S+/g) ?? [];
+  // Confluent's image ships agents that this image lacks, and the JVM does not start without an agent's file.
+  const missingAgents = flags.flatMap((flag) => {
+    const path = /^-(?:javaagent|agentpath):([^=]+)/.exec(flag)?.[1];
+    return path !== undefined && fileExists?.(path) === false ? [{ flag, path }] : [];
+  });
+  const text = flags.filter((flag) => !missingAgents.some((agent) => agent.flag === flag)).join(' ');
+  return {
+    variables: text === '' ? [] : [{ name, displayName: name, text, definition: { treatedAs: 'jvm flags' } }],
+    problems: [...missingAgents.map(({ path }) => agentMissing(name, path)), ...checkJmxPort(environment)],
+  };
+}
+
+function agentMissing(subject: string, path: string): Problem {
+  return {
+    id: 'agent-missing',
+    severity: 'warning',
+    subject,
+    message: `${subject} loads the agent ${path}, which does not exist; the server starts without it`,
+    fix: 'mount the agent at that path, or remove its flag; for Prometheus, ZK_METRICS_PORT needs no agent',
+  };
+}
+
+/** The variable is not translated, because an upgrade would then open an unauthenticated port that was closed before. */
+function checkJmxPort({ JMX_PORT = '', KAFKA_JMX_PORT, JMXPORT }: Environment): readonly Problem[] {
+  if (!hasValue(JMX_PORT) || KAFKA_JMX_PORT || JMXPORT) return [];
+  return [
+    {
+      id: 'jmx-port-ignored',
+      severity: 'warning',
+      subject: 'JMX_PORT',
+      message: 'JMX_PORT has no effect; the port stays closed',
+      fix: `set JMXPORT=${quoteForShell(JMX_PORT.trim())}, which opens JMX without authentication, or unset JMX_PORT`,
+    },
+  ];
+}
