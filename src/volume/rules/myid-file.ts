@@ -40,12 +40,13 @@ export function checkMyId({ volume, ensemble, settings }: VolumeRuleInput): Prob
       fix: 'none needed, unless the volume should have data: then stop the server and attach the right volume',
     };
   }
+  const difference = /^\s*\d{1,3}\s*$/.test(actual) ? Number(actual) - ensemble.myId : Number.NaN;
   return {
     id: 'myid-differs',
     severity: 'error',
     subject: path,
     message: `${path} is ${displayed} but this server is ${expected}: the volume belongs to another pod, or the IDs have changed`,
-    fix: `attach the volume of server ${expected}; if every pod reports this, ${suggestKeepingIds(settings, Number.parseInt(actual, 10) - ensemble.myId)}`,
+    fix: `attach the volume of server ${expected}; if every pod reports this, ${suggestKeepingIds(settings, difference)}`,
   };
 }
 

@@ -14,6 +14,16 @@ describe('checkMyId', () => {
     expect(problem?.message).toContain(`${dataDir}/myid is not a number but this server is 1`);
   });
 
+  it.each([
+    ['11\n', 'ZK_ID_OFFSET=11'],
+    ['0\n', 'ZK_ID_OFFSET=0'],
+    ['\n', undefined],
+    ['2hunter\n', undefined],
+  ])('suggests the offset that matches the myid %j', (myId, assignment) => {
+    const [problem] = validateVolume({}, { ...data, myId }).problems;
+    expect(problem?.fix.match(/ZK_ID_OFFSET[=\w]*/)?.[0]).toBe(assignment);
+  });
+
   it('never suggests deleting data', () => {
     const [problem] = validateVolume({}, { ...data, myId: '2\n' }).problems;
     expect(problem?.fix).not.toMatch(/remove|delete|empty|rm /);
