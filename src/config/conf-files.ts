@@ -82,6 +82,7 @@ export function findAuthor(text: string, { isMounted, environment }: Circumstanc
  * wrote to mounted files.
  */
 function hasAddedFlags(text: string, environment: Environment): boolean {
+  // Ignore the assignment that the toolkit itself generated.
   const otherLines = text.replace(/^SERVER_JVMFLAGS=".*\$SERVER_JVMFLAGS\}"$/m, '');
   if (/\b(?:SERVER_)?JVMFLAGS\+?=/.test(otherLines)) return true;
   const properties = text.match(/(?<=-Dzookeeper\.)[\w.]*(?:auth|sasl)[\w.]*/gi) ?? [];

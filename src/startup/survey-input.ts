@@ -74,17 +74,17 @@ export function buildSurveyInput(server: MemberServer, desired?: DesiredMembers)
 
 /** The member lists that the volume records. */
 interface VolumeLists {
-  /** If there is a stored list, this is `committed`: ZooKeeper updates that list only while this server is running. */
+  /** The list that the server last served with. If there is a stored list, it is that one. */
   readonly lastServed: MemberList | undefined;
-  /** The last committed version that this volume has. The ensemble may have committed later versions since. */
+  /** This volume's copy of the committed list. The ensemble may have committed later versions since. */
   readonly storedList?: MemberList;
-  /** A newer stored list, from an interrupted reconfiguration. */
+  /** The list of an interrupted reconfiguration, if it is newer than `storedList`. */
   readonly pending?: MemberList | undefined;
 }
 
 function findVolumeLists({ dynamicConfig, volumeState }: Server): VolumeLists {
   const { storedList, pendingList, pendingListCopy, isPendingListDiscarded } = dynamicConfig;
-  // `hasStoredList` stays true if the list's file is lost. `committed` is then undefined.
+  // `hasStoredList` stays true if the list's file is lost. `storedList` is then undefined.
   if (!volumeState.hasStoredList || storedList === undefined)
     return { lastServed: volumeState.lastServed?.members };
   // ZooKeeper deletes the file with the pending list at startup, so the toolkit keeps a copy.
@@ -112,6 +112,7 @@ function collectMemberSources(
   };
 }
 
+/** Returns the IDs of another deployment's servers if they hold all the votes, as during a move. Otherwise undefined. */
 function findForeignIds(
   server: MemberServer,
   { storedList }: VolumeLists,

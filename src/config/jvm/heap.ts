@@ -42,8 +42,9 @@ export function resolveHeap(
 }
 
 /**
- * Applies the limit of a parent cgroup. That memory may be shared, so it only ever reduces the heap. Fixed sizes stay, but
- * a heap that exceeds the ceiling starts smaller, because garbage alone would fill it.
+ * Adjusts the heap to the "ceiling", the memory limit of a parent cgroup. Other containers may share that memory, so it only
+ * ever reduces the heap. A fixed maximum stays. If it exceeds the ceiling, the initial size is lowered instead, because the
+ * JVM would fill an initial heap of that size with garbage before it collects any.
  */
 export function fitUnderCeiling(heap: ServerHeap, settings: Settings, ceilingBytes: number): ServerHeap {
   const fitted = heap.max.sourceFlag ? undefined : resolveHeapSetting(settings, ceilingBytes);

@@ -55,7 +55,8 @@ function rejectIfForeignVolume(
   if (isSameEnsemble(self, serving) || hasInheritedAllWrites(identity, self)) return undefined;
   if (hasMissedRestoreOfSource(self, serving)) return { kind: 'set-aside', id };
   const peer = peers.get(id);
-  // Without an ID on this volume, only the addresses distinguish a successor from another deployment.
+  // The serving ensemble may have replaced this volume's, or may be an unrelated deployment. If this volume has no ensemble
+  // ID, only the addresses can tell: an ensemble that lists none of our hosts is unrelated.
   const isSuperseded =
     peer?.kind === 'serving' &&
     (self.identity !== undefined || !listsOnlyOtherHosts(self, peer)) &&

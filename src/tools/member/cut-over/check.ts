@@ -38,7 +38,8 @@ export function checkCutOver(cutOver: CutOver): readonly Problem[] {
     const obstacle =
       checkToolkit(report) ??
       (isVoterIn(current.servers, server) ? checkVoter(report, current) : undefined) ??
-      // Without reconfiguration on the source, attached servers are observers. That is not their fault.
+      // Version 0 means that the source has reconfiguration disabled. Attached servers can then only be observers, so they
+      // are not reported for that.
       (isVoterIn(target, server) && current.version > 0n ? checkFutureVoter(report, cutOver) : undefined);
     return obstacle ? [cutOverRefused(nameOf(server), ...obstacle)] : [];
   });
@@ -74,7 +75,7 @@ export function cutOverRefused(subject: string, reason: string, fix: string): Pr
 
 function checkToolkit({ startup }: ServerReport): Obstacle | undefined {
   if (startup === undefined || startup === 'plain' || startup.keepsForeignMembers) return undefined;
-  // A static server changes no members, and is reported for its mode.
+  // A static server never changes the members. `checkVoter` reports its mode instead.
   if (startup.membershipMode === 'static' || startup.membershipMode === 'kept') return undefined;
   return [
     'runs an earlier toolkit release, which would take the membership back, or uses static membership',

@@ -39,6 +39,7 @@ export async function resolveOwnServers(
     desired.kind === 'members'
       ? desired.members.flatMap((member) => resolveMember(local, member) ?? [])
       : ensemble.members;
+  // A foreign member must not have the ID of one of our servers.
   const holder = toMembers(foreign).find(({ id }) => members.some((member) => member.id === id));
   if (holder)
     throw new OperationalError(exitCodes.configuration, {
