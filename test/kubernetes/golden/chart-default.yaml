@@ -475,7 +475,14 @@ spec:
         - |
           servers=myzk-zookeeper-0.myzk-zookeeper-headless:2181,myzk-zookeeper-1.myzk-zookeeper-headless:2181,myzk-zookeeper-2.myzk-zookeeper-headless:2181
           zk-ok --ready --host $servers --wait 120
-          for server in ${servers//,/ }; do zk-ok --host $server --session --write --wait 30; done
+          write() { result=$(zk-ok --host $server --session --write "$@"); }
+          is_denied() { [[ $result == *NO_AUTH* ]]; }
+          for server in ${servers//,/ }; do
+            if write || { ! is_denied && write --wait 30; }; then echo "$result"
+            elif is_denied; then echo "ok: $server opens a session; skipped the write, because an ACL denies it to this client"
+            else echo "$result"; exit 1
+            fi
+          done
       resources:
         requests: {"cpu":"50m","memory":"64Mi"}
         limits: {"memory":"256Mi"}

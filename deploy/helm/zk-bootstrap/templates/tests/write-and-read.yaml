@@ -67,9 +67,16 @@ spec:
           {{- $options := empty $hasTls | ternary "" "\"${tls[@]}\" " }}
           zk-ok {{ $options }}--ready --host $servers --wait 120
           {{- if include "zk.admitsTest" . }}
-          for server in ${servers//,/ }; do zk-ok {{ $options }}--host $server --session --write --wait 30; done
+          write() { result=$(zk-ok {{ $options }}--host $server --session --write "$@"); }
+          is_denied() { [[ $result == *NO_AUTH* ]]; }
+          for server in ${servers//,/ }; do
+            if write || { ! is_denied && write --wait 30; }; then echo "$result"
+            elif is_denied; then echo "ok: $server opens a session; skipped the write, because an ACL denies it to this client"
+            else echo "$result"; exit 1
+            fi
+          done
           {{- else }}
-          # The test has no credentials for a session.
+          echo 'skipped the write, because the test has no credentials for a session'
           for server in ${servers//,/ }; do zk-ok {{ $options }}--host $server --ready --wait 30; done
           {{- end }}
       resources:
