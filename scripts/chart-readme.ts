@@ -63,7 +63,7 @@ const sections: Readonly<Record<string, readonly string[]>> = {
     'affinity',
     'priorityClassName',
   ],
-  Access: ['security', 'rbac', 'serviceAccount', 'networkPolicy', 'service', 'istio'],
+  Access: ['security', 'rbac', 'serviceAccount', 'networkPolicy', 'service', 'podServices', 'istio'],
   'TLS and authentication': ['tls', 'auth'],
   Monitoring: ['metrics'],
   Backups: ['backup', 'restore'],

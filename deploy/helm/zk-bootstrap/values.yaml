@@ -231,6 +231,18 @@ service:
   # Local preserves client addresses, which source ranges and the NetworkPolicy need. One of Cluster, Local.
   externalTrafficPolicy: ""
 
+podServices:
+  # Create a client Service for each pod, named POD-client. See docs/clients.md#one-address-for-each-server.
+  enabled: false
+  # Type of these Services. One of ClusterIP, NodePort, LoadBalancer.
+  type: LoadBalancer
+  # Annotations of these Services. $(POD) in a value is replaced with the pod's name.
+  annotations: {}
+  # Node port of each pod, by ordinal, for the TLS port if there is one. The cluster chooses the others.
+  nodePorts: []
+  # CIDRs allowed by the load balancers and the NetworkPolicy.
+  sourceRanges: []
+
 tls:
   client:
     # Secret with tls.crt, tls.key and ca.crt. Enables client TLS and binds clientPort to loopback.

@@ -88,6 +88,12 @@ service:
   ipFamilyPolicy: ""
   ipFamilies: []
   externalTrafficPolicy: ""
+podServices:
+  enabled: false
+  type: LoadBalancer
+  annotations: {}
+  nodePorts: []
+  sourceRanges: []
 tls:
   client:
     secretName: ""

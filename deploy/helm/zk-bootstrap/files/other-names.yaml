@@ -73,7 +73,7 @@ networkPolicy.allowExternalEgress: add an egress policy to extraObjects instead;
 networkPolicy.extraEgress: add an egress policy to extraObjects instead; docs/kubernetes.md lists the destinations
 networkPolicy.ingressNSMatchLabels: use networkPolicy.clients instead
 networkPolicy.ingressNSPodMatchLabels: use networkPolicy.clients instead
-externalAccess: use service.type and service.loadBalancerSourceRanges instead
+externalAccess: use service.type and service.loadBalancerSourceRanges, or podServices, instead
 
 # Volumes
 Storage: use storage instead

@@ -48,6 +48,15 @@
 {{- if and $values.service.loadBalancerSourceRanges (ne $values.service.type "LoadBalancer") }}
 {{- template "zk.problem" (list (printf "service.loadBalancerSourceRanges has no effect with service.type: %s" $values.service.type) "set service.type: LoadBalancer, or remove the ranges") }}
 {{- end }}
+{{- with $values.podServices }}
+{{- if and .enabled .nodePorts (eq .type "ClusterIP") }}
+{{- template "zk.problem" (list "podServices.nodePorts has no effect with podServices.type: ClusterIP" "remove it, or set podServices.type: NodePort") }}
+{{- end }}
+{{- $nodePorts := append .nodePorts $values.service.nodePort | compact | toStrings }}
+{{- if and .enabled (ne (len $nodePorts) (len (uniq $nodePorts))) }}
+{{- template "zk.problem" (list "podServices.nodePorts repeats a port, or contains service.nodePort" "give each Service its own node port") }}
+{{- end }}
+{{- end }}
 {{- if and $values.service.nodePort (eq $values.service.type "ClusterIP") }}
 {{- template "zk.problem" (list "service.nodePort has no effect with service.type: ClusterIP" "remove it, or set service.type: NodePort") }}
 {{- end }}

@@ -39,7 +39,7 @@ spec:
         {{- end }}
     {{- else }}
     {{- $clients := default list .Values.networkPolicy.clients }}
-    {{- range .Values.service.loadBalancerSourceRanges }}
+    {{- range concat .Values.service.loadBalancerSourceRanges (ternary .Values.podServices.sourceRanges list .Values.podServices.enabled) | uniq }}
     {{- $clients = append $clients (dict "ipBlock" (dict "cidr" .)) }}
     {{- end }}
     {{- with $clients }}
