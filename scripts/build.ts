@@ -53,6 +53,7 @@ const lazyBundles: Readonly<Record<string, string>> = {
   'src/settings/cli/problems.ts': 'flag-problems',
   'src/zookeeper/session.ts': 'session',
   'src/health/ensemble/run.ts': 'ensemble-health',
+  'src/startup/deployment.ts': 'deployment',
   'src/health/certificates.ts': 'certificates',
   'src/health/full-volume.ts': 'full-volume',
   'src/base/problem-reference.ts': 'problems',

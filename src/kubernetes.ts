@@ -1,6 +1,7 @@
 // Calls the Kubernetes API with the pod's ServiceAccount token: reads a StatefulSet's size, and reads or patches a ConfigMap.
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { ignoreErrors } from './base/files.ts';
 import { errorCode, quote } from './base/problem.ts';
 
 /** Kubernetes mounts the files `token`, `ca.crt` and `namespace` here. */
@@ -31,9 +32,12 @@ export async function queryStatefulSet(
 }
 
 export type ConfigMapResult =
-  | { readonly kind: 'found'; readonly namespace: string; readonly data: JsonObject }
-  /** The ConfigMap does not exist, or the pod has no access to it. A retry would not help. */
-  | { readonly kind: 'inaccessible'; readonly why: string }
+  | { readonly kind: 'found'; readonly uid: string; readonly data: JsonObject }
+  /**
+   * The ConfigMap does not exist, or the pod has no access to it. A retry can help only if `isForbidden`: a restarted API
+   * server answers 403 until it has loaded its roles (kubernetes/kubernetes#101422).
+   */
+  | { readonly kind: 'inaccessible'; readonly why: string; readonly isForbidden?: boolean }
   | { readonly kind: 'unknown'; readonly why: string };
 
 /** Returns a ConfigMap, after merging `newData` into it if that is set. */
@@ -48,13 +52,19 @@ export async function requestConfigMap(
   if (result.kind === 'unknown') return result;
   const object = parseJsonObject(result.body);
   if (result.status !== 200) {
-    const kind = result.status === 403 || result.status === 404 ? 'inaccessible' : 'unknown';
-    return { kind, why: describeStatus(result.status, object) };
+    const why = describeStatus(result.status, object);
+    if (result.status !== 403 && result.status !== 404) return { kind: 'unknown', why };
+    return { kind: 'inaccessible', why, isForbidden: result.status === 403 };
   }
   const { kind, metadata, data } = object ?? {};
   if (kind !== 'ConfigMap' || !isObject(metadata) || metadata.name !== name)
     return { kind: 'unknown', why: `the API server's response is not the ConfigMap ${name}` };
-  return { kind: 'found', namespace: String(metadata.namespace), data: isObject(data) ? data : {} };
+  return { kind: 'found', uid: String(metadata.uid), data: isObject(data) ? data : {} };
+}
+
+/** Returns the pod's namespace, or undefined if the pod has no token. */
+export function readNamespace(): string | undefined {
+  return ignoreErrors(() => readFileSync(join(serviceAccountDir, 'namespace'), 'utf8').trim());
 }
 
 /** A request for one object in the pod's namespace. */

@@ -239,23 +239,26 @@ async function checkEnsemble(plan: ProbePlan, flags: Flags): Promise<number> {
     describePendingRequest,
     queryDesiredState,
     createTopologyReader,
-    isTopology,
     membersFromTargets,
     probeEnsemble,
-    readTopology,
+    retryOnOtherPort,
   } = await import('./health/ensemble/run.ts');
-  // The topology is the list of members to query. With --all, it comes from zoo.cfg, and can change during --watch.
-  const topology = flags.all
-    ? readTopology(process.env, isTlsRequested(flags))
-    : membersFromTargets(plan.targets);
-  if (!isTopology(topology)) throw new OperationalError(exitCodes.usage, topology);
-  const start = startTime();
+  const deployment = flags.all
+    ? await (await import('./startup/deployment.ts')).loadDeployment(process.env)
+    : undefined;
+  // The topology is the list of members to query. With --all, it can change during --watch.
+  const currentTopology = flags.all
+    ? await createTopologyReader(process.env, isTlsRequested(flags), deployment)
+    : () => membersFromTargets(plan.targets);
+  if (typeof currentTopology !== 'function') throw new OperationalError(exitCodes.usage, currentTopology);
+  // Reading the settings and the StatefulSet must not use up the time of the queries.
+  const start = flags.all ? now() : startTime();
   return probeEnsemble({
     commandName: name,
-    currentTopology: flags.all
-      ? createTopologyReader(topology, process.env, isTlsRequested(flags))
-      : () => topology,
-    query: (target, command, deadline) => queryTarget(plan, target, command, deadline),
+    currentTopology,
+    query: async (target, command, deadline) =>
+      retryOnOtherPort(deployment, await queryTarget(plan, target, command, deadline), command, deadline),
+    checkProtections: async (isServing) => deployment?.checkProtections(isServing) ?? [],
     requireSync: flags.synced ?? false,
     isStrict: flags.strict ?? false,
     output: selectOutput(flags),

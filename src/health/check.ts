@@ -10,6 +10,7 @@ import {
   parseSrvr,
   type Reply,
   readHoldReason,
+  readWaitReason,
   type ServerStatus,
 } from '../zookeeper/status.ts';
 
@@ -118,8 +119,18 @@ function explainRejection(command: string, answer: string): Outcome | undefined 
   // In this state, called "on hold", it answers ruok with imok and other commands with the error.
   const holdReason = readHoldReason(answer);
   if (!holdReason) return undefined;
-  const printableLine = holdReason.replace(/\n */g, '; ').replace(/[^\x20-\x7e]/g, '?');
-  return fail('not-serving', `is on hold: ${printableLine}`);
+  return fail('not-serving', `is on hold: ${toPrintableLine(holdReason)}`);
+}
+
+/** Adds the reply to `waitReasonCommand` to the result of a server that is not serving. */
+export function withWaitReason(result: CheckResult, reply: Reply): CheckResult {
+  const reason = reply.kind === 'answer' ? readWaitReason(reply.text) : undefined;
+  if (reason === undefined) return result;
+  return toCheckResult(result.address, fail('not-serving', `is waiting: ${toPrintableLine(reason)}`));
+}
+
+function toPrintableLine(problems: string): string {
+  return problems.replace(/\n */g, '; ').replace(/[^\x20-\x7e]/g, '?');
 }
 
 function evaluateReadiness(answer: string, allowReadOnly: boolean): Outcome | undefined {

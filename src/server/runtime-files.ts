@@ -1,5 +1,6 @@
 // Manages the files that a running server shares with zk-member: its startup flags, the superuser password, the leaving
-// marker and the reconfiguration lock. They are in the configuration directory, so no backup contains them.
+// marker, the request to start over and the reconfiguration lock. They are in the configuration directory, so no backup
+// contains them.
 
 import { existsSync, rmSync } from 'node:fs';
 import { makeDirectory, makePrivateDirectory } from '../base/directories.ts';
@@ -102,6 +103,22 @@ export function unmarkLeaving(settings: WithValues): void {
 
 export function isLeaving(settings: WithValues): boolean {
   return existsSync(leavingPath(settings));
+}
+
+const startOverPath = (settings: WithValues) => `${runtimeDirectory(settings)}/start-over`;
+
+/** The request is not on the volume, so a forgotten one expires with the pod. */
+export function requestStartOver(settings: WithValues): void {
+  makeDirectory(runtimeDirectory(settings), undefined);
+  writeFile(startOverPath(settings), 'start-over\n', { isDurable: false });
+}
+
+export function isStartOverRequested(settings: WithValues): boolean {
+  return existsSync(startOverPath(settings));
+}
+
+export function removeStartOverRequest(settings: WithValues): void {
+  if (isStartOverRequested(settings)) rmSync(startOverPath(settings));
 }
 
 /**

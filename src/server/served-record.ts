@@ -2,16 +2,32 @@
 // volumes. startup/decision/served-record.ts has the rule that uses it.
 
 import type { Problem } from '../base/problem.ts';
+import { quoteForShell, shell } from '../base/shell.ts';
 import { type ConfigMapResult, requestConfigMap } from '../kubernetes.ts';
+import type { SeenRecord } from '../volume/seen-record.ts';
+
+/** The server that reads the record. */
+export interface RecordReader {
+  /** The ConfigMap's name. */
+  readonly name: string;
+  readonly podName: string;
+  readonly namespace: string | undefined;
+  /** What the volume remembers of an earlier read. */
+  readonly seen: SeenRecord | undefined;
+  /** True while a 403 may still come from an API server that has just restarted, and has not loaded its roles yet. */
+  readonly retriesForbidden: boolean;
+}
 
 interface RecordReading {
-  /** True if the record is set, or if the API server has not said whether it is. */
+  /** True if the record is set or was seen, or if the API server has not said whether it is set. */
   readonly mayHaveServed: boolean;
+  /** What the volume must remember from now on. */
+  readonly seen?: SeenRecord | undefined;
   readonly problem?: Problem;
 }
 
-export async function readServedRecord(name: string, podName: string): Promise<RecordReading> {
-  return interpretRecord(name, podName, await requestConfigMap({ name }, process.env));
+export function requestServedRecord(name: string): Promise<ConfigMapResult> {
+  return requestConfigMap({ name }, process.env);
 }
 
 /** The entry holds the ensemble ID, by which an operator finds the ensemble's backups. */
@@ -19,31 +35,66 @@ export function writeServedRecord(name: string, ensembleId: string): Promise<Con
   return requestConfigMap({ name, newData: { ensemble: ensembleId } }, process.env);
 }
 
-export function interpretRecord(name: string, podName: string, result: ConfigMapResult): RecordReading {
-  switch (result.kind) {
-    case 'found':
-      if (result.data.ensemble === undefined) return { mayHaveServed: false };
-      return { mayHaveServed: true, problem: ensembleHasServed(name, podName, result) };
-    case 'inaccessible':
-      return { mayHaveServed: false, problem: recordInaccessible(name, result.why) };
-    case 'unknown':
-      return { mayHaveServed: true, problem: waitingForRecord(name, result.why) };
+/**
+ * Invariant: once a volume has seen the record, only a deliberate change clears it. That is the removal of the entry from the
+ * same ConfigMap, or an empty entry in any ConfigMap. A reinstallation creates neither.
+ */
+export function interpretRecord(reader: RecordReader, result: ConfigMapResult): RecordReading {
+  const { name, seen } = reader;
+  if (result.kind === 'found') {
+    const { uid, data } = result;
+    if (data.ensemble) {
+      const current = { uid, ensembleId: String(data.ensemble) };
+      return { mayHaveServed: true, seen: current, problem: recordIsSet(reader, current) };
+    }
+    const isCleared = seen === undefined || seen.uid === uid || data.ensemble === '';
+    if (isCleared) return { mayHaveServed: false };
+    return { mayHaveServed: true, seen, problem: recordWasReplaced(reader, seen) };
   }
+  if (seen) return { mayHaveServed: true, seen, problem: seenRecordUnreadable(reader, seen, result.why) };
+  if (result.kind === 'unknown' || (result.isForbidden && reader.retriesForbidden))
+    return { mayHaveServed: true, problem: waitingForRecord(name, result.why) };
+  return { mayHaveServed: false, problem: recordInaccessible(name, result.why) };
 }
 
-function ensembleHasServed(
-  name: string,
-  podName: string,
-  { namespace, data }: Extract<ConfigMapResult, { kind: 'found' }>,
-): Problem {
-  const restore = `kubectl -n ${namespace} exec -i ${podName} -- zk-restore - < BACKUP`;
-  const clear = `kubectl -n ${namespace} patch configmap ${name} -p 'data: null'`;
+type PodReader = Pick<RecordReader, 'name' | 'podName' | 'namespace'>;
+
+function kubectl({ namespace }: PodReader): string {
+  return namespace === undefined ? 'kubectl' : shell`kubectl -n ${namespace}`;
+}
+
+function recordIsSet(reader: PodReader, { ensembleId }: SeenRecord): Problem {
+  return ensembleHasServed(
+    reader,
+    `every volume is empty, but the ConfigMap ${reader.name} records that this ensemble has served (ensemble ID: ${ensembleId})`,
+    `${kubectl(reader)} patch configmap ${quoteForShell(reader.name)} -p 'data: null'`,
+  );
+}
+
+function recordWasReplaced(reader: PodReader, { ensembleId }: SeenRecord): Problem {
+  return ensembleHasServed(
+    reader,
+    `every volume is empty, but before the ConfigMap ${reader.name} was created again, it recorded that this ensemble has served (ensemble ID: ${ensembleId})`,
+    `${kubectl(reader)} patch configmap ${quoteForShell(reader.name)} -p 'data: {ensemble: ""}'`,
+  );
+}
+
+export function seenRecordUnreadable(reader: PodReader, { ensembleId }: SeenRecord, why: string): Problem {
+  return ensembleHasServed(
+    reader,
+    `this volume is empty, but the ConfigMap ${reader.name} recorded that this ensemble has served (ensemble ID: ${ensembleId}), and now ${why}`,
+    `in every pod, ${kubectl(reader)} exec ${quoteForShell(reader.podName)} -- zk-member record --start-over`,
+  );
+}
+
+function ensembleHasServed(reader: PodReader, evidence: string, startOver: string): Problem {
+  const restore = `${kubectl(reader)} exec -i ${quoteForShell(reader.podName)} -- zk-restore - < BACKUP`;
   return {
     id: 'ensemble-has-served',
     severity: 'error',
-    subject: name,
-    message: `every volume is empty, but the ConfigMap ${name} records that this ensemble has served (ensemble ID: ${data.ensemble}); waiting instead of serving an empty tree`,
-    fix: `attach the original volumes; otherwise, stop the clients first, and then restore a backup on one server: ${restore}; or start over with no data, which can make clients such as Solr delete their own: ${clear}`,
+    subject: reader.name,
+    message: `${evidence}; waiting instead of serving an empty tree`,
+    fix: `attach the original volumes; otherwise, stop the clients first, and then restore a backup on one server: ${restore}; or start over with no data, which can make clients such as Solr delete their own: ${startOver}`,
   };
 }
 
@@ -76,5 +127,19 @@ export function recordNotWritten(name: string, why: string): Problem {
     subject: name,
     message: `the ConfigMap ${name} was not updated, so the servers may start empty if every volume is lost: ${why}`,
     fix: `${accessFix}; then run zk-member record`,
+  };
+}
+
+export function startOverRefused(dataDir: string, content: 'data' | 'lost'): Problem {
+  const reason =
+    content === 'data'
+      ? 'has data'
+      : 'belongs to an existing ensemble, according to its files or ZK_ENSEMBLE_STATE';
+  return {
+    id: 'start-over-refused',
+    severity: 'error',
+    subject: dataDir,
+    message: `--start-over applies only to a new volume, but ${dataDir} ${reason}`,
+    fix: 'run zk-ok --all, which shows whether the servers are waiting, and for what',
   };
 }

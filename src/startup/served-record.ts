@@ -1,43 +1,69 @@
 // Polls the served record while it is the only obstacle to a bootstrap, and reports the result in the log and to probes.
 
 import { problemEntry } from '../base/log.ts';
-import { exitCodes, formatProblem, OperationalError, type Problem } from '../base/problem.ts';
-import { readServedRecord } from '../server/served-record.ts';
+import { exitCodes, OperationalError, type Problem } from '../base/problem.ts';
+import { readNamespace } from '../kubernetes.ts';
+import type { DesiredMembers } from '../server/desired-members.ts';
+import { interpretRecord, requestServedRecord, seenRecordUnreadable } from '../server/served-record.ts';
 import type { Server } from '../server/server.ts';
 import { displayName } from '../settings/resolve.ts';
+import { readSeenRecord, removeSeenRecord, writeSeenRecord } from '../volume/seen-record.ts';
 import type { PeerIo } from './peers/io.ts';
-import type { StartingServer } from './peers/wait.ts';
+import type { RecordCheck } from './peers/wait.ts';
 
 const readIntervalMs = 2_000;
 const logIntervalMs = 10_000;
+/** About a minute. Reads are counted instead of time, because they pause while the server waits for something else. */
+const maxForbiddenReads = 30;
 
 /** Returns the wait's access to the record. The wait checks it after every reply from a peer, so the reads are rate-limited. */
 export function createRecordCheck(
   program: string,
-  { settings, host }: Server,
+  { settings: { values }, host }: Server,
   { nowMs, print }: Pick<PeerIo, 'nowMs' | 'print'>,
-): Pick<StartingServer, 'checkServedRecord' | 'reason'> {
-  const name = settings.values.servedRecord;
-  if (name === undefined) return {};
+  request = requestServedRecord,
+): RecordCheck | undefined {
+  const name = values.servedRecord;
+  if (name === undefined) return undefined;
   let lastReadMs = -Infinity;
   let lastLogMs = -Infinity;
-  let error: Problem | undefined;
-  return {
-    async checkServedRecord() {
-      if (nowMs() - lastReadMs < readIntervalMs) return false;
-      const { mayHaveServed, problem } = await readServedRecord(name, host.name);
-      lastReadMs = nowMs();
-      error = problem?.severity === 'error' ? problem : undefined;
-      const allowsBootstrap = !mayHaveServed;
-      if (problem && (allowsBootstrap || nowMs() - lastLogMs >= logIntervalMs)) {
-        print(problemEntry(program, problem));
-        lastLogMs = nowMs();
-      }
-      return allowsBootstrap;
-    },
-    // The reads stop when the server waits for something else, such as a peer's restore. The error is then outdated.
-    reason: () => (error && nowMs() - lastReadMs < logIntervalMs ? formatProblem(program, error) : ''),
+  let forbiddenReads = 0;
+  let lastProblem: Problem | undefined;
+  return async () => {
+    if (nowMs() - lastReadMs < readIntervalMs) return { allowsBootstrap: false, problem: lastProblem };
+    const result = await request(name);
+    lastReadMs = nowMs();
+    forbiddenReads = result.kind === 'inaccessible' && result.isForbidden ? forbiddenReads + 1 : 0;
+    const pod = { name, podName: host.name, namespace: readNamespace() };
+    const retriesForbidden = forbiddenReads <= maxForbiddenReads;
+    const reading = interpretRecord({ ...pod, seen: readSeenRecord(values), retriesForbidden }, result);
+    if (reading.seen) writeSeenRecord(values, reading.seen);
+    else removeSeenRecord(values);
+
+    const { mayHaveServed, problem } = reading;
+    const isNews = problem?.fix !== lastProblem?.fix;
+    if (problem && (isNews || nowMs() - lastLogMs >= logIntervalMs)) {
+      print(problemEntry(program, problem));
+      lastLogMs = nowMs();
+    }
+    lastProblem = problem;
+    return { allowsBootstrap: !mayHaveServed, problem };
   };
+}
+
+/**
+ * A dynamic server that cannot read its StatefulSet never reaches the record check. Returns the error that the check would
+ * report, so that the operator still learns the ways out.
+ */
+export function explainSeenRecord(
+  { settings: { values }, host }: Server,
+  desired: DesiredMembers,
+): Problem[] {
+  const name = values.servedRecord;
+  if (name === undefined || desired.kind !== 'unknown') return [];
+  const seen = readSeenRecord(values);
+  const pod = { name, podName: host.name, namespace: readNamespace() };
+  return seen ? [seenRecordUnreadable(pod, seen, desired.why)] : [];
 }
 
 /**

@@ -6,19 +6,21 @@
 
 import { poll } from '../base/poll.ts';
 import type { DesiredMembers } from '../server/desired-members.ts';
+import { isStartOverRequested } from '../server/runtime-files.ts';
 import type { MemberServer, Server } from '../server/server.ts';
 import { isRestoreOverdue } from '../volume/expiry.ts';
 import { renderRequest } from '../volume/marker.ts';
 import { readResyncRequest } from '../volume/resync-request.ts';
 import { proposeIdentity } from './decision/outcome.ts';
 import type { PeerStates } from './decision/peer-state.ts';
+import { allowStartOver } from './decision/served-record.ts';
 import { isIntactMember, type LocalState } from './decision/state.ts';
 import type { QuorumPortFallback } from './peers/addresses.ts';
 import type { WaitResult } from './peers/finish.ts';
 import type { StartingServer } from './peers/wait.ts';
 import { recordSuperseded, writeProgress } from './progress.ts';
 import { rejectUnprotectedBootstrap } from './root-acl.ts';
-import { createRecordCheck } from './served-record.ts';
+import { createRecordCheck, explainSeenRecord } from './served-record.ts';
 import { createPeerIo, fetchDesiredMembers, listenAddress } from './survey.ts';
 import { buildSurveyInput } from './survey-input.ts';
 import { findLastWrite, verifyVolume } from './verify-volume.ts';
@@ -54,8 +56,12 @@ export async function waitForPeers(
     // This rewrites the recovery request. No fields are passed, because every rewrite fills in the configured voters.
     if (addsVotersToRequest) writeProgress(program, server, { kind: 'requested' });
     await freeClientPort();
-    const recordCheck = createRecordCheck(program, server, io);
-    return await waitToStart({ ...buildStartingServer(program, server, watch), ...recordCheck }, io, peers);
+    const checkServedRecord = createRecordCheck(program, server, io);
+    return await waitToStart(
+      { ...buildStartingServer(program, server, watch), checkServedRecord },
+      io,
+      peers,
+    );
   } catch (error) {
     if (error instanceof InputChangedError) return { kind: 'input-changed' };
     throw error;
@@ -96,8 +102,13 @@ function buildStartingServer(
   watch: DesiredMembersWatch,
 ): StartingServer {
   const input = buildSurveyInput(server, watch.initial);
+  const startsOver = isStartOverRequested(server.settings);
+  const recordErrors =
+    input.self.content === 'empty' && !startsOver ? explainSeenRecord(server, watch.initial) : [];
   return {
     ...input,
+    self: startsOver ? allowStartOver(input.self) : input.self,
+    notes: [...input.notes, ...recordErrors],
     program,
     address: listenAddress(server),
     quorumPortFallback: isIntactMember(input.self) ? fallbackForAllMembers(server) : input.quorumPortFallback,
@@ -113,7 +124,8 @@ function buildStartingServer(
     verifyVolume() {
       const current = verifyVolume(server);
       const hasRestoreExpired = isRestoreOverdue(current) && !input.self.isRestoreOverdue;
-      if (hasNewRequest(server, current) || hasRestoreExpired || watch.hasChanged())
+      const hasStartOverChanged = isStartOverRequested(server.settings) !== startsOver;
+      if (hasNewRequest(server, current) || hasStartOverChanged || hasRestoreExpired || watch.hasChanged())
         throw new InputChangedError();
     },
   };

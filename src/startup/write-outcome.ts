@@ -8,12 +8,13 @@ import { logInfo, logProblems } from '../base/log.ts';
 import { errorCode } from '../base/problem.ts';
 import type { Plan } from '../server/render.ts';
 import { selectErrors, toOperationalError } from '../server/report.ts';
-import { writePassword } from '../server/runtime-files.ts';
+import { removeStartOverRequest, writePassword } from '../server/runtime-files.ts';
 import type { MemberServer } from '../server/server.ts';
 import { buildPlan } from '../server/validate.ts';
 import { writeFiles } from '../server/write.ts';
 import { zooCfgPath } from '../volume/dynamic-config/directory.ts';
 import { protectSecrets } from '../volume/dynamic-config/protect-secrets.ts';
+import { removeSeenRecord } from '../volume/seen-record.ts';
 import type { StartupOutcome } from '../zookeeper/startup-outcome.ts';
 import { mustListenOnAllAddresses } from './bind-address.ts';
 import type { Configured } from './configure.ts';
@@ -41,6 +42,9 @@ export async function writeOutcome(
   writeFiles(program, changedFiles);
   updateVolume(program, plan, outcome);
   logProblems(program, protectSecrets(server.settings.values.dataDir));
+  // Both concern only the wait that has now ended.
+  removeSeenRecord(server.settings.values);
+  removeStartOverRequest(server.settings);
   if (server.mode !== 'static') prepareStoredMemberList(program, server);
   await checkQuorumTls(program, server);
   return { server, plan, lockFile };

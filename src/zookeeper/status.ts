@@ -88,6 +88,16 @@ export function readHoldReason(reply: string): string | undefined {
 }
 
 /**
+ * A server that is waiting in startup replies to this command with `notServing`, followed by its reasons. The reply to srvr
+ * cannot carry them, because health checks search it for words such as "leader". ZooKeeper's own reply is short and harmless.
+ */
+export const waitReasonCommand = 'dirs';
+
+export function readWaitReason(reply: string): string | undefined {
+  return (reply.startsWith(notServing) && reply.slice(notServing.length).trim()) || undefined;
+}
+
+/**
  * Parses a mntr reply into its values by key. Returns undefined if the reply is incomplete. With the Prometheus provider,
  * keys have labels that can contain spaces: `zk_jvm_gc_collection_seconds_count{gc="G1 Young Generation"}`.
  */

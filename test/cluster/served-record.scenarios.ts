@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, describe, expect } from 'vitest';
 import { readSectionLines } from '../support/documents/blocks.ts';
 import { chart } from '../support/kubernetes/manifests.ts';
-import { until } from '../support/process/poll.ts';
+import { holdsThroughout, until } from '../support/process/poll.ts';
 import { Release } from './release.ts';
 import { scenario } from './scenario.ts';
 
@@ -44,6 +44,7 @@ describe.each([1, 3] as const)('a release of size %i', (servers) => {
       await kubectl('exec', pod, '--', 'zk-ok');
       await expect(kubectl('exec', pod, '--', 'zk-ok', '--ready')).rejects.toThrow('ensemble-has-served');
     }
+    await expect(kubectl('exec', 'zk-0', '--', 'zk-ok', '--all')).rejects.toThrow('ensemble-has-served');
     const [restore = '', clear = ''] =
       (await readLog(`zk-${servers - 1}`)).match(/kubectl -n [^;\n]+/g) ?? [];
     return { restore, clear };
@@ -130,6 +131,38 @@ describe.each([1, 3] as const)('a release of size %i', (servers) => {
     await untilRecorded();
     expect(await hasZnode()).toBe(false);
     return { note: `a drain ${status === 0 ? 'can' : 'cannot'} evict a waiting server` };
+  });
+
+  /** Returns the pod's latest command for starting over, once its log has the text. */
+  async function readStartOverCommand(pod: string, text: string): Promise<string> {
+    await until(`${pod} to log ${text}`, async () => (await readLog(pod)).includes(text), 180_000);
+    return (await readLog(pod)).match(/kubectl -n [^;\n]+$/gm)?.at(-1) ?? '';
+  }
+
+  scenario(`served-wait-reinstall-${servers}`, async () => {
+    await loseAllVolumes();
+    await release.runShell('helm uninstall zk');
+    await release.untilPods(0);
+    await release.runShell(install);
+    await untilLogged('was created again');
+    await release.runShell(await readStartOverCommand('zk-0', 'was created again'));
+    await untilRecorded();
+    return {};
+  });
+
+  scenario(`served-wait-forbidden-${servers}`, async () => {
+    await loseAllVolumes();
+    await release.runShell('kubectl delete role/zk');
+    await untilLogged('--start-over');
+    // A volume that has not seen the record gives up on a 403 after a minute.
+    const isWaiting = async () => !(await release.namespace.isReady('zk-0'));
+    await holdsThroughout(isWaiting, () => 'the servers to wait', 90_000);
+    for (const pod of pods) await release.runShell(await readStartOverCommand(pod, '--start-over'));
+    await release.namespace.untilReady(pods);
+    expect(await release.runShell('kubectl exec zk-0 -- zk-ok --all')).toContain('served-record-not-written');
+    await release.runShell(`${install.replace('install', 'upgrade')}\nkubectl exec zk-0 -- zk-member record`);
+    await untilRecorded();
+    return {};
   });
 
   scenario(`served-reinstall-${servers}`, async () => {

@@ -1,4 +1,5 @@
 // Tests how a single server reads and writes the served record, with a fake API server and a fake ZooKeeper.
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
@@ -9,6 +10,15 @@ import { freePorts } from '../support/process/free-port.ts';
 import { until } from '../support/process/poll.ts';
 import { launcherPath, printedIds, run, temporaryDirectory } from '../support/process/run.ts';
 import { createFakeHome, serverEnvironment } from '../support/server/one-shot-server.ts';
+
+/** This server needs the replica count from the API server too. It listens on all addresses, so its name need not resolve. */
+const statefulSetPod = {
+  ZK_SERVERS: '',
+  ZK_MY_ID: '',
+  ZK_REPLICAS: '1',
+  ZK_HOST_NAME: 'zk-0',
+  ZK_QUORUM_LISTEN_ON_ALL_IPS: 'true',
+};
 
 /** Creates a server with an empty volume, whose ensemble has served. */
 async function createPod(variables: Readonly<Record<string, string>> = {}) {
@@ -33,8 +43,19 @@ async function createPod(variables: Readonly<Record<string, string>> = {}) {
     api,
     env,
     output: () => output,
+    hasStartOverRequest: () => existsSync(join(path, 'conf/zk-member/start-over')),
+    isRemembered: () => existsSync(join(path, 'data/zk-seen-record')),
+    run(program: string, ...programArgs: readonly string[]) {
+      const [command, ...args] = api.withServiceAccount(launcherPath(program));
+      return execa(command, [...args, ...programArgs], { env, extendEnv: false, reject: false });
+    },
     addData: () => writeData({ dataDir: join(path, 'data'), dataLogDir: join(path, 'log') }),
-    untilLogged: (text: string) => until(text, () => output.includes(text), 30_000),
+    untilLogged: (text: string) =>
+      until(
+        () => `${text}, got:\n${output}`,
+        () => output.includes(text),
+        30_000,
+      ),
     start() {
       const [command, ...args] = api.withServiceAccount(launcherPath('zk-entrypoint'));
       const child = execa(command, args, { env, extendEnv: false, reject: false, all: true });
@@ -65,6 +86,7 @@ describe.runIf(process.getuid?.() === 0).concurrent('a server with a served reco
       expect(pod.output()).not.toContain('started\n');
       const probe = await run('zk-ok', ['--ready'], pod.env);
       expect(probe.stdout + probe.stderr).toContain('error[ensemble-has-served]');
+      expect((await pod.run('zk-ok', '--all')).stdout).toContain('error[ensemble-has-served]');
 
       pod.api.record = undefined;
       await pod.untilLogged('started\n');
@@ -75,20 +97,70 @@ describe.runIf(process.getuid?.() === 0).concurrent('a server with a served reco
     },
   );
 
-  it('waits while the API server fails, but only warns if access is denied', async () => {
+  it('keeps waiting after a reinstallation, until the printed patch is applied', async () => {
+    await using pod = await createPod();
+    pod.start();
+    await pod.untilLogged('error[ensemble-has-served]');
+    Object.assign(pod.api, { record: undefined, recordUid: 'second' });
+    await pod.untilLogged(`kubectl -n default patch configmap zk-served -p 'data: {ensemble: ""}'`);
+    expect(pod.output()).not.toContain('started\n');
+    pod.api.record = { ensemble: '' };
+    await pod.untilLogged('started\n');
+  });
+
+  it.each([
+    ['static', {}],
+    ['dynamic', statefulSetPod],
+  ])('keeps waiting without its Role, until it is told to start over (%s)', async (mode, variables) => {
+    await using pod = await createPod({ ZK_MEMBERSHIP: mode, ...variables });
+    pod.start();
+    await pod.untilLogged('error[ensemble-has-served]');
+    pod.api.isForbidden = true;
+    await pod.untilLogged('-- zk-member record --start-over');
+    expect(pod.output()).not.toContain('started\n');
+    expect(pod.isRemembered()).toBe(true);
+    expect(await pod.run('zk-member', 'record', '--start-over')).toMatchObject({ exitCode: 0 });
+    await pod.untilLogged('started\n');
+    expect(pod.isRemembered()).toBe(false);
+    expect(pod.hasStartOverRequest()).toBe(false);
+  });
+
+  it('refuses to start over with data', async () => {
+    await using pod = await createPod();
+    pod.addData();
+    const { exitCode, stderr } = await pod.run('zk-member', 'record', '--start-over');
+    expect({ exitCode, ids: printedIds(stderr) }).toEqual({ exitCode: 78, ids: ['start-over-refused'] });
+  });
+
+  it.each([
+    ['zk-ok', '--all'],
+    ['zk-member', 'status'],
+  ])('makes %s %s warn, but pass, while it is not written', async (program, argument) => {
+    await using pod = await createPod();
+    await pod.serve();
+    const check = async () => {
+      const { exitCode, stderr } = await pod.run(program, argument);
+      return { exitCode, warns: stderr.includes('warning[served-record-not-written]') };
+    };
+    expect(await check()).toEqual({ exitCode: 0, warns: false });
+    pod.api.record = undefined;
+    expect(await check()).toEqual({ exitCode: 0, warns: true });
+  });
+
+  it('waits while the API server fails, but only warns if the ConfigMap is missing', async () => {
     await using pod = await createPod();
     pod.api.recordStatus = 503;
     pod.start();
     await pod.untilLogged('note[waiting-for-served-record]');
-    pod.api.recordStatus = 403;
+    pod.api.recordStatus = 404;
     await pod.untilLogged('warning[served-record-inaccessible]');
     await pod.untilLogged('started\n');
   });
 
-  it('starts with data without reading it, and retries a failed write', async () => {
+  it.each([403, 503])('starts with data without reading it, and retries a write after %i', async (status) => {
     await using pod = await createPod();
     pod.addData();
-    pod.api.recordStatus = 503;
+    pod.api.recordStatus = status;
     pod.start();
     await pod.untilLogged('started\n');
     await pod.serve();

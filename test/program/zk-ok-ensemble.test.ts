@@ -132,7 +132,9 @@ describe.concurrent('zk-ok against an ensemble', () => {
     let connections = 0;
     await using first = await fakeServer((socket) => {
       connections += 1;
-      if (connections < 4) answering('This ZooKeeper instance is not currently serving requests\n')(socket);
+      // Each failed poll also asks why the server is waiting.
+      if (connections <= 3 * 2)
+        answering('This ZooKeeper instance is not currently serving requests\n')(socket);
       else replyAs('leader', leading)(socket);
     });
     await using second = await fakeServer(replyAs('follower', synced));

@@ -12,11 +12,51 @@ import { observersHintKey, type Role } from '../../zookeeper/server-line.ts';
 import { parseZooCfg } from '../../zookeeper/zoo-cfg.ts';
 import { withDynamicEntries } from '../client-port.ts';
 import { findZooCfg, readLocalId, readServerConfiguration } from '../server-config.ts';
+import type { LocalDeployment } from './deployment.ts';
 import type { DesiredState } from './desired.ts';
 import { isTopology, membersFromConfiguration, type Topology } from './members.ts';
 
+/**
+ * Returns a function that reads the members again on each call, or returns the last known members if that fails. Until the
+ * local server has a zoo.cfg, the members come from its settings.
+ */
+export async function createTopologyReader(
+  environment: NodeJS.ProcessEnv,
+  isTls: boolean,
+  deployment: LocalDeployment | undefined,
+): Promise<(() => Topology) | readonly Problem[]> {
+  const attachedEntries = deployment?.attachedEntries ?? new Map();
+  const read = () => readTopology(environment, isTls, attachedEntries);
+  const readFromSettings = async ({ myId, readConfiguration }: LocalDeployment) =>
+    membersFromConfiguration(
+      withAttached(await readConfiguration(), attachedEntries),
+      isTls,
+      myId,
+      readPeerPorts(environment),
+    );
+  const initial =
+    deployment && !existsSync(findZooCfg(environment)) ? await readFromSettings(deployment) : read();
+  if (!isTopology(initial)) return initial;
+  let last = initial;
+  return () => {
+    const current = read();
+    if (isTopology(current)) last = current;
+    return last;
+  };
+}
+
+type Configuration = ReadonlyMap<string, string>;
+
+function withAttached(configuration: Configuration, attachedEntries: Configuration): Configuration {
+  return new Map([...configuration, ...[...attachedEntries].filter(([key]) => !configuration.has(key))]);
+}
+
 /** Reads the members from the local server's zoo.cfg, or from the dynamic configuration file that it names. */
-export function readTopology(environment: NodeJS.ProcessEnv, isTls: boolean): Topology | readonly Problem[] {
+export function readTopology(
+  environment: NodeJS.ProcessEnv,
+  isTls: boolean,
+  attachedEntries: Configuration = new Map(),
+): Topology | readonly Problem[] {
   // Tracks the file that is being read, so that the error names the right file.
   let file = findZooCfg(environment);
   try {
@@ -28,24 +68,15 @@ export function readTopology(environment: NodeJS.ProcessEnv, isTls: boolean): To
     }
     const myId = readLocalId(configuration) ?? '';
     const localId = /^\d+$/.test(myId) ? Number(myId) : undefined;
-    return membersFromConfiguration(configuration, isTls, localId, readPeerPorts(environment));
+    return membersFromConfiguration(
+      withAttached(configuration, attachedEntries),
+      isTls,
+      localId,
+      readPeerPorts(environment),
+    );
   } catch (error) {
     return [unreadableFileProblem(file, error)];
   }
-}
-
-/** Returns a function that reads the members again on each call, or returns the last known members if that fails. */
-export function createTopologyReader(
-  initial: Topology,
-  environment: NodeJS.ProcessEnv,
-  isTls: boolean,
-): () => Topology {
-  let last = initial;
-  return () => {
-    const current = readTopology(environment, isTls);
-    if (isTopology(current)) last = current;
-    return last;
-  };
 }
 
 /** Returns undefined unless the server uses dynamic membership and can read its StatefulSet. */

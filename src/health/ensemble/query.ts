@@ -2,8 +2,8 @@
 
 import { addressText } from '../../zookeeper/address.ts';
 import { parsePublishedState } from '../../zookeeper/published-state.ts';
-import { parseMntr } from '../../zookeeper/status.ts';
-import { commandForLevel, evaluateReply } from '../check.ts';
+import { parseMntr, waitReasonCommand } from '../../zookeeper/status.ts';
+import { commandForLevel, evaluateReply, withWaitReason } from '../check.ts';
 import type { TargetResponse } from '../query.ts';
 import type { Target } from '../targets.ts';
 import { evaluateEnsemble } from './health.ts';
@@ -31,11 +31,13 @@ export async function queryMembers(
   return Promise.all(states.map((state) => verifyAssumedPort(state, () => queryConf(state))));
 }
 
-/** Queries a member with srvr. If it is serving, also queries its metrics (mntr) and its ensemble ID (envi). */
+/** Queries a member with srvr. Then queries its metrics (mntr) and its ensemble ID (envi), or why it is not serving. */
 export async function queryMember(member: EnsembleMember, query: Query): Promise<MemberState> {
   const { host, port, reply } = await query(member.target, commandForLevel.ready);
   const queriedAt = Date.now();
-  const ready = evaluateReply({ host, port, level: 'ready', allowReadOnly: true }, reply);
+  let ready = evaluateReply({ host, port, level: 'ready', allowReadOnly: true }, reply);
+  if (ready.reason === 'not-serving')
+    ready = withWaitReason(ready, (await query(member.target, waitReasonCommand)).reply);
   const state = { member, address: addressText({ host, port }), queriedAt, ready };
   if (!ready.serverStatus) return { ...state, synced: ready, counters: undefined, metrics: undefined };
   const { reply: mntr } = await query({ ...member.target, host, port }, commandForLevel.synced);

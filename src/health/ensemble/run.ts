@@ -3,7 +3,7 @@
 
 import { exitProcess } from '../../base/exit.ts';
 import { logProblems } from '../../base/log.ts';
-import { exitCodes } from '../../base/problem.ts';
+import { exitCodes, type Problem } from '../../base/problem.ts';
 import { now, pause } from '../clock.ts';
 import type { TargetResponse } from '../query.ts';
 import type { Target } from '../targets.ts';
@@ -18,9 +18,10 @@ import { type Query, queryMembers } from './query.ts';
 import { findMissingMetrics, type MemberState } from './status.ts';
 import type { Poll, ReportedPoll } from './view.ts';
 
+export { retryOnOtherPort } from './deployment.ts';
 // zk-ok loads this bundle with one import, so these functions are exported from here too.
-export { createTopologyReader, describePendingRequest, queryDesiredState, readTopology } from './discover.ts';
-export { isTopology, membersFromTargets } from './members.ts';
+export { createTopologyReader, describePendingRequest, queryDesiredState } from './discover.ts';
+export { membersFromTargets } from './members.ts';
 
 /** All times are on the clock of `now()`. */
 export interface EnsembleCheck extends OutputOptions {
@@ -36,6 +37,8 @@ export interface EnsembleCheck extends OutputOptions {
   readonly desiredState: () => Promise<DesiredState | undefined>;
   /** Describes a pending request that would replace the local server's data, if there is one. */
   readonly pendingRequest: () => string | undefined;
+  /** Returns a warning for each of the local server's protections that is off. */
+  readonly checkProtections: (isServing: boolean) => Promise<readonly Problem[]>;
   readonly timeoutMs: number;
   /** The time at which the probe started. */
   readonly start: number;
@@ -124,7 +127,8 @@ async function conclude(
 async function logWarnings(check: EnsembleCheck, { states, leader }: Poll): Promise<void> {
   if (check.output === 'quiet') return;
   const limitProblems = leader ? await checkLeaderInitLimit(leader, followUpQuery(check)) : [];
-  logProblems(check.commandName, [...findMissingMetrics(states), ...limitProblems]);
+  const protections = await check.checkProtections(leader !== undefined);
+  logProblems(check.commandName, [...findMissingMetrics(states), ...limitProblems, ...protections]);
 }
 
 /** Gives each command the full timeout, because a frozen member may have used up the time of the poll. */

@@ -16,3 +16,11 @@ export function waitForServedRecord(self: LocalState, peers: PeerStates, decisio
   const isUnderWay = [...peers.values()].some(runsZooKeeper);
   return isUnderWay ? decision : { kind: 'wait', waitingFor: [], needsServedRecord: true };
 }
+
+/**
+ * Applies `zk-member record --start-over`, which replaces both answers that a bootstrap needs from the API server. The peers
+ * must still report empty volumes.
+ */
+export function allowStartOver(self: LocalState): LocalState {
+  return self.content === 'empty' ? { ...self, mayHaveServed: false, knowsDesiredMembers: true } : self;
+}

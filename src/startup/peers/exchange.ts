@@ -2,6 +2,7 @@
 // (wait.ts). A `Poller` queries the peers, and a `Responder` answers their queries.
 
 import { problemEntry } from '../../base/log.ts';
+import { formatProblem, type Problem } from '../../base/problem.ts';
 import type { Member } from '../../zookeeper/member.ts';
 import type { PeerStates } from '../decision/peer-state.ts';
 import type { LocalState, WaitingPeer } from '../decision/state.ts';
@@ -26,8 +27,8 @@ export interface WaitingServer extends SurveyInput {
   readonly address: string | undefined;
   /** Reads the volume again, and throws if it has changed so that the state reported to the peers is outdated. */
   verifyVolume(): void;
-  /** Returns an error that only an operator can resolve, for the readiness probe to show, or an empty string. */
-  reason?(): string;
+  /** Returns why the server is waiting, for zk-ok to show. */
+  listReasons?(): readonly Problem[];
 }
 
 export class Exchange {
@@ -69,9 +70,15 @@ export class Exchange {
   /** @throws {OperationalError} if the client port cannot be opened */
   async open(): Promise<void> {
     const server = this.#server;
+    const formatReasons = (isShown: (reason: Problem) => boolean) =>
+      (server.listReasons?.() ?? [])
+        .filter(isShown)
+        .map((reason) => formatProblem(server.program, reason))
+        .join('');
     const listen = (port: number, address: string | undefined) =>
       this.#io.listen(port, address, (line) => this.#responder.answer(line), {
-        reason: () => server.reason?.() ?? '',
+        reason: () => formatReasons(({ severity }) => severity === 'error'),
+        waitReason: () => formatReasons(() => true),
       });
     const clientListener = await listen(server.clientPort, server.address);
     this.#listeners.push(Promise.resolve(clientListener), listenOnQuorumPort(server, server.address, listen));

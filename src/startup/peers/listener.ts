@@ -6,7 +6,7 @@ import type { TLSSocket, TlsOptions } from 'node:tls';
 import { errorCode, exitCodes, OperationalError } from '../../base/problem.ts';
 import { settingsTable } from '../../settings/table.ts';
 import type { PeerCredentials } from '../../tls/connect.ts';
-import { notServing } from '../../zookeeper/status.ts';
+import { notServing, waitReasonCommand } from '../../zookeeper/status.ts';
 
 /** Precedes every hello request. ZooKeeper reads these four bytes as an invalid packet length, and closes the connection. */
 export const helloPrefix = 'zkbf';
@@ -14,7 +14,7 @@ export const helloPrefix = 'zkbf';
 /** The SNI name that peers send. Node's TLS server trusts an intermediate CA only for clients that send a server name. */
 export const helloServerName = 'zk-bootstrap';
 
-/** What ZooKeeper replies to these four-letter commands when it has no quorum. `handleRequest` also answers `srvr`. */
+/** What ZooKeeper replies to these four-letter commands when it has no quorum. `listen` answers two more. */
 const probeReplies: Readonly<Record<string, string>> = {
   ruok: 'imok',
   stat: notServing,
@@ -40,10 +40,13 @@ export interface ListenOptions {
   readonly credentials?: PeerCredentials | undefined;
   /** Returns the volume error that has put the startup on hold. `srvr` reports it, so that the readiness probe can show it. */
   readonly reason?: () => string;
+  /** Returns every reason for the wait, as the reply to `waitReasonCommand`. */
+  readonly waitReason?: () => string;
 }
 
 /** Returns the reply to a hello, or undefined to close the connection without a reply. */
 type HelloHandler = (line: string) => string | undefined;
+type ProbeHandler = (command: string) => string | undefined;
 
 /**
  * @param address undefined to listen on all IPv4 and IPv6 addresses
@@ -53,12 +56,16 @@ export function listen(
   port: number,
   address: string | undefined,
   onHello: HelloHandler,
-  { credentials, reason = () => '' }: ListenOptions = {},
+  { credentials, reason = () => '', waitReason = () => '' }: ListenOptions = {},
 ): Promise<Listener> {
+  const onProbe: ProbeHandler = (command) => {
+    if (command === 'srvr') return notServing + reason();
+    return command === waitReasonCommand ? notServing + waitReason() : probeReplies[command];
+  };
   const sockets = new Set<Socket>();
   const accept = credentials
-    ? createTlsAcceptor(credentials, sockets, onHello, reason)
-    : (socket: Socket) => handleRequest(socket, onHello, reason);
+    ? createTlsAcceptor(credentials, sockets, onHello, onProbe)
+    : (socket: Socket) => handleRequest(socket, onHello, onProbe);
   return serve(port, address, accept, sockets).catch((error: Error) => {
     throw cannotListen(port, address, error);
   });
@@ -102,13 +109,13 @@ function createTlsAcceptor(
   credentials: PeerCredentials,
   sockets: Set<Socket>,
   onHello: HelloHandler,
-  holdReason: () => string,
+  onProbe: ProbeHandler,
 ): (socket: Socket) => void {
   const tlsServer = createTlsServer(credentials, (tlsSocket) => {
     trackInsteadOfRawSocket(sockets, tlsSocket);
     const certificate = tlsSocket.getPeerX509Certificate();
     if (!certificate || credentials.isRejected(certificate)) tlsSocket.destroy();
-    else handleRequest(tlsSocket, onHello, holdReason);
+    else handleRequest(tlsSocket, onHello, onProbe);
   });
   return (socket) =>
     detectTls(socket, (isTls) => {
@@ -117,7 +124,7 @@ function createTlsAcceptor(
         return;
       }
       // A plaintext connection may send a health probe, but a hello gets no reply.
-      handleRequest(socket, () => undefined, holdReason);
+      handleRequest(socket, () => undefined, onProbe);
       socket.resume();
     });
 }
@@ -164,7 +171,7 @@ export function destroyOnErrorOrTimeout(socket: Socket): NodeJS.Timeout {
 }
 
 /** Reads one probe or hello from the socket, replies, and closes the connection. */
-function handleRequest(socket: Socket, onHello: HelloHandler, holdReason: () => string): void {
+function handleRequest(socket: Socket, onHello: HelloHandler, onProbe: ProbeHandler): void {
   let received = '';
   const finish = (reply: string | undefined) => (reply === undefined ? socket.destroy() : socket.end(reply));
   destroyOnErrorOrTimeout(socket);
@@ -174,7 +181,7 @@ function handleRequest(socket: Socket, onHello: HelloHandler, holdReason: () => 
     if (received.length < commandLength) return;
     const command = received.slice(0, commandLength);
     if (command !== helloPrefix) {
-      finish(command === 'srvr' ? notServing + holdReason() : probeReplies[command]);
+      finish(onProbe(command));
       return;
     }
     const lineEnd = received.indexOf('\n');

@@ -2,6 +2,7 @@
 // their queries (exchange.ts), runs the data-safety rules (`decide`) after every reply, and regularly logs why it is waiting.
 
 import { problemEntry } from '../../base/log.ts';
+import type { Problem } from '../../base/problem.ts';
 import type { LastWrite } from '../../zookeeper/data/zxid.ts';
 import type { EnsembleIdentity } from '../../zookeeper/ensemble-id.ts';
 import type { Blocker } from '../decision/blocker.ts';
@@ -24,9 +25,15 @@ export interface StartingServer extends FinishingServer {
   readLastWrite(): LastWrite | undefined;
   /** Durably records the agreement to bootstrap, and returns the identity that this server proposes for the ensemble. */
   prepareBootstrap(preparedVoters: readonly number[]): EnsembleIdentity;
-  /** Returns true if the served record allows a bootstrap. Undefined if no record is configured. */
-  readonly checkServedRecord?: (() => Promise<boolean>) | undefined;
+  /** Undefined if no served record is configured. */
+  readonly checkServedRecord?: RecordCheck | undefined;
 }
+
+/** Reads the served record, and logs the problem that it returns. */
+export type RecordCheck = () => Promise<{
+  readonly allowsBootstrap: boolean;
+  readonly problem: Problem | undefined;
+}>;
 
 /**
  * The wait has no deadline, because only the peers can show that starting is safe.
@@ -39,7 +46,12 @@ export async function waitToStart(
   survey?: PeerStates,
 ): Promise<WaitResult> {
   const self = { ...server.self, lastWrite: server.readLastWrite() };
-  const exchange = new Exchange({ ...server, self }, io, findPeersMissedBySurvey(server, survey));
+  let reasons: readonly Problem[] = [];
+  const exchange = new Exchange(
+    { ...server, self, listReasons: () => reasons },
+    io,
+    findPeersMissedBySurvey(server, survey),
+  );
   const logWait = createWaitLog(server, io);
   const readPeers = createPeerReader(exchange, io, survey);
   await exchange.open();
@@ -49,10 +61,13 @@ export async function waitToStart(
       if (decision.kind === 'prepare-bootstrap') {
         prepareBootstrap(server, exchange, decision.preparedVoters);
       } else if (decision.kind === 'wait' && decision.needsServedRecord) {
-        if (await server.checkServedRecord?.()) exchange.announce({ mayHaveServed: false });
+        const record = await server.checkServedRecord?.();
+        reasons = record?.problem ? [record.problem] : [];
+        if (record?.allowsBootstrap) exchange.announce({ mayHaveServed: false });
         else await exchange.waitForNextReply();
       } else if (decision.kind === 'wait') {
-        logWait(decision.waitingFor);
+        reasons = explainWait(server, decision.waitingFor);
+        logWait(reasons);
         await exchange.waitForNextReply();
       } else {
         const result = await finishWait(decision, server, exchange, io);
@@ -121,13 +136,19 @@ function withdrawStartForRestore(exchange: Exchange): boolean {
   return true;
 }
 
+function explainWait(
+  { self, otherMembers, notes }: StartingServer,
+  blockers: readonly Blocker[],
+): readonly Problem[] {
+  return blockers.length > 0 ? [waitingForPeers(blockers, self, otherMembers), ...notes] : notes;
+}
+
 /** Returns a function that logs why the server is waiting, if a note is due. */
-function createWaitLog({ program, self, otherMembers, notes }: StartingServer, { nowMs, print }: PeerIo) {
+function createWaitLog({ program }: StartingServer, { nowMs, print }: PeerIo) {
   let nextNoteMs = nowMs() + firstNoteAfterMs;
-  return (blockers: readonly Blocker[]): void => {
+  return (reasons: readonly Problem[]): void => {
     if (nowMs() < nextNoteMs) return;
     nextNoteMs = nowMs() + noteIntervalMs;
-    if (blockers.length > 0) print(problemEntry(program, waitingForPeers(blockers, self, otherMembers)));
-    for (const note of notes) print(problemEntry(program, note));
+    for (const reason of reasons) print(problemEntry(program, reason));
   };
 }

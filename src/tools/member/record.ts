@@ -1,15 +1,18 @@
 // zk-member record writes the served record once the local server is serving. It runs in the background at every startup,
 // as part of zk-member join if that runs too, so that a server with data never waits for the API server.
+// With --start-over, it instead lets a waiting server ignore the record.
 
 import { logProblems } from '../../base/log.ts';
 import { deadlineAfter, poll } from '../../base/poll.ts';
-import { exitCodes } from '../../base/problem.ts';
-import { commitResumably } from '../../base/signals.ts';
-import { recordNotWritten, writeServedRecord } from '../../server/served-record.ts';
-import type { Server } from '../../server/server.ts';
+import { exitCodes, OperationalError } from '../../base/problem.ts';
+import { commitAndFinish, commitResumably } from '../../base/signals.ts';
+import { requestStartOver } from '../../server/runtime-files.ts';
+import { recordNotWritten, startOverRefused, writeServedRecord } from '../../server/served-record.ts';
+import type { MemberServer, Server } from '../../server/server.ts';
 import { displayName } from '../../settings/resolve.ts';
+import { buildSurveyInput } from '../../startup/survey-input.ts';
 import { idOf, parseIdentity } from '../../zookeeper/ensemble-id.ts';
-import { commandName, defineSubcommand, log } from './command.ts';
+import { becomeServerUser, commandName, defineSubcommand, log } from './command.ts';
 import type { LocalMember } from './local-member.ts';
 import { queryLocalServing } from './query.ts';
 import { watchForStop } from './stop.ts';
@@ -22,20 +25,42 @@ const retryTimeoutMs = 60_000;
 export const record = defineSubcommand({
   about: 'Record that the ensemble has served (run by zk-entrypoint)',
   details:
-    'Waits until this server is serving, and then writes the ensemble ID to the ConfigMap that ZK_SERVED_RECORD names. While that entry exists, empty volumes do not bootstrap a new ensemble.',
+    'Waits until this server is serving, and then writes the ensemble ID to the ConfigMap that ZK_SERVED_RECORD names. While that entry exists, empty volumes do not bootstrap a new ensemble. With --start-over, a waiting server ignores the record instead, and needs no access to the API server.',
   examples: [
     { about: 'Write the record again after it was cleared', command: 'zk-member record' },
-    { about: 'Log the result as JSON', command: 'zk-member record --log-format=json' },
+    {
+      about: 'Agree to a new, empty ensemble; run it on every server',
+      command: 'zk-member record --start-over',
+    },
   ],
-  options: {},
+  options: {
+    'start-over': {
+      about: 'Let this empty server bootstrap, which gives up the data of the recorded ensemble',
+    },
+  },
   supportsStaticMembership: true,
   skipsDataParsing: true,
-  async run(local, _options, { server }) {
+  async run(local, options, { server }) {
+    if (options['start-over']) return startOver(server);
     if (server.settings.values.servedRecord === undefined)
       log(`nothing was recorded: ${displayName(server.settings, 'servedRecord')} is not set`);
     return (await recordOnceServing(local, server, watchForStop())) ? exitCodes.done : exitCodes.unhealthy;
   },
 });
+
+async function startOver(server: MemberServer): Promise<number> {
+  const { content } = buildSurveyInput(server).self;
+  if (content !== 'empty')
+    throw new OperationalError(
+      exitCodes.configuration,
+      startOverRefused(server.settings.values.dataDir, content),
+    );
+  becomeServerUser(server);
+  await commitAndFinish('the request');
+  requestStartOver(server.settings);
+  log('this server agrees to start over; an empty ensemble starts once every server has agreed');
+  return exitCodes.done;
+}
 
 /** Returns true if the record was written. A failure is logged as a warning. */
 export async function recordOnceServing(
@@ -60,7 +85,7 @@ export async function recordOnceServing(
     if (result.kind === 'found') return 'written';
     if (!hasWarned) logProblems(commandName, [recordNotWritten(name, result.why)]);
     hasWarned = true;
-    return result.kind === 'inaccessible' ? 'given-up' : undefined;
+    return result.kind === 'inaccessible' && !result.isForbidden ? 'given-up' : undefined;
   };
   const outcome = await poll(write, { deadlineMs: deadlineAfter(retryTimeoutMs), intervalMs: backOff });
   if (outcome === 'written') log(`recorded in the ConfigMap ${name} that this ensemble has served`);

@@ -29,6 +29,9 @@ export class ApiServer implements AsyncDisposable {
   replicas: number;
   /** The ConfigMap's data. */
   record: Readonly<Record<string, string>> | undefined;
+  recordUid = 'first';
+  /** Set to answer 403 to everything, as without a Role. */
+  isForbidden = false;
   /** The status of every response about the ConfigMap. */
   recordStatus = 200;
   /** The methods of the requests for the ConfigMap so far. */
@@ -62,10 +65,10 @@ export class ApiServer implements AsyncDisposable {
     chmodSync(directory.path, 0o755);
     const handle: RequestListener = (request, response) => {
       const { url, headers } = request;
-      const hasToken = headers.authorization === `Bearer ${token}`;
-      if (hasToken && url === `/api/v1/namespaces/${namespace}/configmaps/${name}-served`)
+      const hasAccess = !api.isForbidden && headers.authorization === `Bearer ${token}`;
+      if (hasAccess && url === `/api/v1/namespaces/${namespace}/configmaps/${name}-served`)
         return void api.#serveRecord(`${name}-served`, request, response).catch(() => response.destroy());
-      const isAllowed = hasToken && url === `/apis/apps/v1/namespaces/${namespace}/statefulsets/${name}`;
+      const isAllowed = hasAccess && url === `/apis/apps/v1/namespaces/${namespace}/statefulsets/${name}`;
       const statefulSet = { kind: 'StatefulSet', metadata: { name }, spec: { replicas: api.replicas } };
       response.writeHead(isAllowed ? 200 : 403).end(JSON.stringify(isAllowed ? statefulSet : {}));
     };
@@ -91,7 +94,8 @@ export class ApiServer implements AsyncDisposable {
     if (this.recordStatus !== 200) return void response.writeHead(this.recordStatus).end('{}');
     if (method === 'PATCH' && headers['content-type'] === 'application/merge-patch+json')
       this.record = { ...this.record, ...Object(await json(request)).data };
-    response.end(JSON.stringify({ kind: 'ConfigMap', metadata: { name, namespace }, data: this.record }));
+    const metadata = { name, namespace, uid: this.recordUid };
+    response.end(JSON.stringify({ kind: 'ConfigMap', metadata, data: this.record }));
   }
 
   [Symbol.asyncDispose](): Promise<void> {

@@ -1,0 +1,37 @@
+// Defines what zk-ok --all learns from the local server's settings, in addition to its zoo.cfg. startup/deployment.ts reads it.
+
+import type { Problem } from '../../base/problem.ts';
+import { notServing, type Reply } from '../../zookeeper/status.ts';
+import { now } from '../clock.ts';
+import type { TargetResponse } from '../query.ts';
+
+export interface LocalDeployment {
+  readonly myId: number;
+  /**
+   * Returns the zoo.cfg entries that locate the members. A server has no zoo.cfg until its startup has passed validation or,
+   * with dynamic membership, has finished.
+   */
+  readConfiguration(): Promise<ReadonlyMap<string, string>>;
+  /** The server lines of this deployment while another deployment has all votes. The member list lacks them. */
+  readonly attachedEntries: ReadonlyMap<string, string>;
+  /** Set if clients use TLS. Queries the plaintext port and then the TLS port, as a starting server does. */
+  readonly queryEitherPort: ((host: string, word: string, timeoutMs: number) => Promise<Reply>) | undefined;
+  checkProtections(isServing: boolean): Promise<readonly Problem[]>;
+}
+
+/**
+ * With TLS, a waiting server answers only on its plaintext port, and a running server may answer only on its TLS port.
+ * Returns the other port's answer if the first port gave none. A failure of the TLS port is never hidden by a healthy reply.
+ */
+export async function retryOnOtherPort(
+  deployment: Pick<LocalDeployment, 'queryEitherPort'> | undefined,
+  response: TargetResponse,
+  command: string,
+  deadline: number,
+): Promise<TargetResponse> {
+  const isUnanswered = response.reply.kind === 'refused' || response.reply.kind === 'closed';
+  if (!isUnanswered || !deployment?.queryEitherPort) return response;
+  const reply = await deployment.queryEitherPort(response.host, command, Math.max(deadline - now(), 1));
+  const isUsable = reply.kind === 'answer' && (!response.tls || reply.text.startsWith(notServing));
+  return isUsable ? { ...response, reply } : response;
+}

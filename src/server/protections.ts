@@ -1,0 +1,36 @@
+// Finds the protections against an empty ensemble that are off although the ensemble is running. Nothing else would reveal
+// that before every volume is lost. zk-ok --all and zk-member status log the result.
+
+import type { Problem } from '../base/problem.ts';
+import { displayName } from '../settings/resolve.ts';
+import { findSourceServers } from '../volume/rules/source.ts';
+import { recordNotWritten, requestServedRecord } from './served-record.ts';
+import type { Server } from './server.ts';
+
+/** @param isServing whether any member is serving; until then, the record is not expected to be set */
+export async function checkProtections(server: Server, isServing: boolean): Promise<readonly Problem[]> {
+  const { servedRecord } = server.settings.values;
+  const record = servedRecord !== undefined && isServing ? await checkServedRecord(servedRecord) : undefined;
+  return [record, checkJoinServers(server)].filter((problem) => problem !== undefined);
+}
+
+async function checkServedRecord(name: string): Promise<Problem | undefined> {
+  const result = await requestServedRecord(name);
+  if (result.kind === 'found')
+    return result.data.ensemble ? undefined : recordNotWritten(name, 'it has no entry');
+  // An unreachable API server says nothing about the record, and blocks a bootstrap too.
+  return result.kind === 'inaccessible' ? recordNotWritten(name, result.why) : undefined;
+}
+
+export function checkJoinServers({ settings, volumeState, dynamicConfig }: Server): Problem | undefined {
+  const source = findSourceServers(settings, volumeState, dynamicConfig.storedList?.servers);
+  if (settings.values.joinServers === undefined || source.length > 0) return undefined;
+  const subject = displayName(settings, 'joinServers');
+  return {
+    id: 'join-servers-left-over',
+    severity: 'warning',
+    subject,
+    message: `${subject} is still set, although this ensemble no longer includes those servers; an empty volume could attach to whatever runs at their addresses`,
+    fix: `unset ${subject}; with the chart, upgrade with --set-json 'join.servers=[]'`,
+  };
+}

@@ -1,0 +1,94 @@
+// Describes the local deployment to zk-ok --all from the server's settings and volume, as startup sees them. This is a
+// separate bundle, so that probes do not load it.
+
+import { ignoreErrors } from '../base/files.ts';
+import type { LocalDeployment } from '../health/ensemble/deployment.ts';
+import { loadServer } from '../server/load.ts';
+import { checkProtections } from '../server/protections.ts';
+import { hasEnsemble, type MemberServer } from '../server/server.ts';
+import { resolveHostname } from '../settings/hostname.ts';
+import { memberForOrdinal } from '../settings/members.ts';
+import { hasOnlyForeignVoters } from '../settings/ownership.ts';
+import { findSourceServers } from '../volume/rules/source.ts';
+import type { Member } from '../zookeeper/member.ts';
+import {
+  buildMemberList,
+  formatMemberList,
+  type MemberList,
+  toListedServer,
+  toMemberList,
+  withClientAddress,
+} from '../zookeeper/member-list.ts';
+import { parseZooCfg } from '../zookeeper/zoo-cfg.ts';
+import { createPeerIo, fetchDesiredMembers } from './survey.ts';
+
+/** Returns undefined if the environment does not describe a server, as on a workstation. */
+export async function loadDeployment(environment: NodeJS.ProcessEnv): Promise<LocalDeployment | undefined> {
+  // Startup reports invalid settings. They must not keep zk-ok from using zoo.cfg.
+  const server = ignoreErrors(() => loadServer(new Map(), environment, { inspection: 'names' }));
+  if (server === undefined || !hasEnsemble(server)) return undefined;
+  const { host, settings, ensemble } = server;
+  const { members, replicas } = settings.origins;
+  if (![members, replicas].some((origin) => origin && origin.source !== 'default')) return undefined;
+
+  const { clientPort, secureClientPort, tlsDir } = settings.values;
+  const current = findCurrentMembers(server);
+  const deployment = { names: resolveHostname(host, settings), settings };
+  const isAttached = current !== undefined && hasOnlyForeignVoters(deployment, current.servers);
+  const attached = isAttached ? await listOwnMembers(server) : [];
+  return {
+    myId: ensemble.myId,
+    async readConfiguration() {
+      const list =
+        current ??
+        (server.mode === 'dynamic' ? toList(await listOwnMembers(server)) : toMemberList(ensemble));
+      const entries = toEntries(list).set('clientPort', String(clientPort));
+      return secureClientPort === undefined
+        ? entries
+        : entries.set('secureClientPort', String(secureClientPort));
+    },
+    attachedEntries: toEntries(toList(attached.map((member) => ({ ...member, role: 'observer' })))),
+    queryEitherPort:
+      tlsDir === undefined
+        ? undefined
+        : async (host, word, timeoutMs) =>
+            (await createPeerIo(server)).network.sendCommand({ host, port: clientPort, word, timeoutMs }),
+    checkProtections: (isServing) => checkProtections(server, isServing),
+  };
+}
+
+/** Returns the stored member list, or else the servers that this server is to attach to. */
+function findCurrentMembers({
+  mode,
+  settings,
+  volumeState,
+  dynamicConfig,
+}: MemberServer): MemberList | undefined {
+  if (mode === 'static') return undefined;
+  const source = findSourceServers(settings, volumeState, undefined);
+  return dynamicConfig.storedList ?? (source.length > 0 ? toList(source) : undefined);
+}
+
+/** Returns the StatefulSet's replicas if they are known, and otherwise the members in the settings. */
+async function listOwnMembers(server: MemberServer): Promise<readonly Member[]> {
+  const { host, settings, ensemble } = server;
+  const desired = await fetchDesiredMembers(server);
+  if (desired.kind !== 'members' || desired.isConfiguredList) return ensemble.members;
+  const names = resolveHostname(host, settings);
+  return desired.members.map(({ id, role }) =>
+    memberForOrdinal(names, id - settings.values.idOffset, role, settings),
+  );
+}
+
+function toList(members: readonly Member[]): MemberList {
+  return buildMemberList(
+    members.map((member) => {
+      const server = toListedServer(member);
+      return member.clientPort === undefined ? server : withClientAddress(server, String(member.clientPort));
+    }),
+  );
+}
+
+function toEntries(list: MemberList): Map<string, string> {
+  return new Map(parseZooCfg(Buffer.from(formatMemberList(list).join('\n'))));
+}

@@ -1,0 +1,30 @@
+// Stores on an empty volume that its server has seen the served record. The ConfigMap can later become unreadable, or be
+// replaced with an empty one, although nobody chose to start over. Earlier releases ignore the file.
+
+import { existsSync } from 'node:fs';
+import { readTextIfExists, removeFile, writeFile } from '../base/files.ts';
+import type { DataDirs } from './volume.ts';
+
+export interface SeenRecord {
+  readonly ensembleId: string;
+  /** The ConfigMap's UID, which distinguishes a cleared record from a new ConfigMap of the same name. */
+  readonly uid: string;
+}
+
+const seenRecordPath = ({ dataDir }: DataDirs): string => `${dataDir}/zk-seen-record`;
+
+export function writeSeenRecord(directories: DataDirs, { uid, ensembleId }: SeenRecord): void {
+  writeFile(seenRecordPath(directories), `${uid} ${ensembleId}\n`);
+}
+
+/** A corrupt file still shows that the record was seen, and matches no ConfigMap. */
+export function readSeenRecord(directories: DataDirs): SeenRecord | undefined {
+  const text = readTextIfExists(seenRecordPath(directories));
+  if (text === undefined) return undefined;
+  const [, uid = 'unknown', ensembleId = 'unknown'] = /^([\w-]+) (\w+)\n$/.exec(text) ?? [];
+  return { uid, ensembleId };
+}
+
+export function removeSeenRecord(directories: DataDirs): void {
+  if (existsSync(seenRecordPath(directories))) removeFile(seenRecordPath(directories));
+}
