@@ -8,6 +8,7 @@ import { ignoreErrors } from '../base/files.ts';
 import { logInfo, logProblems } from '../base/log.ts';
 import { deadlineAfter, poll } from '../base/poll.ts';
 import { exitCodes, formatProblem, OperationalError, type Problem } from '../base/problem.ts';
+import { deferCleanup } from '../base/signals.ts';
 import { toolkitCommand } from '../base/toolkit-command.ts';
 import type { MemberServer, Server } from '../server/server.ts';
 import { displayName, type Settings } from '../settings/resolve.ts';
@@ -65,6 +66,8 @@ async function stageBackup({ values }: Settings, flags: readonly string[]): Prom
     values.restoreToTime === undefined ? [] : [`--to-time=${new Date(values.restoreToTime).toISOString()}`];
   const args = [...flags, '--for-startup', ...target, values.restoreFrom ?? ''];
   const child = spawn(toolkitCommand('zk-restore'), args, { stdio: ['ignore', 'pipe', 'inherit'] });
+  // A signal that stops startup must stop the restore too.
+  using _ = deferCleanup(() => child.kill());
   const [output] = await Promise.all([child.stdout.toArray(), once(child, 'close')]);
   if (child.exitCode === exitCodes.done) return undefined;
   const error: Problem | undefined = ignoreErrors(() => JSON.parse(Buffer.concat(output).toString()));
