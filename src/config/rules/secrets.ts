@@ -24,7 +24,7 @@ export const secretRules = {
     severity: 'warning',
     reads: [],
     withCustomConfig: 'unchanged',
-    find: ({ jvmFlags, customConfig }) =>
+    find: ({ jvmFlags, customConfig, version }) =>
       jvmFlags
         .filter(({ flag }) => secretFlag.test(flag))
         .map(({ flag, from }) => {
@@ -32,7 +32,7 @@ export const secretRules = {
           return {
             subject: from,
             message: `${from} contains the secret ${property}, which is visible to every user in the process list`,
-            fix: suggestSaferLocation(property, customConfig?.path),
+            fix: suggestSaferLocation(property, customConfig?.path, version),
           };
         }),
   },
@@ -75,10 +75,14 @@ function checkPadding(password: string, description: string, subject: string): r
 }
 
 /** @param customZooCfg the path of a user-supplied zoo.cfg, with which the ZK_ settings for its keys do not work */
-function suggestSaferLocation(property: string, customZooCfg: string | undefined): string {
+function suggestSaferLocation(
+  property: string,
+  customZooCfg: string | undefined,
+  version: string | undefined,
+): string {
   const { tlsDir, extraConfig } = settingsTable;
   const zooCfgKey = /^zookeeper\.(.*)/.exec(property)?.[1] ?? '';
-  if (storePasswordKey.test(zooCfgKey))
+  if (storePasswordKey.test(zooCfgKey) && readsPasswordFiles(version))
     return customZooCfg
       ? `use ${zooCfgKey}Path=FILE in ${customZooCfg}`
       : `use ${tlsDir.env}, or ${zooCfgKey}Path=FILE in ${extraConfig.env}`;
