@@ -30,7 +30,7 @@ import { rejectServedRecord } from './startup/served-record.ts';
 import { StartupProcess } from './startup/startup-process.ts';
 import { validate } from './startup/validate.ts';
 import { lockReleasedOnExit } from './volume/lock.ts';
-import { checkNotBootstrapped, planFilesWithoutWait } from './volume/without-wait.ts';
+import { checkNotBootstrapped, planClaim, planFilesWithoutWait } from './volume/without-wait.ts';
 
 const name = 'zk-gen-config';
 
@@ -158,7 +158,7 @@ async function generateWithoutWait(server: Server): Promise<void> {
   const { prerequisite } = configure(startup, acquired).plan;
   rejectUnprotectedEmptyStart(server, prerequisite);
   const markerFiles = planFilesWithoutWait(prerequisite, volume, settings);
-  writeFiles(name, markerFiles);
+  writeFiles(name, [...markerFiles, ...planClaim(settings)]);
   logProblems(name, [
     ...customConfigProblems(server),
     ...checkNotBootstrapped(prerequisite, volume, settings),

@@ -68,7 +68,12 @@ export function readSettings(
     : [];
   const problems = [...settings.problems, ...layoutProblems];
   return {
-    settings: { ...settings, problems, unusedLayout: adopted ? undefined : other?.layout },
+    settings: {
+      ...settings,
+      problems,
+      unusedLayout: adopted ? undefined : other?.layout,
+      isLayoutAdopted: adopted !== undefined,
+    },
     untranslatedSettings: isTranslated ? resolveSettings(sources) : settings,
     translation,
     customConfig: foreign.zooCfg,

@@ -23,6 +23,8 @@ export interface Settings {
   readonly translatedNames: TranslatedSettings['variables'];
   /** Another image's directories, if they have data or a volume and the default data directory has neither. */
   readonly unusedLayout?: Pick<SettingValues, 'dataDir' | 'dataLogDir'> | undefined;
+  /** True if another image's data directory replaces the default, because it has the only volume. */
+  readonly isLayoutAdopted?: boolean;
 }
 
 /**

@@ -1,4 +1,4 @@
-// Prepares the volume for zk-gen-config without --wait, which never queries the peers. The only file at issue is the marker,
+// Prepares the volume for zk-gen-config without --wait, which never queries the peers. The main file at issue is the marker,
 // `initialize`, which lets an empty server vote. Writing it is safe for a standalone server, but an ensemble member must
 // first learn that no peer has data.
 
@@ -20,6 +20,14 @@ export function planFilesWithoutWait(
   if (prerequisite === 'bootstrap-alone') return planMarker(newVolumeMarker, volume, values);
   const hasStandaloneMarker = volume.marker === newVolumeMarker && volume.history === undefined;
   return prerequisite === 'consult-peers' && hasStandaloneMarker ? planMarkerRemoval(volume, values) : [];
+}
+
+/**
+ * Other startups leave a lock file on the volume. Without such a trace, the next startup would take the data on an adopted
+ * volume for another image's, and refuse it.
+ */
+export function planClaim({ isLayoutAdopted, values }: Settings): readonly PlannedFile[] {
+  return isLayoutAdopted ? [{ path: `${values.dataDir}/zk-bootstrap.adopted`, text: '' }] : [];
 }
 
 /** Warns that the empty members of an ensemble elect no leader without the marker. */
