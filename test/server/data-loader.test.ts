@@ -13,7 +13,8 @@ import { flipped } from '../support/data-files/data-set.ts';
 import { temporaryDirectory } from '../support/process/run.ts';
 import { sampleSize } from '../support/rotation.ts';
 import { writeEventfulData } from '../support/server/eventful-data.ts';
-import { current, zookeeperJars } from '../support/server/zookeeper-jars.ts';
+import { startJavaHelper } from '../support/server/java-helper.ts';
+import { current } from '../support/server/zookeeper-jars.ts';
 
 const recording = join(import.meta.dirname, '../support/server/eventful-data.tar.gz');
 
@@ -99,20 +100,8 @@ it('agrees with ZooKeeper on which data loads and which is missing', { timeout: 
   const originals = readdirSync(directory.path)
     .sort()
     .map((name) => join(directory.path, name));
-  const classPath = `${await zookeeperJars(current)}/*:/usr/share/java/metrics-core.jar:/usr/share/java/snappy-java.jar`;
-  const flags = ['-Xmx256m', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', '-cp', classPath];
-  const jvm = execa('java', [...flags, join(import.meta.dirname, 'java/LoadData.java')], {
-    buffer: { stdout: false },
-    reject: false,
-  });
-  using _ = { [Symbol.dispose]: () => void jvm.kill('SIGKILL') };
-  const answers = jvm.iterable();
-  const query = async (command: string): Promise<Loaded> => {
-    jvm.stdin.write(`${command}\n`);
-    const { value, done } = await answers.next();
-    if (done) throw new Error((await jvm).stderr);
-    return JSON.parse(value);
-  };
+  using loader = await startJavaHelper<Loaded>('LoadData');
+  const { query } = loader;
 
   const sets = originals.map((path) => openDataSet(path, path));
   const committed = sets

@@ -239,7 +239,7 @@ export function childrenWith(client: zookeeper.Client, path: string): Promise<re
   });
 }
 
-function createWith(client: zookeeper.Client, path: string, value: string): Promise<void> {
+export function createWith(client: zookeeper.Client, path: string, value: string): Promise<void> {
   return new Promise((resolve, reject) => {
     client.create(path, Buffer.from(value), (error) =>
       !error || errorName(error) === 'NODE_EXISTS' ? resolve() : reject(error),

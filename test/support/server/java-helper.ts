@@ -1,0 +1,30 @@
+// Runs a Java source file from test/server/java that answers each line of input with one line of JSON.
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { current, zookeeperJars } from './zookeeper-jars.ts';
+
+export interface JavaHelper<Answer> extends Disposable {
+  query(line: string): Promise<Answer>;
+}
+
+export async function startJavaHelper<Answer>(
+  name: string,
+  properties: readonly string[] = [],
+): Promise<JavaHelper<Answer>> {
+  const classPath = `${await zookeeperJars(current)}/*:/usr/share/java/metrics-core.jar:/usr/share/java/snappy-java.jar`;
+  const flags = ['-Xmx256m', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', ...properties, '-cp', classPath];
+  const jvm = execa('java', [...flags, join(import.meta.dirname, '../../server/java', `${name}.java`)], {
+    buffer: { stdout: false },
+    reject: false,
+  });
+  const answers = jvm.iterable();
+  return {
+    async query(line) {
+      jvm.stdin.write(`${line}\n`);
+      const { value, done } = await answers.next();
+      if (done) throw new Error((await jvm).stderr);
+      return JSON.parse(value);
+    },
+    [Symbol.dispose]: () => void jvm.kill('SIGKILL'),
+  };
+}
