@@ -22,7 +22,8 @@ import {
   selectPurgeableFiles,
   volumeFull,
 } from '../volume/repair/space.ts';
-import { findEmptyLog, findSuffixedFiles, suffixedFileProblem } from '../volume/repair/stray-files.ts';
+import { findSuffixedFiles, suffixedFileProblem } from '../volume/repair/stray-files.ts';
+import { listUnusedLogs } from '../volume/repair/unused-logs.ts';
 import { readResyncRequest } from '../volume/resync-request.ts';
 import { checkReadable } from '../volume/rules/files.ts';
 import { isSetAsidePending } from '../volume/set-aside.ts';
@@ -37,7 +38,7 @@ export type Repair =
   | { readonly kind: 'finish-interrupted-resync' }
   | { readonly kind: 'force-resync' }
   | { readonly kind: 'drop-expired-resync'; readonly reason: string }
-  | { readonly kind: 'set-empty-log-aside'; readonly log: DataFile }
+  | { readonly kind: 'set-unused-log-aside'; readonly log: DataFile }
   | {
       readonly kind: 'resync-on-request';
       readonly problems: readonly Problem[];
@@ -70,6 +71,8 @@ export const corruptionProblems: readonly ProblemId[] = [
   // One log has valid records after an incomplete record.
   'transaction-log-hole',
   'transaction-logs-older',
+  'transactions-may-be-lost',
+  'transactions-missing',
 ];
 
 /** Returns undefined if there is nothing to repair. Validation then reports any errors that remain. */
@@ -102,10 +105,6 @@ function chooseMostUrgentRepair(server: MemberServer): Repair | undefined {
     const reason = findExpiryReason(request.expiry, server);
     return reason === undefined ? { kind: 'force-resync' } : { kind: 'drop-expired-resync', reason };
   }
-
-  // A crash can leave a last log that is too short to read, which would keep ZooKeeper from starting.
-  const log = findings.errors.length === 0 && findEmptyLog(values, server.volume);
-  if (log) return { kind: 'set-empty-log-aside', log };
   return chooseResyncOrReport(server, findings, request);
 }
 
@@ -152,13 +151,20 @@ function chooseResyncOrReport(
   // with the snapshot, and the log's diagnosis may offer a fix that needs no peer.
   const shouldDiagnose = errors.every(({ id }) => id === 'snapshot-torn');
   const dataProblems = [...errors, ...(shouldDiagnose ? diagnoseVolume(server) : [])];
+  const hasErrors = dataProblems.some(({ severity }) => severity === 'error');
+  // After an error, the operator may need the unused log as evidence.
+  const log = hasErrors ? undefined : listUnusedLogs(settings.values, volume).at(-1);
+  if (log) return { kind: 'set-unused-log-aside', log };
+
   const problems = [
     ...dataProblems,
     ...suffixedFiles.map((file) => suffixedFileProblem(file, settings.values, volume, version)),
   ];
   if (request) return { kind: 'resync-on-request', problems, request };
   const isCorrupt = dataProblems.length > 0 && dataProblems.every(isCorruption);
-  if (isCorrupt && settings.values.autoResync) return { kind: 'resync-corrupt-data', problems };
+  // An error is reported along with the reason against a resync. A warning needs no such reason.
+  const triesResync = settings.values.autoResync && (hasErrors || findRedundancy(server) === 'quorum');
+  if (isCorrupt && triesResync) return { kind: 'resync-corrupt-data', problems };
   const hasFoundMoreThanValidation = problems.length > errors.length;
   return hasFoundMoreThanValidation ? { kind: 'report-problems', problems } : undefined;
 }

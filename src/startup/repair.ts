@@ -8,7 +8,7 @@ import { exitCodeForErrors, selectErrors } from '../server/report.ts';
 import { hasEnsemble, type MemberServer, type Server } from '../server/server.ts';
 import { hasConfigurationErrors } from '../server/validate.ts';
 import { requestExpired } from '../volume/expiry.ts';
-import { setEmptyLogAside } from '../volume/repair/stray-files.ts';
+import { setUnusedLogAside } from '../volume/repair/unused-logs.ts';
 import { removeResyncRequest } from '../volume/resync-request.ts';
 import { formatStamp, moveAside, moveDurably, setDataAside } from '../volume/set-aside.ts';
 import { undoRestore } from '../volume/undo-restore.ts';
@@ -94,8 +94,8 @@ function changeFiles(program: string, server: MemberServer, repair: LocalRepair)
       removeResyncRequest(values);
       logProblems(program, [requestExpired(values.dataDir, 'forced resync', repair.reason)]);
       break;
-    case 'set-empty-log-aside':
-      logProblems(program, [setEmptyLogAside(values, server.volume, repair.log, server.time)]);
+    case 'set-unused-log-aside':
+      logProblems(program, [setUnusedLogAside(values, server.volume, repair.log, server.time)]);
       break;
     default:
       repair satisfies never;

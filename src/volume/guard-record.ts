@@ -1,9 +1,13 @@
-// Reads and removes the guard record, which shows that the server's last run was guarded, and so appended nothing after a
-// torn record. The guard writes the name of the newest transaction log to the guard record. A server opens a new log in
-// every run, so a later run without the guard invalidates the record.
+// Reads and changes the guard record: the log that the server guard was writing, and the last transaction that it saw reach the
+// disk. A server opens a new log in every run, so the name also shows whether the last run was guarded.
+//
+// The record is one line: `ZXID CHECKSUM version-2/log.ZXID`. Earlier releases write only the log's name, and read only the part
+// after the slash. With forceSync=no, the guard omits the first two fields.
 import { existsSync, statSync } from 'node:fs';
-import { ignoreErrors, readText, removeFile } from '../base/files.ts';
+import { ignoreErrors, readText, removeFile, writeFile } from '../base/files.ts';
+import { adler32 } from '../zookeeper/data/adler32.ts';
 import { type DataFile, parseFileName } from '../zookeeper/data/files.ts';
+import { zxidFromHex, zxidToHex } from '../zookeeper/data/zxid.ts';
 
 export function guardRecordPath(dataLogDir: string): string {
   return `${dataLogDir}/zk-bootstrap.guard`;
@@ -12,19 +16,32 @@ export function guardRecordPath(dataLogDir: string): string {
 export interface GuardRecord {
   /** The zxid in the name of the log. */
   readonly newestLog: bigint;
+  /** Zero until the server's first commit. Undefined if the record has only a name. */
+  readonly loggedZxid?: bigint | undefined;
   readonly writtenMs: number;
 }
 
-/** Returns undefined if the record is missing or unreadable. The guard does not fsync it. */
+/** Returns undefined if the record is missing, unreadable or torn. The guard does not fsync it. */
 export function readGuardRecord(dataLogDir: string): GuardRecord | undefined {
   const path = guardRecordPath(dataLogDir);
   return ignoreErrors(() => {
-    const log = parseFileName(readText(path).trim());
-    return log && { newestLog: log.zxid, writtenMs: statSync(path).mtimeMs };
+    const text = readText(path).trim();
+    const log = parseFileName(text);
+    const digits = /^([0-9a-f]+) /.exec(text)?.[1];
+    const loggedZxid = digits === undefined ? undefined : zxidFromHex(digits);
+    if (!log || (loggedZxid !== undefined && `${text}\n` !== renderGuardRecord(log.name, loggedZxid)))
+      return undefined;
+    return { newestLog: log.zxid, loggedZxid, writtenMs: statSync(path).mtimeMs };
   });
 }
 
-/** True if the guard was running when the newest of these logs was written. */
+export function renderGuardRecord(logName: string, loggedZxid: bigint): string {
+  const digits = zxidToHex(loggedZxid).padStart(16, '0');
+  const checksum = adler32(Buffer.from(digits)).toString(16).padStart(8, '0');
+  return `${digits} ${checksum} version-2/${logName}\n`;
+}
+
+/** True if the guard was running when the newest of these logs was written, so that nothing was appended after a torn record. */
 export function wasGuarded(dataLogDir: string, logs: readonly DataFile[]): boolean {
   const record = readGuardRecord(dataLogDir);
   return record !== undefined && record.newestLog === logs.at(-1)?.zxid;
@@ -33,4 +50,13 @@ export function wasGuarded(dataLogDir: string, logs: readonly DataFile[]): boole
 /** Call this before removing logs, because a different log could later get the recorded name. */
 export function removeGuardRecord(dataLogDir: string): void {
   if (existsSync(guardRecordPath(dataLogDir))) removeFile(guardRecordPath(dataLogDir));
+}
+
+/** Call this before removing a log without transactions. It keeps the recorded zxid if the previous log is the guard's too. */
+export function forgetRecordedLog(dataLogDir: string, log: DataFile, previous: DataFile | undefined): void {
+  const { newestLog, loggedZxid = 0n } = readGuardRecord(dataLogDir) ?? {};
+  if (newestLog !== log.zxid) return;
+  if (previous && loggedZxid >= previous.zxid)
+    writeFile(guardRecordPath(dataLogDir), renderGuardRecord(previous.name, loggedZxid));
+  else removeGuardRecord(dataLogDir);
 }

@@ -14,6 +14,8 @@ interface StoredFingerprint {
   readonly newestLog: string | null;
   readonly newestSnapshot: string | null;
   readonly logFolderMs: number | null;
+  /** Earlier releases drop it when they write. */
+  readonly loggedZxid?: string | undefined;
 }
 
 type JsonObject = Partial<Record<string, unknown>>;
@@ -43,12 +45,13 @@ function encodeStart(start: RecordedStart): StoredStart {
 }
 
 function encodeFingerprint(fingerprint: VolumeFingerprint): StoredFingerprint {
-  const { epoch } = fingerprint;
+  const { epoch, loggedZxid } = fingerprint;
   return {
     epoch: epoch && { value: epoch.value, writtenMs: epoch.writtenMs },
     newestLog: fingerprint.newestLog === null ? null : zxidToHex(fingerprint.newestLog),
     newestSnapshot: fingerprint.newestSnapshot === null ? null : zxidToHex(fingerprint.newestSnapshot),
     logFolderMs: fingerprint.logDirModifiedMs,
+    loggedZxid: loggedZxid === undefined ? undefined : zxidToHex(loggedZxid),
   };
 }
 
@@ -107,12 +110,13 @@ function decodeStart(stored: StoredStart): RecordedStart {
 }
 
 function decodeFingerprint(stored: StoredFingerprint): VolumeFingerprint {
-  const { epoch } = stored;
+  const { epoch, loggedZxid } = stored;
   return {
     epoch: epoch && { value: epoch.value, writtenMs: epoch.writtenMs },
     newestLog: stored.newestLog === null ? null : zxidFromHex(stored.newestLog),
     newestSnapshot: stored.newestSnapshot === null ? null : zxidFromHex(stored.newestSnapshot),
     logDirModifiedMs: stored.logFolderMs,
+    ...(typeof loggedZxid === 'string' && { loggedZxid: zxidFromHex(loggedZxid) }),
   };
 }
 

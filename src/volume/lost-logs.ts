@@ -1,22 +1,42 @@
-// Finds evidence that a volume once had a transaction log that is newer than any that it has now.
+// Finds evidence, in the history and the guard record, of logs and transactions that a volume once had.
 import { compareZxids, counterOf, epochOf, zxidToHex } from '../zookeeper/data/zxid.ts';
+import type { GuardRecord } from './guard-record.ts';
 import type { History } from './history.ts';
 import type { Volume, VolumeFingerprint } from './volume.ts';
 
 /** Returns the evidence as a clause for a message, or undefined if there is none. */
 export function describeLostLog(history: History, volume: Volume): string | undefined {
-  const { fingerprint, guardRecord } = volume;
-  const { before, members, time } = history.started;
+  const { fingerprint } = volume;
+  const { before, members } = history.started;
   if (isLogLost(before.newestLog, fingerprint))
     return `${logName(before.newestLog)} existed at the last startup`;
   // A leader can truncate a member's logs or send it a snapshot, so the remaining evidence holds only without peers. A history
   // without a volume ID, as after a restore, records no startup.
   if (members.servers.size > 1 || history.volumeId === null) return undefined;
-  const isRecordCurrent = guardRecord && guardRecord.writtenMs > Date.parse(time);
-  if (isRecordCurrent && isLogLost(guardRecord.newestLog, fingerprint))
-    return `the server last wrote to ${logName(guardRecord.newestLog)}`;
+  const record = findCurrentRecord(history, volume);
+  // A power failure can lose a new log until its first commit.
+  const wasLogCommitted = record && (record.loggedZxid ?? record.newestLog) >= record.newestLog;
+  if (wasLogCommitted && isLogLost(record.newestLog, fingerprint))
+    return `the server last wrote to ${logName(record.newestLog)}`;
   const lacksLogInSharedDir = fingerprint.newestLog === null && fingerprint.logDirModifiedMs === null;
   return lacksLogInSharedDir ? describeLostFirstLog(history, volume) : undefined;
+}
+
+/**
+ * Returns the last transaction that the guard has seen reach the disk since the last startup. It is a lower bound, so it can
+ * prove a loss, but never that nothing is lost.
+ *
+ * An unguarded server cannot lower the record when a leader truncates its log. That leader is normally from a later epoch, so
+ * the record holds only in its own epoch.
+ */
+export function findLastLoggedZxid(history: History, volume: Volume): bigint | undefined {
+  const zxid = findCurrentRecord(history, volume)?.loggedZxid;
+  return zxid && (volume.fingerprint.epoch?.value ?? 0) <= epochOf(zxid) ? zxid : undefined;
+}
+
+/** An older record may describe data that has since been replaced. */
+function findCurrentRecord({ started }: History, { guardRecord }: Volume): GuardRecord | undefined {
+  return guardRecord && guardRecord.writtenMs > Date.parse(started.time) ? guardRecord : undefined;
 }
 
 export function logName(zxid: bigint | null): string {

@@ -17,11 +17,11 @@ import {
   sortedByZxid,
   validSnapshots,
 } from '../zookeeper/data/files.ts';
-import { type LogScan, logScanner } from '../zookeeper/data/log.ts';
-import { loadState } from '../zookeeper/data/state.ts';
-import { isNewer, type LastWrite } from '../zookeeper/data/zxid.ts';
+import { logScanner } from '../zookeeper/data/log.ts';
+import { epochOf, isNewer, type LastWrite } from '../zookeeper/data/zxid.ts';
 import { parseMemberList } from '../zookeeper/member-list.ts';
 import { readGuardRecord } from './guard-record.ts';
+import { replayUsedLogs, replayVolume } from './replay.ts';
 import {
   type DataDirs,
   type EpochFile,
@@ -49,7 +49,7 @@ export function readVolume(
 ): { readonly volume: Volume; readonly unreadable: readonly UnreadablePath[] } {
   const dirs = { dataDir, dataLogDir };
   const reader = new Reader();
-  // A running server creates a log before it records the log's name, so the record is read first.
+  // A running server updates the record after the logs, so the record is read first.
   const guardRecord = readGuardRecord(dataLogDir);
   const { data, misplaced, lacksLogDirectory } = listData(reader, dirs);
   const marker = readMarker(reader, dataLogDir);
@@ -75,11 +75,13 @@ export function readVolume(
     wasFileDeleted:
       (data.logs.length === 0 && data.snapshots.length > 0 && wasFileDeleted(dataDir)) || undefined,
     hasTransactionLogs: data.logs.length > 0,
-    isReplayComplete:
-      inspection === 'contents' && mustReplayLogs ? replaysWithoutLoss(data, snapshots) : undefined,
+    ...(inspection === 'contents' && mustReplayLogs ? inspectReplay(data, snapshots) : notReplayed),
     epochFilesAtMinusOne: findEpochFilesAtMinusOne(reader, dataDir),
     logVolumeId: dataDir === dataLogDir ? undefined : reader.text(logVolumeIdPath(dataLogDir))?.trim(),
-    fingerprint: readFingerprint(reader, dirs, data.logs.at(-1), newestValid),
+    fingerprint: {
+      ...readFingerprint(reader, dirs, data.logs.at(-1), newestValid),
+      ...(inspection === 'contents' && confirmLoggedZxid(reader, dataLogDir, guardRecord?.loggedZxid)),
+    },
     hasPendingRestore: reader.text(restoreRequestPath(dataDir)) !== undefined,
   };
   return { volume, unreadable: reader.unreadable };
@@ -189,7 +191,7 @@ const clockToleranceMs = 50;
  * True if the last change to version-2 was a deletion, which leaves the directory newer than every file in it. Startup also
  * moves files out of it, but that changes the parent directory too, so the parent must be older as well.
  */
-function wasFileDeleted(dataDir: string): boolean | undefined {
+export function wasFileDeleted(dataDir: string): boolean | undefined {
   const directory = `${dataDir}/version-2`;
   return ignoreErrors(() => {
     const changedMs = statSync(directory).mtimeMs - clockToleranceMs;
@@ -201,21 +203,28 @@ function wasFileDeleted(dataDir: string): boolean | undefined {
   });
 }
 
-/**
- * True if the logs restore every write since the newest valid snapshot.
- *
- * Empty logs at the end are ignored. ZooKeeper creates the next log before it syncs the previous one, so after a power
- * failure, their names can refer to writes that were never acknowledged. Without a valid snapshot they do count, because they
- * may be the last trace of lost data.
- */
-function replaysWithoutLoss(data: DataSet, { newestValid }: Snapshots): boolean {
-  const lastUsedLog = data.logs.findLastIndex((file) => !isUnusedLog(data.readLog(file)));
-  const logs = newestValid ? data.logs.slice(0, lastUsedLog + 1) : data.logs;
-  return !loadState({ ...data, logs }).damage.some(({ losesData }) => losesData);
+type ReplayFacts = Pick<Volume, 'isReplayComplete' | 'isSnapshotAheadOfLogs'>;
+
+const notReplayed: ReplayFacts = { isReplayComplete: undefined };
+
+/** Unused logs are ignored, except without a valid snapshot, when their names may be the last trace of lost data. */
+function inspectReplay(data: DataSet, { newestValid }: Snapshots): ReplayFacts {
+  const { damage, completeZxid, last } = newestValid ? replayUsedLogs(data) : replayVolume(data);
+  const losses = damage.filter(({ losesData }) => losesData);
+  if (losses.length === 0) return { isReplayComplete: true };
+  const isAhead = completeZxid === last.zxid && losses.every(({ file }) => file.kind === 'snapshot');
+  return { isReplayComplete: false, ...(isAhead && { isSnapshotAheadOfLogs: true }) };
 }
 
-function isUnusedLog({ runs, fault }: LogScan): boolean {
-  return runs.length === 0 && (fault === undefined || fault === 'truncated-header');
+/** Returns the zxid only if the logs reach it, and end in its epoch. */
+function confirmLoggedZxid(
+  reader: Reader,
+  dataLogDir: string,
+  loggedZxid: bigint | undefined,
+): Pick<VolumeFingerprint, 'loggedZxid'> {
+  if (!loggedZxid) return {};
+  const last = reader.attempt(`${dataLogDir}/version-2`, () => readLastWrite(dataLogDir, null))?.zxid ?? 0n;
+  return last >= loggedZxid && epochOf(last) === epochOf(loggedZxid) ? { loggedZxid } : {};
 }
 
 /** The earliest toolkit releases wrote `founding` where later ones write `bootstrap`. */

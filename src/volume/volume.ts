@@ -20,6 +20,8 @@ export interface Volume {
    * snapshot is valid or there are no files.
    */
   readonly isReplayComplete: boolean | undefined;
+  /** True if the replay is incomplete only because a corrupt snapshot is named after a zxid beyond the end of the logs. */
+  readonly isSnapshotAheadOfLogs?: true | undefined;
   readonly hasTransactionLogs: boolean;
   /** If the two directories differ: the kind of file that is in the wrong one, where ZooKeeper does not look for it. */
   readonly misplaced: 'snapshots' | 'transaction logs' | undefined;
@@ -62,6 +64,8 @@ export interface VolumeFingerprint {
    * directory, because the time would then reflect more than the logs.
    */
   readonly logDirModifiedMs: number | null;
+  /** The zxid in the guard record, if the logs have that transaction. Read only if the files are parsed. */
+  readonly loggedZxid?: bigint | undefined;
 }
 
 export const emptyFingerprint: VolumeFingerprint = {

@@ -230,8 +230,8 @@ describe('a separate volume for the transaction logs', () => {
     pod.start();
     expect(await pod.untilExited()).toBe(78);
     expect(pod.output).toContain(`error[transaction-logs-older]: ${pod.dataLogDir}/version-2`);
-    // Apply the documented fix: without the history file, the server starts from its last snapshot.
-    rmSync(join(pod.dataDir, 'zk-bootstrap.json'));
+    // After the printed fix, the server starts from its last snapshot.
+    expect(await run('zk-restore', ['--salvage'], pod.environment())).toMatchObject({ status: 0 });
     pod.start();
     await pod.untilServing();
     await expectFoo([pod]);

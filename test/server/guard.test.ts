@@ -5,10 +5,16 @@ import { appendFileSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFile
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
+import { readGuardRecord } from '../../src/volume/guard-record.ts';
+import { logName } from '../../src/volume/lost-logs.ts';
+import { listDataFiles } from '../../src/zookeeper/data/files.ts';
 import { supportsGuard } from '../../src/zookeeper/guard.ts';
-import { create, Writer } from '../support/client/clients.ts';
+import { create, createWith, Writer, withSession } from '../support/client/clients.ts';
+import { listRecords } from '../support/damage/volumes.ts';
+import { lastLog } from '../support/data-files/damage.ts';
 import { until } from '../support/process/poll.ts';
 import { launcherPath } from '../support/process/run.ts';
+import { untilPersisted } from '../support/server/persistence.ts';
 import { type Pod, Pods } from '../support/server/pods.ts';
 import { current, releaseMatrix, zookeeperJars } from '../support/server/zookeeper-jars.ts';
 
@@ -27,6 +33,10 @@ function mountLogVolumes(pods: Pods): AsyncDisposable {
       for (const { dataLogDir } of pods.all) execFileSync('umount', ['--lazy', dataLogDir]);
     },
   };
+}
+
+function lastLoggedZxid({ dataLogDir }: Pod): bigint | undefined {
+  return listDataFiles(dataLogDir, 'log').flatMap(listRecords).at(-1)?.zxid;
 }
 
 function fillLogVolume({ dataLogDir }: Pod): void {
@@ -111,10 +121,9 @@ describe('the guard', () => {
   /** Runs a single server as a quorum peer rather than in standalone mode. */
   const singleVoter = { ZK_MEMBERSHIP: 'dynamic' };
 
-  it('records the newest log after each roll, but not when ZK_GUARD=off', async () => {
+  it('records the newest log and the last commit, no commit with forceSync=no, and nothing when ZK_GUARD=off', async () => {
     await using pods = await Pods.create(1, { ...singleVoter, ZK_EXTRA_CONFIG: 'snapCount=20' }, current);
     const server = pods.pod(1);
-    const record = join(server.dataLogDir, 'zk-bootstrap.guard');
     const logs = () =>
       readdirSync(join(server.dataLogDir, 'version-2')).sort(
         (a, b) => a.length - b.length || (a < b ? -1 : 1),
@@ -125,15 +134,57 @@ describe('the guard', () => {
       await create(server.address, '/node');
       return logs().length >= 3;
     });
-    await until('the newest log to be recorded', () => readFileSync(record, 'utf8') === `${logs().at(-1)}\n`);
+    const recordedLog = () => logName(readGuardRecord(server.dataLogDir)?.newestLog ?? null);
+    const recordedZxid = () => readGuardRecord(server.dataLogDir)?.loggedZxid;
+    await until('the newest log to be recorded', () => recordedLog() === logs().at(-1));
+    await until('the last commit to be recorded', () => recordedZxid() === lastLoggedZxid(server));
     await server.stop();
+
+    server.start({ ZK_EXTRA_CONFIG: 'forceSync=no' });
+    await server.untilServing();
+    await create(server.address, '/unsynced');
+    await server.stop();
+    expect([recordedLog(), recordedZxid()]).toEqual([logs().at(-1), undefined]);
 
     server.start({ ZK_GUARD: 'off' });
     await server.untilServing();
     await create(server.address, '/unguarded');
     await server.stop();
     expect(server.output).not.toContain(active);
-    expect(readFileSync(record, 'utf8')).not.toBe(`${logs().at(-1)}\n`);
+    expect(recordedLog()).not.toBe(logs().at(-1));
+  });
+
+  it('withdraws the recorded commit when a leader truncates it', async () => {
+    await using pods = await Pods.create(3, { ZK_AUTO_RESYNC: 'true' }, current);
+    for (const pod of pods.all) pod.start();
+    const leader = pods.pod((await pods.untilAllServe()).indexOf('leader') + 1);
+    const followers = pods.all.filter((pod) => pod !== leader);
+    const recordedZxid = () => readGuardRecord(leader.dataLogDir)?.loggedZxid ?? 0n;
+    await withSession(leader.address, async (client) => {
+      await createWith(client, '/committed', '');
+      await untilPersisted(pods.all, '/committed');
+      for (const pod of followers) pod.signal('SIGSTOP');
+      client.create('/uncommitted', () => {});
+      await until('the leader to log the proposal', () =>
+        readFileSync(lastLog(leader)).includes('/uncommitted'),
+      );
+      await until('the guard to record it', () => recordedZxid() === lastLoggedZxid(leader));
+      await pods.killAll();
+    });
+    const uncommitted = recordedZxid();
+
+    for (const pod of followers) pod.start();
+    await pods.untilAllServe(...followers.map(({ id }) => id));
+    leader.start();
+    await leader.untilServing();
+    expect(leader.output).toContain('Truncating log');
+    expect(recordedZxid()).not.toBe(uncommitted);
+
+    await create(leader.address, '/later');
+    await leader.stop();
+    leader.start();
+    await leader.untilServing();
+    expect(leader.output).not.toContain('transactions-');
   });
 
   it('stays off, and says so, if ZooKeeper lacks a method that it overrides', async () => {

@@ -16,7 +16,7 @@ import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { guardRecordPath } from '../../src/volume/guard-record.ts';
+import { guardRecordPath, renderGuardRecord } from '../../src/volume/guard-record.ts';
 import { parseHistory } from '../../src/volume/history-json.ts';
 import { readVolume } from '../../src/volume/read.ts';
 import { listSetAsideCopies } from '../../src/volume/set-aside.ts';
@@ -142,14 +142,30 @@ describe('volume diagnosis', () => {
     expect(await server.start(standalone)).toMatchObject({ status: 78 });
   });
 
-  it('starts with a warning if a gap cannot be resynced', async () => {
+  it('refuses a gap that cannot be resynced', async () => {
     const server = await createMember();
     withFiles({ 'log.20000000c': logOf(0x20000000cn) })(server);
     server.peers.modes = [];
     expect(await server.start(auto)).toMatchObject({
-      ...started,
-      stderr: expect.stringContaining('warning[transaction-log-gap]'),
+      status: 78,
+      stderr: expect.stringContaining('error[transaction-log-gap]'),
     });
+  });
+
+  it.each([
+    ['resyncs', ['leader', 'follower'], 2],
+    ['starts without a quorum', [], 0],
+  ])('%s if the guard record is beyond the logs of a member', async (_name, modes, copies) => {
+    const server = await createMember();
+    await server.start();
+    writeFileSync(guardRecordPath(server.dataLogDir), renderGuardRecord('log.200000005', 0x200000010n));
+    server.peers.modes = modes;
+    const outcome = await server.start(auto);
+    expect(outcome).toMatchObject({
+      ...started,
+      stderr: expect.stringContaining('transactions-may-be-lost'),
+    });
+    expect(listSetAsideCopies(server)).toHaveLength(copies);
   });
 });
 
@@ -241,18 +257,21 @@ it('resyncs a member whose start script exported the member list', async () => {
 });
 
 describe('a last transaction log without any transactions', () => {
-  it.each([0, 8, 16])('is set aside at %i bytes, even if a failed startup has recorded it', async (size) => {
-    const server = await createMember();
-    const before = readDataFiles(server);
-    withFiles({ 'log.20000000a': Buffer.concat([logOf()], 99) })(server);
-    await server.start();
-    withFiles({ 'log.20000000a': logOf().subarray(0, size) })(server);
-    const outcome = await server.start();
-    expect(outcome, outcome.stderr).toMatchObject(started);
-    expect(printedIds(outcome.stderr)).toContain('transaction-log-empty');
-    expect(listSetAside(server)).toEqual([expect.stringContaining('/log/log.20000000a.aside-')]);
-    expect(readDataFiles(server)).toEqual(before);
-  });
+  it.each([0, 8, 16, 99])(
+    'is set aside at %i bytes, even if a failed startup has recorded it',
+    async (size) => {
+      const server = await createMember();
+      const before = readDataFiles(server);
+      withFiles({ 'log.20000000a': logOf(0x20000000an) })(server);
+      await server.start();
+      withFiles({ 'log.20000000a': Buffer.concat([logOf()], size) })(server);
+      const outcome = await server.start();
+      expect(outcome, outcome.stderr).toMatchObject(started);
+      expect(printedIds(outcome.stderr)).toContain('transaction-log-empty');
+      expect(listSetAside(server)).toEqual([expect.stringContaining('/log/log.20000000a.aside-')]);
+      expect(readDataFiles(server)).toEqual(before);
+    },
+  );
 
   it('is treated as corrupt if the server has loaded it before', async () => {
     const server = await createMember();

@@ -9,7 +9,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Paths;
 import java.util.Iterator;
-import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.apache.zookeeper.server.Request;
@@ -32,10 +31,15 @@ final class GuardedDatabase extends ZKDatabase {
 
   private final File dataLogDir;
 
+  private final GuardRecord record;
+
   /** Maps the first zxid of an epoch to the transaction that this process applied immediately before it. */
   private final Map<Long, Long> epochPredecessors = new ConcurrentHashMap<>();
 
   private volatile boolean nextAppendOpensLog = true;
+
+  /** The last transaction that this process has appended; 0 after a truncation. */
+  private volatile long appendedZxid;
 
   /** Distinguishes new transactions from those that are replayed at startup. */
   private volatile boolean hasAppended;
@@ -45,12 +49,12 @@ final class GuardedDatabase extends ZKDatabase {
   GuardedDatabase(FileTxnSnapLog files, File dataLogDir) {
     super(files);
     this.dataLogDir = dataLogDir;
+    record = new GuardRecord(dataLogDir);
     // zookeeper.snapshotSizeFactor stays negative, so that a server without this class never syncs from its logs.
     if (Boolean.getBoolean("zkbootstrap.guard.logSync")) {
       setSnapshotSizeFactor(DEFAULT_SNAPSHOT_SIZE_FACTOR);
     }
     LOG.info("The server guard is active");
-    recordNewestLog();
   }
 
   @Override
@@ -58,9 +62,12 @@ final class GuardedDatabase extends ZKDatabase {
     try {
       boolean appended = super.append(request);
       hasAppended = true;
-      if (appended && nextAppendOpensLog) {
-        nextAppendOpensLog = false;
-        recordNewestLog();
+      if (appended) {
+        appendedZxid = request.getHdr().getZxid();
+        if (nextAppendOpensLog) {
+          nextAppendOpensLog = false;
+          record.recordLog(Util.makeLogName(appendedZxid));
+        }
       }
       return appended;
     } catch (IOException error) {
@@ -71,7 +78,9 @@ final class GuardedDatabase extends ZKDatabase {
   @Override
   public void commit() {
     try {
+      long zxid = appendedZxid;
       super.commit();
+      record.recordCommit(zxid);
     } catch (IOException error) {
       throw halt(error);
     }
@@ -109,25 +118,6 @@ final class GuardedDatabase extends ZKDatabase {
     return new AssertionError(error);
   }
 
-  /**
-   * Tells the next startup that it need not scan the logs for a torn record. Every ZooKeeper process opens a new log,
-   * so a later unguarded run invalidates the name. So does a roll by txnLogSizeLimitInKb, which bypasses this class.
-   */
-  private void recordNewestLog() {
-    File[] files = new File(dataLogDir, "version-2").listFiles();
-    List<File> logs = Util.sortDataDir(files, "log", false);
-    for (File log : logs) {
-      if (Util.isLogFileName(log.getName())) {
-        try {
-          Files.write(new File(dataLogDir, "zk-bootstrap.guard").toPath(), (log.getName() + "\n").getBytes(UTF_8));
-        } catch (IOException ignored) {
-          // The next startup scans the logs.
-        }
-        return;
-      }
-    }
-  }
-
   @Override
   public void addCommittedProposal(Request request) {
     // Zero after a snapshot sync or a truncation, when the predecessor is unknown.
@@ -146,6 +136,8 @@ final class GuardedDatabase extends ZKDatabase {
   /** Before 3.9.4, the transactions that follow a truncation bypass the committed log, which would then have a gap. */
   @Override
   public boolean truncateLog(long zxid) throws IOException {
+    appendedZxid = 0;
+    record.clear();
     boolean truncated = super.truncateLog(zxid);
     logLock.writeLock().lock();
     try {
@@ -156,7 +148,6 @@ final class GuardedDatabase extends ZKDatabase {
       logLock.writeLock().unlock();
     }
     nextAppendOpensLog = true;
-    recordNewestLog();
     return truncated;
   }
 

@@ -163,7 +163,7 @@ export const logSpec = {
 export const restoreSpec = {
   name: 'zk-restore',
   usage:
-    "zk-restore [flags] FILE\nzk-restore --cancel\n\nRestores a backup onto a server's volume. FILE is a tar archive or a snapshot (optionally gzip or zstd), a directory, an s3:// URL, or - for standard input. An ensemble's prefix selects its backup with the highest zxid, and a destination selects its latest ensemble. If the server is running, the restore stays pending until it restarts.",
+    "zk-restore [flags] FILE\nzk-restore --salvage\nzk-restore --cancel\n\nRestores a backup onto a server's volume. FILE is a tar archive or a snapshot (optionally gzip or zstd), a directory, an s3:// URL, or - for standard input. An ensemble's prefix selects its backup with the highest zxid, and a destination selects its latest ensemble. If the server is running, the restore stays pending until it restarts.",
   options: {
     'to-zxid': {
       about: 'Restore up to and including this transaction',
@@ -199,6 +199,10 @@ export const restoreSpec = {
       about:
         'Used for ZK_RESTORE_FROM: only stage the backup, and fail if a later ensemble with its data has backups',
       excludes: ['cancel', 'if-empty', 'replace', 'replace-ensemble'],
+    },
+    salvage: {
+      about: "Restore this volume's own files up to the first missing transaction; the old data is set aside",
+      excludes: ['to-zxid', 'to-time', 'replace', 'if-empty', 'for-startup', 'cancel'],
     },
     cancel: {
       about: 'Discard a pending restore',

@@ -1,35 +1,23 @@
-// Checks whether ZooKeeper can load a volume's snapshots, logs and epoch files. Cheap checks only raise a suspicion; a
+// Checks whether ZooKeeper can load a volume's snapshots, logs and epoch files. A quick scan only raises a suspicion; a
 // full scan decides. Files that a running server is writing can look corrupt, so the caller must hold the volume lock.
 //
 // A hole is an incomplete record inside a log, with valid records after it. A gap is a range of zxids that no log has.
 import { closeSync, constants, openSync, readSync, statSync } from 'node:fs';
 import type { Problem } from '../../base/problem.ts';
-import {
-  type DataFile,
-  type DataSet,
-  logsFrom,
-  openDataSet,
-  validSnapshots,
-} from '../../zookeeper/data/files.ts';
-import { logHeaderBytes, logScanner } from '../../zookeeper/data/log.ts';
-import { type DataState, loadState } from '../../zookeeper/data/state.ts';
+import { type DataFile, type DataSet, openDataSet, readLog } from '../../zookeeper/data/files.ts';
+import type { Depth } from '../../zookeeper/data/log.ts';
+import type { DataState } from '../../zookeeper/data/state.ts';
 import { wasGuarded } from '../guard-record.ts';
 import { hasServedSinceStart } from '../last-served.ts';
-import type { VolumeState } from '../state.ts';
-import { type DataDirs, newestFileZxid, type Volume } from '../volume.ts';
-import { checkEpochs, wasSyncInterrupted } from './epochs.ts';
-import { checkFirstLog, checkLogsForHole, isFirstLogMissing } from './lost-transactions.ts';
-import { buildLoadFailure, checkLogsForCorruption, checkLogsForGap, checkRecordSizes } from './problems.ts';
-import { type Redundancy, replaceDataFixes } from './redundancy.ts';
-
-export interface DiagnosedServer extends DataDirs {
-  readonly volume: Volume;
-  readonly state: VolumeState;
-  readonly isStandalone: boolean;
-  readonly redundancy: Redundancy;
-  /** The size in bytes of the largest record that ZooKeeper reads: jute.maxbuffer plus a margin. */
-  readonly recordLimit: number;
-}
+import { replayVolume, type VolumeReplay, withoutLogs } from '../replay.ts';
+import type { DiagnosedServer } from './diagnosed-server.ts';
+import { checkEpochs } from './epochs.ts';
+import { checkLoggedTransactions } from './logged-transactions.ts';
+import { checkFirstLog, checkLogsForGap, checkLogsForHole } from './lost-transactions.ts';
+import { buildLoadFailure, checkLogsForCorruption, checkRecordSizes } from './problems.ts';
+import { lostWritesFixes, replaceDataFixes } from './redundancy.ts';
+import { checkSignsOfLoss } from './signs-of-loss.ts';
+import { listUnusedLogs } from './unused-logs.ts';
 
 /**
  * Returns the problems that would stop ZooKeeper or make it serve incomplete data.
@@ -37,28 +25,57 @@ export interface DiagnosedServer extends DataDirs {
  */
 export function diagnose(server: DiagnosedServer): readonly Problem[] {
   if (server.state.content === 'empty') return [];
-  const data = openDataSet(server.dataDir, server.dataLogDir);
-  const needsFullScan =
-    mayHaveHole(server, data) || !didLastRunLoadData(server, data) || failsCheapChecks(server, data);
-  return needsFullScan ? scanFully(server, data) : [];
+  const unusedLogs = listUnusedLogs(server, server.volume);
+  const open = (depth: Depth) =>
+    withoutLogs(openDataSet(server.dataDir, server.dataLogDir, depth), unusedLogs);
+  const data = open('quick');
+  if (!mayHaveHole(server, data) && didLastRunLoadData(server, data)) {
+    const replay = replayVolume(withTailSearch(server, data), server.recordLimit);
+    if (findProblems(server, replay, unusedLogs).length === 0) return [];
+  }
+  return findProblems(server, replayVolume(open('full'), server.recordLimit), unusedLogs);
 }
 
-function scanFully(server: DiagnosedServer, data: DataSet): readonly Problem[] {
-  const { dataDir, dataLogDir, state, isStandalone, redundancy, recordLimit } = server;
-  const loaded = loadState(data, recordLimit);
-  const hasData = loaded.snapshot !== undefined || loaded.last.zxid > 0n;
+function findProblems(
+  server: DiagnosedServer,
+  replay: VolumeReplay,
+  unusedLogs: readonly DataFile[],
+): readonly Problem[] {
+  const { dataDir, dataLogDir, volume, state, isStandalone, redundancy } = server;
+  const hasData = replay.snapshot !== undefined || replay.last.zxid > 0n;
   // ZooKeeper compares zxids as signed 64-bit numbers.
-  const lastZxid = hasData ? BigInt.asIntN(64, loaded.last.zxid) : -1n;
-  const fix = replaceDataFixes[redundancy];
-  return [
-    checkSnapshots(loaded, fix),
-    ...checkLogsForCorruption(loaded, fix),
-    checkRecordSizes(loaded),
+  const lastZxid = hasData ? BigInt.asIntN(64, replay.last.zxid) : -1n;
+  const fix = lostWritesFixes[redundancy];
+  const loadFailures = [
+    checkSnapshots(replay, replaceDataFixes[redundancy]),
+    ...checkLogsForCorruption(replay, fix),
+    checkRecordSizes(replay),
     isStandalone ? undefined : checkEpochs(dataDir, lastZxid, redundancy),
-    checkFirstLog(loaded, state.history, fix) ??
-      checkLogsForHole(loaded, dataLogDir, redundancy) ??
-      checkLogsForGap(loaded, fix),
   ].filter((problem) => problem !== undefined);
+  const loss = checkFirstLog(replay, state.history, fix) ?? checkLogsForHole(replay, dataLogDir, redundancy);
+  if (loss) return [...loadFailures, loss];
+  // The volume rules report an incomplete replay after a corrupt or missing snapshot.
+  if (volume.isReplayComplete === false || replay.damage.some(({ stopsServer }) => stopsServer))
+    return loadFailures;
+
+  const missing =
+    checkLogsForGap(replay, fix) ??
+    checkLoggedTransactions(replay, server, unusedLogs) ??
+    checkSignsOfLoss(replay, server);
+  return missing ? [...loadFailures, missing] : loadFailures;
+}
+
+/**
+ * A quick scan stops at a blank block. In the last log, no later transaction reveals the gap, so a server without peers
+ * searches the rest of that log, unless the guard record ends at the same transaction.
+ */
+function withTailSearch({ redundancy, volume }: DiagnosedServer, data: DataSet): DataSet {
+  if (redundancy !== 'none') return data;
+  const lastLog = data.logs.at(-1);
+  const { loggedZxid } = volume.fingerprint;
+  const needsSearch = (file: DataFile): boolean =>
+    file === lastLog && (!loggedZxid || data.readLog(file).runs.at(-1)?.last.zxid !== loggedZxid);
+  return { ...data, readLog: (file) => readLog(file, needsSearch(file) ? 'holes' : 'quick') };
 }
 
 /**
@@ -79,26 +96,6 @@ function didLastRunLoadData(
   // An idle standalone server creates no file, but it rewrites its snapshot after loading the data.
   const snapshot = isStandalone ? data.snapshots.at(-1) : undefined;
   return snapshot !== undefined && statSync(snapshot.path).mtimeMs > Date.parse(history.started.time);
-}
-
-function failsCheapChecks(server: DiagnosedServer, data: DataSet): boolean {
-  const { dataDir, volume, state, isStandalone, redundancy, recordLimit } = server;
-  const [snapshot] = validSnapshots(data);
-  if (!snapshot || snapshot.largestRecordBytes > recordLimit) return true;
-  if (isFirstLogMissing(snapshot, data.logs, state.history)) return true;
-  if (!logsFrom(data.logs, snapshot.zxid).every(hasValidHeader)) return true;
-  if (isStandalone) return false;
-  // This epoch check sees only file names, and a log is named after its first transaction. After an interrupted sync, the
-  // log's later transactions may be in an epoch above currentEpoch, which only a full scan finds.
-  return (
-    wasSyncInterrupted(dataDir) || checkEpochs(dataDir, newestFileZxid(volume), redundancy) !== undefined
-  );
-}
-
-function hasValidHeader({ path }: DataFile): boolean {
-  const scanner = logScanner('quick');
-  scanner.write(readAt(path, 0, logHeaderBytes));
-  return scanner.end().fault === undefined;
 }
 
 /** ZooKeeper ignores truncated snapshots, but fails if at least one looks complete and none can be loaded. */

@@ -3,6 +3,7 @@
 import { existsSync } from 'node:fs';
 import { readText } from '../../base/files.ts';
 import type { Problem } from '../../base/problem.ts';
+import { shell } from '../../base/shell.ts';
 import { epochOf } from '../../zookeeper/data/zxid.ts';
 import { type EpochFile, epochPath } from '../volume.ts';
 import { buildLoadFailure } from './problems.ts';
@@ -39,11 +40,6 @@ export function checkEpochs(dataDir: string, lastZxid: bigint, redundancy: Redun
   return undefined;
 }
 
-/** A sync with the leader writes acceptedEpoch at its start, and currentEpoch at its end. */
-export function wasSyncInterrupted(dataDir: string): boolean {
-  return readEpoch(dataDir, 'currentEpoch') !== readEpoch(dataDir, 'acceptedEpoch');
-}
-
 /** Returns NaN if ZooKeeper cannot parse the file, and undefined if it does not exist. */
 function readEpoch(dataDir: string, file: EpochFile): number | undefined {
   const path = epochPath(dataDir, file);
@@ -73,7 +69,7 @@ function corruptEpochFile(path: string, correctEpoch: number, redundancy: Redund
 
 /** Editing the file is the last resort, if the other members have no quorum to copy the data from. */
 function epochFix(path: string, correctEpoch: number, redundancy: Redundancy): string {
-  const command = `sh -c 'echo ${correctEpoch} > ${path}'`;
+  const command = shell`sh -c ${shell`echo ${correctEpoch} > ${path}`}`;
   return redundancy === 'quorum'
     ? `${replaceDataFixes.quorum}; only if they cannot form a quorum: ${command}`
     : `correct the file, which discards no data: ${command}`;

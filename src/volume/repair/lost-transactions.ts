@@ -1,20 +1,22 @@
 // Finds transactions that ZooKeeper would skip without an error, so that it would serve an incomplete tree.
 import type { Problem } from '../../base/problem.ts';
+import { shell } from '../../base/shell.ts';
 import type { DataFile, Log } from '../../zookeeper/data/files.ts';
 import type { DataState } from '../../zookeeper/data/state.ts';
 import { counterOf, maxZxid, zxidText } from '../../zookeeper/data/zxid.ts';
 import { guardRecordPath } from '../guard-record.ts';
 import type { History } from '../history.ts';
-import { type Redundancy, replaceDataFixes } from './redundancy.ts';
+import type { VolumeReplay } from '../replay.ts';
+import { lostWritesFixes, type Redundancy } from './redundancy.ts';
 
 /**
- * True if the log that follows the snapshot is missing. Needs only file names.
+ * True if the log that follows the snapshot is missing.
  *
  * Suppose that the oldest log starts later than the transaction after the snapshot. If the log starts inside an epoch,
  * the earlier transactions of that epoch are missing. If the log starts a new epoch, nothing need be missing: a snapshot
  * sync or a restore leaves the same files. In that case, only the history can show that a log in between once existed.
  */
-export function isFirstLogMissing(
+function isFirstLogMissing(
   snapshot: DataFile,
   [oldestLog]: readonly DataFile[],
   history: History | undefined,
@@ -28,12 +30,14 @@ export function isFirstLogMissing(
 
 /** Reports a missing log between the snapshot and the oldest log. */
 export function checkFirstLog(
-  { snapshot, logs }: DataState,
+  { snapshot, logs, onlyInSnapshot }: VolumeReplay,
   history: History | undefined,
   replaceDataFix: string,
 ): Problem | undefined {
   const [first] = logs;
-  if (!snapshot || !first || !isFirstLogMissing(snapshot, logs, history)) return undefined;
+  if (!snapshot || !first) return undefined;
+  if (!isFirstLogMissing({ ...snapshot, zxid: onlyInSnapshot?.last ?? snapshot.zxid }, logs, history))
+    return undefined;
   return {
     id: 'first-transaction-log-missing',
     severity: 'error',
@@ -56,15 +60,35 @@ export function checkLogsForHole(
   const lastRead = maxZxid(state.snapshot?.zxid ?? 0n, log.runs.at(-1)?.last.zxid ?? 0n);
   const count = countTransactionsAfter(lastRead, log, laterLogs);
   const commands = commandsToCutAtHole(log, laterLogs, state, dataLogDir);
-  const order = redundancy === 'none' ? '' : ' (on one member at a time, starting with the highest zxid)';
-  const transactions = `${count} transaction${count === 1 ? '' : 's'}`;
+  const transactions = formatTransactions(count);
+  const lastResort = `; if that is not possible, give up this server's copy of the ${transactions} (on one member at a time, starting with the highest zxid): ${shell`sh -c ${commands.join(' && ')}`}`;
   return {
     id: 'transaction-log-hole',
     severity: 'error',
     subject: log.path,
     message: `${log.path} has an incomplete record at byte ${log.validBytes}, as a full disk leaves; ZooKeeper would stop reading it there, which puts ${transactions} after zxid ${zxidText(lastRead)} at stake`,
-    fix: `${replaceDataFixes[redundancy]}; if that is not possible, give up this server's copy of the ${transactions}${order}: sh -c '${commands.join(' && ')}'`,
+    fix: `${lostWritesFixes[redundancy]}${redundancy === 'none' ? '' : lastResort}`,
   };
+}
+
+/** Reports a gap only if transactions follow it. Without those, the tree is consistent, as after a power failure. */
+export function checkLogsForGap(
+  { snapshot, damage, last, completeZxid }: DataState,
+  fix: string,
+): Problem | undefined {
+  const gap = damage.find(({ kind }) => kind === 'gap');
+  if (!gap || !snapshot || completeZxid === last.zxid) return undefined;
+  return {
+    id: 'transaction-log-gap',
+    severity: 'error',
+    subject: gap.file.path,
+    message: `${gap.file.path} ${gap.description}; ZooKeeper would apply the later transactions and serve an incomplete tree`,
+    fix,
+  };
+}
+
+export function formatTransactions(count: number): string {
+  return `${count} transaction${count === 1 ? '' : 's'}`;
 }
 
 function countTransactionsAfter(lastRead: bigint, log: Log, laterLogs: readonly Log[]): number {
@@ -88,10 +112,10 @@ function commandsToCutAtHole(
   // mkdir comes first so that a second run fails before it overwrites the copy. truncate comes last because a container
   // that is waiting for this repair starts its server as soon as the hole is gone.
   return [
-    `mkdir ${aside}`,
-    `cp ${log.path} ${aside}`,
-    ...laterFiles.map(({ path }) => `mv ${path} ${aside}`),
-    ...(laterLogs.length > 0 ? [`rm -f ${guardRecordPath(dataLogDir)}`] : []),
-    `truncate -s ${log.validBytes} ${log.path}`,
+    shell`mkdir ${aside}`,
+    shell`cp ${log.path} ${aside}`,
+    ...laterFiles.map(({ path }) => shell`mv ${path} ${aside}`),
+    shell`rm -f ${guardRecordPath(dataLogDir)}`,
+    shell`truncate -s ${log.validBytes} ${log.path}`,
   ];
 }

@@ -45,24 +45,3 @@ export function checkRecordSizes({ damage, largestRecordBytes }: DataState): Pro
     fix,
   );
 }
-
-/**
- * Warns about a gap only if transactions follow it. A power failure can truncate the tail, which leaves a consistent
- * tree.
- */
-export function checkLogsForGap(
-  { snapshot, damage, last, completeZxid }: DataState,
-  fix: string,
-): Problem | undefined {
-  const gap = damage.find(({ kind }) => kind === 'gap');
-  const isGapAtEnd = completeZxid === last.zxid;
-  const failsToLoad = damage.some(({ stopsServer }) => stopsServer);
-  if (!gap || !snapshot || isGapAtEnd || failsToLoad) return undefined;
-  return {
-    id: 'transaction-log-gap',
-    severity: 'warning',
-    subject: gap.file.path,
-    message: `${gap.file.path} ${gap.description}; the data on this server may be incomplete`,
-    fix,
-  };
-}

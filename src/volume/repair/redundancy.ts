@@ -28,3 +28,9 @@ export const replaceDataFixes: Readonly<Record<Redundancy, string>> = {
     'continue from an intact member, which gives up any writes that it lacks: run zk-member resync --force here, and zk-member recover there',
   none: 'restore a backup, which discards every write that is not in it: run zk-restore FILE, and repeat it with the flag that it prints',
 };
+
+/** For a volume that has lost some of its writes. Without peers, the remaining writes may be newer than any backup. */
+export const lostWritesFixes: Readonly<Record<Redundancy, string>> = {
+  ...replaceDataFixes,
+  none: `${replaceDataFixes.none}; or accept the loss, which gives up every write from the first missing one onward: zk-restore --salvage`,
+};

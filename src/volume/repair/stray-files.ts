@@ -1,21 +1,10 @@
-// Finds stray files that interfere with ZooKeeper's startup: copies with a suffix, and an empty last transaction log.
-//
-// The history names the newest log at the last startup. If that log disappears, startup suspects data loss, so moving a log
-// must update the history.
+// Finds copies of data files that have a suffix, which interfere with ZooKeeper's startup.
 
-import { statSync } from 'node:fs';
-import { writeFile } from '../../base/files.ts';
 import type { Problem } from '../../base/problem.ts';
+import { renameCommand } from '../../base/shell.ts';
 import { type DataFile, listDataFiles, logsFrom, parseFileName } from '../../zookeeper/data/files.ts';
-import { logHeaderBytes } from '../../zookeeper/data/log.ts';
 import { isAtLeast } from '../../zookeeper/version.ts';
-import { removeGuardRecord } from '../guard-record.ts';
-import type { History } from '../history.ts';
-import { renderHistory } from '../history-json.ts';
-import { hasServedSinceStart } from '../last-served.ts';
-import { formatStamp, moveAside } from '../set-aside.ts';
-import { resolveVolumeState } from '../state.ts';
-import { type DataDirs, historyPath, type Volume } from '../volume.ts';
+import type { DataDirs, Volume } from '../volume.ts';
 
 /**
  * Finds files such as snapshot.ZXID.tmp and log.ZXID.bak. ZooKeeper 3.6 and later ignore the suffix and load them as
@@ -47,7 +36,7 @@ export function suffixedFileProblem(
   const isLoaded =
     isRecentEnoughToLoad(file, dataLogDir, fingerprint.newestSnapshot ?? 0n) && loadsSuffixedFiles;
   const description = kind === 'log' ? 'a transaction log' : 'a snapshot';
-  const fix = `move it out of version-2: mv ${path} ${kind === 'log' ? dataLogDir : dataDir}/${name}`;
+  const fix = `move it out of version-2: ${renameCommand(path, `${kind === 'log' ? dataLogDir : dataDir}/${name}`)}`;
   return isLoaded
     ? {
         id: 'suffixed-file-loaded',
@@ -71,48 +60,4 @@ function isRecentEnoughToLoad({ kind, zxid }: DataFile, dataLogDir: string, snap
   const [firstOpenedLog] = logsFrom(listDataFiles(dataLogDir, 'log'), snapshotZxid);
   const opensEveryLog = !firstOpenedLog || firstOpenedLog.zxid > snapshotZxid;
   return opensEveryLog || zxid >= firstOpenedLog.zxid;
-}
-
-/** Finds a last transaction log that is too short to hold a transaction, as a crash or a full disk leaves behind. */
-export function findEmptyLog({ dataLogDir }: DataDirs, volume: Volume): DataFile | undefined {
-  const log = listDataFiles(dataLogDir, 'log').at(-1);
-  if (!log || statSync(log.path).size > logHeaderBytes) return undefined;
-  // If this log existed at the last startup and the server then served, the log was intact at that time. It has been
-  // truncated since and may have held transactions, so it is left for the other checks to report.
-  const { history } = resolveVolumeState(volume);
-  const wasLoaded =
-    history !== undefined &&
-    hasServedSinceStart(history, volume.fingerprint) &&
-    history.started.before.newestLog === log.zxid;
-  return wasLoaded ? undefined : log;
-}
-
-/** Moves the log out of version-2 and returns a note about it. The caller must hold the volume lock. */
-export function setEmptyLogAside(
-  { dataDir, dataLogDir }: DataDirs,
-  volume: Volume,
-  log: DataFile,
-  time: string,
-): Problem {
-  const { history } = resolveVolumeState(volume);
-  // The history is updated first, or the volume rules would report the log as lost.
-  if (history) writeFile(historyPath(dataDir), renderHistory(forgetLog(history, log, dataLogDir)));
-  removeGuardRecord(dataLogDir);
-  const target = moveAside(log.path, formatStamp(time), dataLogDir);
-  return {
-    id: 'transaction-log-empty',
-    severity: 'note',
-    subject: log.path,
-    message: `${log.path} is too short to hold a transaction and was moved to ${target}; ZooKeeper can fail on such a log with "java.io.EOFException"`,
-    fix: 'none needed',
-  };
-}
-
-/** Returns the history as if the last log had never existed. Moving the log changes its directory's time, so that is dropped. */
-function forgetLog(history: History, lastLog: DataFile, dataLogDir: string): History {
-  const { started } = history;
-  const previousLog = listDataFiles(dataLogDir, 'log').at(-2)?.zxid ?? null;
-  const newestLog = started.before.newestLog === lastLog.zxid ? previousLog : started.before.newestLog;
-  const before = { ...started.before, newestLog, logDirModifiedMs: null };
-  return { ...history, started: { ...started, before } };
 }

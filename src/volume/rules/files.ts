@@ -4,10 +4,12 @@
 import type { Problem } from '../../base/problem.ts';
 import { formatRemoval } from '../../settings/definition.ts';
 import { displayName, nativeName, suggestSetting } from '../../settings/resolve.ts';
+import { epochOf } from '../../zookeeper/data/zxid.ts';
 import { isAtLeast } from '../../zookeeper/version.ts';
-import { findRedundancy, replaceDataFixes } from '../repair/redundancy.ts';
+import { findLastLoggedZxid } from '../lost-logs.ts';
+import { findRedundancy, lostWritesFixes, replaceDataFixes } from '../repair/redundancy.ts';
 import { canReplayWithoutSnapshot } from '../state.ts';
-import type { UnreadablePath, Volume } from '../volume.ts';
+import { tornSnapshotZxids, type UnreadablePath, type Volume } from '../volume.ts';
 import type { VolumeRuleInput } from './rule.ts';
 
 /**
@@ -86,6 +88,7 @@ export function checkSnapshotTrust({ volume, settings }: VolumeRuleInput): Probl
 export function checkTornSnapshot(input: VolumeRuleInput): Problem | undefined {
   const { volume, settings } = input;
   if (!volume.hasValidSnapshot || volume.isReplayComplete !== false) return undefined;
+  if (lacksOnlyUnloggedWrites(input)) return undefined;
   const { dataDir } = settings.values;
   const subject = `${dataDir}/version-2`;
   return {
@@ -93,8 +96,23 @@ export function checkTornSnapshot(input: VolumeRuleInput): Problem | undefined {
     severity: 'error',
     subject,
     message: `${subject} has a corrupt snapshot (${volume.tornSnapshots.join(', ')}), and the transaction logs do not cover the writes since the previous one; the server would silently start without them`,
-    fix: replaceDataFixes[findRedundancy(input)],
+    fix: lostWritesFixes[findRedundancy(input)],
   };
+}
+
+/**
+ * A follower applies commits without waiting for its own log, so a crash can tear a snapshot that is ahead of the log. The
+ * follower has not acknowledged the transactions in between, and its leader sends them again.
+ *
+ * A follower acknowledges a snapshot only when it enters an epoch. If it has logged a transaction in the snapshot's epoch, it
+ * has acknowledged everything later through its log, and the guard record shows whether that log is whole.
+ */
+function lacksOnlyUnloggedWrites(input: VolumeRuleInput): boolean {
+  const { volume, state } = input;
+  const zxid = state.history && findLastLoggedZxid(state.history, volume);
+  if (!volume.isSnapshotAheadOfLogs || zxid === undefined || findRedundancy(input) === 'none') return false;
+  const isLogWhole = volume.fingerprint.loggedZxid === zxid;
+  return isLogWhole && tornSnapshotZxids(volume).every((torn) => epochOf(torn) <= epochOf(zxid));
 }
 
 /**

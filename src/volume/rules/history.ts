@@ -3,7 +3,7 @@ import { type Problem, quote } from '../../base/problem.ts';
 import { renameCommand } from '../../base/shell.ts';
 import { isAtLeast } from '../../zookeeper/version.ts';
 import { describeLostLog, logName } from '../lost-logs.ts';
-import { findRedundancy, replaceDataFixes } from '../repair/redundancy.ts';
+import { findRedundancy, lostWritesFixes, replaceDataFixes } from '../repair/redundancy.ts';
 import { historyPath, logVolumeIdPath, type VolumeFingerprint } from '../volume.ts';
 import type { VolumeRuleInput } from './rule.ts';
 
@@ -54,18 +54,12 @@ export function checkOlderLogs(input: VolumeRuleInput): Problem | undefined {
   const evidence = describeLostLog(history, volume);
   if (evidence === undefined && !wasLogDirEmptied(history.started.before, fingerprint)) return undefined;
   const subject = `${settings.values.dataLogDir}/version-2`;
-  const path = historyPath(settings.values.dataDir);
-  const redundancy = findRedundancy(input);
-  const lastResort =
-    redundancy === 'none'
-      ? `; without a backup, give up the writes in those logs: ${renameCommand(path, `${path}.old`)}`
-      : '';
   return {
     id: 'transaction-logs-older',
     severity: 'error',
     subject,
     message: `${subject} is missing transaction logs: the newest is ${logName(fingerprint.newestLog)}${evidence ? `, but ${evidence}` : ''}; starting would cause silent data loss`,
-    fix: `restore the logs; if they are lost, ${replaceDataFixes[redundancy]}${lastResort}`,
+    fix: `restore the logs; if they are lost, ${lostWritesFixes[findRedundancy(input)]}`,
   };
 }
 

@@ -2,8 +2,9 @@
 // lose the writes that it has acknowledged since.
 import { findMount, isPersistent } from '../../base/mounts.ts';
 import type { Problem } from '../../base/problem.ts';
+import { shell } from '../../base/shell.ts';
 import { suggestSetting, variableFor } from '../../settings/resolve.ts';
-import { findRedundancy, replaceDataFixes } from '../repair/redundancy.ts';
+import { findRedundancy, lostWritesFixes, replaceDataFixes } from '../repair/redundancy.ts';
 import type { VolumeRuleInput } from './rule.ts';
 
 export function checkLogDirectory(input: VolumeRuleInput): Problem | undefined {
@@ -40,7 +41,7 @@ function suggestKeepingLogsOnVolume(input: VolumeRuleInput): string {
   const hasHistory = volume.history !== undefined;
   if (findRedundancy(input) === 'none') {
     const loss = hasHistory
-      ? `and ${replaceDataFixes.none}`
+      ? `and ${lostWritesFixes.none}`
       : 'which gives up every write since the last snapshot';
     return `${condition}, ${moveLogs}, ${loss}`;
   }
@@ -50,9 +51,10 @@ function suggestKeepingLogsOnVolume(input: VolumeRuleInput): string {
 
 function suggestReplacingLogs(input: VolumeRuleInput): string {
   const { settings, volume } = input;
-  const replace = `if they are lost, ${replaceDataFixes[findRedundancy(input)]}`;
   // With a history, `checkOlderLogs` would refuse the empty directory.
-  if (volume.history !== undefined) return replace;
+  if (volume.history !== undefined) return `if they are lost, ${lostWritesFixes[findRedundancy(input)]}`;
+  const replace = `if they are lost, ${replaceDataFixes[findRedundancy(input)]}`;
+  const logDirectory = `${settings.values.dataLogDir}/version-2`;
   const lastResort = findRedundancy(input) === 'none' ? 'without a backup' : 'only if no member has its logs';
-  return `${replace}; ${lastResort}, give up every write since the last snapshot: mkdir -p ${settings.values.dataLogDir}/version-2`;
+  return `${replace}; ${lastResort}, give up every write since the last snapshot: ${shell`mkdir -p ${logDirectory}`}`;
 }

@@ -58,12 +58,12 @@ export function logsFrom(logs: readonly DataFile[], snapshotZxid: bigint): reado
 }
 
 /** Lists the data files in these directories, to be read on demand. A directory that does not exist counts as empty. */
-export function openDataSet(dataDir: string, dataLogDir: string): DataSet {
+export function openDataSet(dataDir: string, dataLogDir: string, depth: Depth = 'full'): DataSet {
   return {
     snapshots: listDataFiles(dataDir, 'snapshot'),
     logs: listDataFiles(dataLogDir, 'log'),
     readSnapshot,
-    readLog: (file) => readLog(file, 'full'),
+    readLog: (file) => readLog(file, depth),
   };
 }
 
@@ -87,16 +87,20 @@ export function listDataFiles(
 type Cache<Result> = Map<string, { readonly fileStamp: string; readonly result: Result }>;
 
 const snapshotScans: Cache<SnapshotScan> = new Map();
-const logScans: Readonly<Record<Depth, Cache<LogScan>>> = { quick: new Map(), full: new Map() };
+const logScans: Readonly<Record<Depth, Cache<LogScan>>> = {
+  quick: new Map(),
+  holes: new Map(),
+  full: new Map(),
+};
 
 export function readSnapshot({ path, name }: DataFile): SnapshotScan {
   return scanFile(path, snapshotScanner(name), [snapshotScans]);
 }
 
 export function readLog({ path }: DataFile, depth: Depth): LogScan {
-  // A full scan has everything that a quick scan would find, so its result goes in both caches.
-  const caches = depth === 'full' ? [logScans.full, logScans.quick] : [logScans.quick];
-  return scanFile(path, logScanner(depth), caches);
+  // A scan finds everything that a shallower scan would, so its result goes in those caches too.
+  const deepestFirst = [logScans.full, logScans.holes, logScans.quick];
+  return scanFile(path, logScanner(depth), deepestFirst.slice(deepestFirst.indexOf(logScans[depth])));
 }
 
 /** Reads start small, because a log often has a few records followed by 64 MiB of preallocated zeros. */

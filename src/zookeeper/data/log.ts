@@ -11,7 +11,14 @@ import {
   type Scanner,
   scannerOf,
 } from './scanner.ts';
-import { largestOperation, opCodes, parseTransaction, type Transaction, txnHeader } from './transaction.ts';
+import {
+  largestOperation,
+  opCodes,
+  parseTransaction,
+  peekTreeDigest,
+  type Transaction,
+  txnHeader,
+} from './transaction.ts';
 import type { ZxidRange } from './zxid.ts';
 
 /** Transactions with consecutive zxids. An election or a snapshot sync starts a new run in the same file. */
@@ -62,9 +69,10 @@ export interface LogScan {
 
 /**
  * `full` validates every record and the space after the last one. `quick` validates only reconfigurations and the first
- * record of each run, which is enough to trust `runs` and `config`.
+ * record of each run, which is enough to trust `runs` and `config`, and searches the space after the last record only if there
+ * is none. `holes` is a quick scan that always searches that space.
  */
-export type Depth = 'quick' | 'full';
+export type Depth = 'quick' | 'holes' | 'full';
 
 /** @param endOffset the file offset after the record */
 export type VisitTransaction = (transaction: Transaction, endOffset: number) => void;
@@ -81,7 +89,7 @@ const zeros = Buffer.alloc(4096);
 const maxPartialRecordBytes = 256 * 1024 ** 2;
 
 /**
- * @param depth `quick`, `full`, or a range of zxids. With a range, the scan is quick except for those transactions. It
+ * @param depth a `Depth`, or a range of zxids. With a range, the scan is quick except for those transactions. It
  * searches the space after the last record only if the records stop before the end of the range.
  * @param visit receives every transaction that is validated
  * @param detail how much of each transaction to decode. Without a visitor, the default is a summary.
@@ -261,7 +269,8 @@ class LogParser {
 
   #needsSearch(): boolean {
     const lastZxid = this.#runs.at(-1)?.last.zxid ?? 0n;
-    return this.#depth === 'full' || (this.#depth !== 'quick' && lastZxid < this.#depth.last);
+    if (typeof this.#depth === 'object') return lastZxid < this.#depth.last;
+    return this.#depth !== 'quick' || this.#runs.length === 0;
   }
 
   /** Searches the rest of the file for valid records that the server would never reach. */
@@ -306,7 +315,8 @@ function peekNextInRun({ view, at }: Input, length: number, run: Run): Run['last
   const time = start + txnHeader.time;
   // A real timestamp fits in 48 bits, so its top two bytes are zero.
   if (zxid !== run.last.zxid + 1n || view.getUint16(time) !== 0) return undefined;
-  return { zxid, timeMs: view.getUint32(time) * 2 ** 32 + view.getUint32(time + 4), treeDigest: undefined };
+  const timeMs = view.getUint32(time) * 2 ** 32 + view.getUint32(time + 4);
+  return { zxid, timeMs, treeDigest: peekTreeDigest(view, start + length) };
 }
 
 function peekZxidAndTime({ view, at }: Input): Pick<Transaction, 'zxid' | 'timeMs'> {
@@ -314,8 +324,8 @@ function peekZxidAndTime({ view, at }: Input): Pick<Transaction, 'zxid' | 'timeM
   return { zxid: field(txnHeader.zxid), timeMs: Number(field(txnHeader.time)) };
 }
 
-function isInRequestedRange(zxid: bigint, depth: 'quick' | ZxidRange): boolean {
-  return depth !== 'quick' && zxid >= depth.first && zxid <= depth.last;
+function isInRequestedRange(zxid: bigint, depth: Depth | ZxidRange): boolean {
+  return typeof depth === 'object' && zxid >= depth.first && zxid <= depth.last;
 }
 
 /**

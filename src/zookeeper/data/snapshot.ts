@@ -36,6 +36,9 @@ export interface SnapshotZnode extends Omit<Znode, 'acl'> {
   readonly acl: Acl | undefined;
   readonly version: number;
   readonly aclVersion: number;
+  /** The last change to the data, and to the list of children. */
+  readonly mzxid: bigint;
+  readonly pzxid: bigint;
   /** The position of the data in the uncompressed snapshot. */
   readonly dataOffset: number;
 }
@@ -182,6 +185,8 @@ function* parseZnode(
     aclVersion: view.getInt32(at + stat.aversion),
     mode: decodeMode(view.getBigUint64(at + stat.ephemeralOwner)),
     czxid: view.getBigInt64(at + stat.czxid),
+    mzxid: view.getBigInt64(at + stat.mzxid),
+    pzxid: view.getBigInt64(at + stat.pzxid),
     sequenceCounter: view.getInt32(at + stat.cversion),
   };
 }

@@ -189,6 +189,11 @@ function readField(
   }
 }
 
+/** Reads the digest of a transaction without parsing it. In a record without a digest, the last fields may resemble one. */
+export function peekTreeDigest(view: DataView, end: number): bigint | undefined {
+  return view.getInt32(end - digestBytes) === digestVersion ? view.getBigInt64(end - 8) : undefined;
+}
+
 function isAtDigest(body: FieldReader): boolean {
   return body.remaining === digestBytes && body.peekInt() === digestVersion;
 }

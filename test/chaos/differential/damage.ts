@@ -1,6 +1,7 @@
 // The steps that change the files of stopped servers, as crashes, storage and administrators do.
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { guardRecordPath, readGuardRecord, renderGuardRecord } from '../../../src/volume/guard-record.ts';
 import { readLastWrite } from '../../../src/volume/read.ts';
 import { blockBytes } from './disk.ts';
 import { first, running, type Step, stopped } from './history.ts';
@@ -70,14 +71,17 @@ export function tornFlush(lost: 'one block' | 'the last blocks', target: 'a foll
       const names = await deployment.workload.write(first(victims), 16, 1000);
       await end(victims, 'kill');
       if (target === 'all') for (const name of names) deployment.workload.acknowledged.delete(name);
-      for (const { logs, snapshots, disk } of victims) {
-        for (const { path } of logs.slice(-1)) {
+      for (const { logs, snapshots, disk, dataLogDir } of victims) {
+        for (const { path, name } of logs.slice(-1)) {
           const bytes = readFileSync(path);
           const flushStart = bytes.indexOf(first(names));
           // A new log or a snapshot shows that these writes were not one flush, and that some of them were synced.
           if (flushStart < 0 || snapshots.some(({ zxid }) => zxid > zxidBefore)) continue;
           const block = (Math.floor(flushStart / blockBytes) + 1) * blockBytes;
           writeFileSync(path, bytes.fill(0, block, lost === 'one block' ? block + blockBytes : bytes.length));
+          // The guard records a flush only after it has completed.
+          if (readGuardRecord(dataLogDir)?.loggedZxid)
+            writeFileSync(guardRecordPath(dataLogDir), renderGuardRecord(name, zxidBefore));
         }
         disk.sync();
       }

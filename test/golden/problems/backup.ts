@@ -35,6 +35,7 @@ import {
   restoreApplied,
   restoreInProgress,
   restorePending,
+  salvageWhileRunning,
   targetUnreachable,
   volumeHasData,
 } from '../../../src/tools/backup/restore/problems.ts';
@@ -216,6 +217,12 @@ export const backupProblems: readonly ProblemCase[] = [
   },
   { id: 'restore-ensemble-mismatch', problems: () => [ensembleMismatch('none', [ensembleId])] },
   { id: 'restore-peers-have-data', problems: () => [peersHaveData(ensembleId)] },
+  {
+    id: 'salvage-while-running',
+    problems: () => [
+      salvageWhileRunning('/var/lib/zookeeper/data', 'zk-0, process 1, since 2026-01-01T00:00:00.000Z'),
+    ],
+  },
   {
     id: 'restore-in-progress',
     problems: () => [

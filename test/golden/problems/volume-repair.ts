@@ -1,7 +1,10 @@
 // Cases that trigger the problems of diagnosing and repairing a corrupt volume.
+
+import { writeFileSync } from 'node:fs';
+import { guardRecordPath, renderGuardRecord } from '../../../src/volume/guard-record.ts';
 import { volumeFull } from '../../../src/volume/repair/space.ts';
-import { findEmptyLog, setEmptyLogAside } from '../../../src/volume/repair/stray-files.ts';
-import { emptyVolume } from '../../../src/volume/volume.ts';
+import { listUnusedLogs, setUnusedLogAside } from '../../../src/volume/repair/unused-logs.ts';
+import { emptyVolume, historyPath } from '../../../src/volume/volume.ts';
 import { allCorruptions, withTornRecord } from '../../support/data-files/damage.ts';
 import { flipped } from '../../support/data-files/data-set.ts';
 import {
@@ -13,6 +16,7 @@ import {
 import { snapshotOf } from '../../support/data-files/snapshot.ts';
 import { logOf } from '../../support/data-files/transaction-log.ts';
 import { buildSettings } from '../../support/fixtures/settings.ts';
+import { historyOf, servers } from '../../support/fixtures/volume.ts';
 import { temporaryDirectory } from '../../support/process/run.ts';
 import type { ProblemCase } from './case.ts';
 
@@ -36,6 +40,23 @@ export const repairProblems: readonly ProblemCase[] = [
     'log.200000005': null,
     'log.20000000a': logOf(0x20000000an),
   }),
+  standaloneCase('transactions-may-be-lost', { 'log.20000000a': logOf(0x20000000an) }),
+  ...(
+    [
+      ['transactions-missing', 'none'],
+      ['transactions-may-be-lost', 'quorum'],
+    ] as const
+  ).map(([id, redundancy]) => ({
+    id,
+    problems: () =>
+      diagnosisAfter(
+        ({ dataDir, dataLogDir }) => {
+          writeFileSync(historyPath(dataDir), historyOf(servers(3)));
+          writeFileSync(guardRecordPath(dataLogDir), renderGuardRecord('log.200000005', 0x200000020n));
+        },
+        { redundancy },
+      ),
+  })),
   { id: 'suffixed-file-loaded', problems: () => suffixedFileProblems('log.200000005.bak', '3.9.5') },
   { id: 'suffixed-file-unused', problems: () => suffixedFileProblems('snapshot.200000001.bak', '3.9.5') },
   standaloneCase('record-exceeds-maxbuffer', { 'snapshot.200000006': snapshotOf('x'.repeat(5000)) }),
@@ -48,8 +69,8 @@ export const repairProblems: readonly ProblemCase[] = [
     problems() {
       using directories = volumeWithData();
       withFiles({ 'log.20000000a': '' })(directories);
-      const log = findEmptyLog(directories, emptyVolume);
-      return log ? [setEmptyLogAside(directories, emptyVolume, log, '2026-01-01T00:00:00.000Z')] : [];
+      const [log] = listUnusedLogs(directories, emptyVolume);
+      return log ? [setUnusedLogAside(directories, emptyVolume, log, '2026-01-01T00:00:00.000Z')] : [];
     },
   },
   {

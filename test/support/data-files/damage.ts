@@ -1,5 +1,14 @@
 // Corrupts volumes in known ways, each with the expected problem ID and ZooKeeper's own error.
-import { closeSync, openSync, readdirSync, statSync, truncateSync, writeFileSync, writeSync } from 'node:fs';
+import {
+  closeSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  statSync,
+  truncateSync,
+  writeFileSync,
+  writeSync,
+} from 'node:fs';
 import { basename } from 'node:path';
 import type { ProblemId } from '../../../src/base/problem-ids.ts';
 import { guardRecordPath } from '../../../src/volume/guard-record.ts';
@@ -60,7 +69,11 @@ export const corruptions = {
     id: 'transaction-log-corrupt',
     serverError: 'CRC check failed',
     isHidden: true,
-    apply: (directories) => overwrite(lastLog(directories), 30, 'rot'),
+    // A quick scan validates the first record, so this changes the session ID of the second.
+    apply(directories) {
+      const path = lastLog(directories);
+      overwrite(path, logHeaderBytes + 13 + readFileSync(path).readInt32BE(logHeaderBytes + 8) + 14, 'rot');
+    },
   },
 } as const satisfies Record<string, Corruption>;
 

@@ -1,7 +1,8 @@
 // Applies a change to the sample volume and diagnoses the result.
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { readVolume } from '../../../src/volume/read.ts';
-import { type DiagnosedServer, diagnose } from '../../../src/volume/repair/diagnose.ts';
+import { diagnose } from '../../../src/volume/repair/diagnose.ts';
+import type { DiagnosedServer } from '../../../src/volume/repair/diagnosed-server.ts';
 import { findSuffixedFiles, suffixedFileProblem } from '../../../src/volume/repair/stray-files.ts';
 import { resolveVolumeState } from '../../../src/volume/state.ts';
 import type { DataDirs } from '../../../src/volume/volume.ts';

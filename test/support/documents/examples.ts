@@ -109,7 +109,7 @@ export const exampleTests: Readonly<Record<string, Readonly<Record<string, reado
   'docs/moving.md': { Attach: [move], 'Cut over': [move], 'Retire the source': [clientSide] },
   'docs/repair.md': {
     Resync: [clientSide],
-    'Comparison with plain ZooKeeper': ['runs 200 fault histories against real servers'],
+    'Accept a loss': [clientSide],
   },
   'docs/scaling.md': {
     'Scale a dynamic ensemble': [clientSide, scaling, pods, compose],

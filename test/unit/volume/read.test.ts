@@ -107,7 +107,7 @@ describe('readVolume', () => {
     ['no header', { 'log.c': '' }, true],
     ['only a header', { 'log.c': Buffer.concat([logOf()], 4096) }, true],
     ['an empty successor', { 'log.c': '', 'log.f': '' }, true],
-    ['a successor with records', { 'log.c': logOf(), 'log.200000001': logOf(0x200000001n) }, false],
+    ['a successor with records', { 'log.c': logOf(), 'log.200000001': logOf(0x200000001n) }, true],
     ['a zero-filled header', { 'log.c': Buffer.alloc(99) }, false],
     ['a torn snapshot in the gap before it', { 'log.c': '', 'snapshot.b': '' }, false],
     ['no valid snapshot', { 'log.c': '', 'snapshot.1': null }, false],

@@ -2,7 +2,7 @@
 // be compressed with gzip or zstd, and may be in object storage.
 
 import { createReadStream, openSync, readdirSync, statSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { pipeline, Readable, type Transform } from 'node:stream';
 import { errorCode, exitCodes, OperationalError } from '../../../base/problem.ts';
 import { snappyMagic } from '../../../zookeeper/data/decompress.ts';
@@ -47,6 +47,15 @@ function failOnRead(error: Error): AsyncIterable<never> {
 
 export function storedSource({ store, name, location }: StoredBackup): Source {
   return { path: location, entries: streamEntries(location, store.read(name)) };
+}
+
+/** Opens the files immediately, like `openSource`. */
+export function filesSource(path: string, files: readonly string[]): Source {
+  const toEntry = (file: string): Entry => ({
+    path: basename(file),
+    content: withReadErrors(file, openFile(file)),
+  });
+  return { path, entries: Readable.from(files.map(toEntry)) };
 }
 
 function openFile(path: string): Readable {

@@ -2,6 +2,7 @@
 //
 // - `--replace=ZXID` gives up the data on this volume, up to that zxid.
 // - `--replace-ensemble=ID` gives up the data of that ensemble on every member, including this volume if it is a member.
+// - `--salvage` gives up the part of this volume's data that follows a loss.
 // - `--lost=IDS` names the servers that the restore must not wait for.
 import { logInfo, logProblems } from '../../../base/log.ts';
 import { parseOption, type RawOptions } from '../../../settings/cli/option-values.ts';
@@ -75,9 +76,9 @@ export function confirmRestore(
   return ensembleId || lostIds ? { replaces: ensembleId, lost: lostIds } : undefined;
 }
 
-/** True if either flag covers all the data on this volume. */
+/** True if a flag covers all the data on this volume. */
 function confirmsLossOf({ ensembleId, lastZxid }: ExistingData, options: RawOptions): boolean {
-  if (options.get('replace-ensemble') === ensembleId) return true;
+  if (options.has('salvage') || options.get('replace-ensemble') === ensembleId) return true;
   const confirmedZxid = options.get('replace') ?? '';
   return zxidPattern.test(confirmedZxid) && BigInt(confirmedZxid) >= lastZxid;
 }

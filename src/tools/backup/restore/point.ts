@@ -1,6 +1,8 @@
 // Chooses the snapshot and the logs for a point-in-time restore (--to-zxid or --to-time). It finds the target in the logs,
 // takes the newest snapshot that can be restored to that point, and cuts the logs there. A snapshot is written while
 // transactions continue, so it can contain later transactions than the zxid in its name (see range.ts).
+
+import { replayUsedLogs } from '../../../volume/replay.ts';
 import { type DataFile, type DataSet, type Log, scanFile } from '../../../zookeeper/data/files.ts';
 import { logScanner, type VisitTransaction } from '../../../zookeeper/data/log.ts';
 import { type DataState, isEmptyTree, loadState } from '../../../zookeeper/data/state.ts';
@@ -8,12 +10,16 @@ import type { Transaction } from '../../../zookeeper/data/transaction.ts';
 import type { Backup } from '../archive/read.ts';
 import { loadCompleteState } from '../check.ts';
 import type { Point } from '../format.ts';
-import { rejection } from '../problems.ts';
+import { noData, rejection } from '../problems.ts';
 import { targetUnreachable } from './problems.ts';
 import { formatRanges, type RestorableRange, restorableRanges } from './range.ts';
 
 /** The point to restore to. `flag` is the option as the operator typed it, for error messages. */
-export type Target = { readonly flag: string } & ({ readonly zxid: bigint } | { readonly timeMs: number });
+export type Target = { readonly flag: string } & (
+  | { readonly zxid: bigint }
+  | { readonly timeMs: number }
+  | { readonly isFirstLoss: true }
+);
 
 /**
  * Where a target falls in the logs. Suppose that the logs have zxid 5 before the target time, and zxid 9 after it. The last
@@ -36,6 +42,7 @@ const beforeAllData: Point = { zxid: -1n, timeMs: undefined };
 export function loadRestoreState(backup: Backup, target: Target | undefined): DataState {
   const { path, data } = backup;
   if (!target || data.snapshots.length + data.logs.length === 0) return loadCompleteState(path, data);
+  if ('isFirstLoss' in target) return cutAtFirstLoss(backup);
   const cut = 'zxid' in target ? cutAtZxid(data, target.zxid) : cutAtTime(backup, target.timeMs);
   const otherRanges: RestorableRange[] = [];
   for (const range of restorableRanges(backup)) {
@@ -43,6 +50,13 @@ export function loadRestoreState(backup: Backup, target: Target | undefined): Da
     otherRanges.push(range);
   }
   throw rejection(targetUnreachable(target.flag, path, formatRanges(otherRanges)));
+}
+
+function cutAtFirstLoss({ path, data }: Backup): DataState {
+  const replay = replayUsedLogs(data);
+  const { snapshot, completeZxid, last } = replay;
+  if (!snapshot && completeZxid === 0n) throw rejection(noData(path));
+  return truncateState(replay, completeZxid === last.zxid ? last : { zxid: completeZxid, timeMs: undefined });
 }
 
 function cutAtZxid({ logs, snapshots }: DataSet, targetZxid: bigint): Cut {

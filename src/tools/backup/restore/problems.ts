@@ -89,13 +89,26 @@ export function epochExhausted(highest: number, nowMs: number): Problem {
   };
 }
 
-export function cancelWithFile(path: string): Problem {
+export function salvageWhileRunning(dataDir: string, holder: string): Problem {
+  return {
+    id: 'salvage-while-running',
+    severity: 'error',
+    subject: dataDir,
+    message: `${dataDir} is in use by ${holder}, which is not on hold; a salvage would discard the writes that the server still accepts`,
+    fix: 'check that this is the volume that startup has refused; if so, stop its server first',
+  };
+}
+
+export function flagWithFile(flag: '--cancel' | '--salvage', path: string): Problem {
   return {
     id: 'unexpected-argument',
     severity: 'error',
     subject: path,
-    message: `--cancel takes no file, got ${path}`,
-    fix: 'run zk-restore --cancel, then restore the file with a second command',
+    message: `${flag} takes no file, got ${path}`,
+    fix:
+      flag === '--cancel'
+        ? 'run zk-restore --cancel, then restore the file with a second command'
+        : 'remove the file to salvage this volume, or the flag to restore the file',
   };
 }
 

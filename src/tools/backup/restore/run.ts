@@ -4,7 +4,7 @@
 
 import { dropPrivileges, findAccount } from '../../../base/accounts.ts';
 import { makeDirectory } from '../../../base/directories.ts';
-import { lockFile } from '../../../base/lock.ts';
+import { type Lock, lockFile } from '../../../base/lock.ts';
 import { logInfo, logProblems } from '../../../base/log.ts';
 import { exitCodes, OperationalError } from '../../../base/problem.ts';
 import { commitAndFinish } from '../../../base/signals.ts';
@@ -35,7 +35,8 @@ import { chooseEpochAbove } from './epoch.ts';
 import { readRecoveryRequest } from './existing-data.ts';
 import { clientAdvice, clientAdviceAtStartup, formatNextSteps } from './next-steps.ts';
 import { loadRestoreState, type Target } from './point.ts';
-import { cancelWithFile, restoreApplied, restoreInProgress, restorePending } from './problems.ts';
+import { flagWithFile, restoreApplied, restoreInProgress, restorePending } from './problems.ts';
+import { lockForSalvage, openVolumeSource } from './salvage.ts';
 import { type RestoreDestination, stageRestore } from './stage.ts';
 
 const { name } = restoreSpec;
@@ -46,16 +47,33 @@ export async function runRestore(
   options: RawOptions,
   destination: RestoreDestination,
 ): Promise<void> {
-  if (options.has('cancel')) {
-    if (path !== undefined) throw new OperationalError(exitCodes.usage, cancelWithFile(path));
-    return cancel(destination);
-  }
+  for (const flag of ['cancel', 'salvage'] as const)
+    if (options.has(flag) && path !== undefined)
+      throw new OperationalError(exitCodes.usage, flagWithFile(`--${flag}`, path));
+  if (options.has('cancel')) return cancel(destination);
+  if (options.has('salvage')) return salvage(options, destination);
   const target = parseTarget(options);
   if (path === undefined) return resumePendingRestore(options, destination);
   const timeMs = target && 'timeMs' in target ? target.timeMs : undefined;
   const source = await openSource(path, { timeMs, isForStartup: options.has('for-startup') });
   if (options.has('dry-run')) return dryRun(source, target, options, destination);
+  prepareAndLockOutOtherRestores(destination);
   return restore(source, target, options, destination);
+}
+
+async function salvage(options: RawOptions, destination: RestoreDestination): Promise<void> {
+  const { dirs } = destination;
+  const target: Target = { flag: '--salvage', isFirstLoss: true };
+  if (options.has('dry-run')) return dryRun(openVolumeSource(dirs), target, options, destination);
+  prepareAndLockOutOtherRestores(destination);
+  const lock = await lockForSalvage(destination);
+  return restore(
+    openVolumeSource(dirs),
+    target,
+    options,
+    destination,
+    lock.kind === 'busy' ? undefined : lock,
+  );
 }
 
 function parseTarget(options: RawOptions): Target | undefined {
@@ -69,9 +87,9 @@ async function restore(
   target: Target | undefined,
   options: RawOptions,
   destination: RestoreDestination,
+  heldLock?: Lock,
 ): Promise<void> {
   const { dirs, surveyPeers } = destination;
-  prepareAndLockOutOtherRestores(destination);
   // The approval is the result of the safety checks on this volume and the peers. Its `request`, if any, tells the next
   // startup how to treat the other members.
   const approval = await approveRestore(options, dirs, surveyPeers);
@@ -81,7 +99,7 @@ async function restore(
     logInfo(name, options.has('for-startup') ? clientAdviceAtStartup : clientAdvice);
   }
   // If --if-empty has skipped this backup, a restore from an earlier run may still be pending.
-  if (isRestorePending(dirs) && !options.has('for-startup')) await applyPendingRestore(dirs);
+  if (isRestorePending(dirs) && !options.has('for-startup')) await applyPendingRestore(dirs, heldLock);
   if (approval?.request) logInfo(name, formatNextSteps(approval.request, approval.peers));
 }
 
@@ -140,9 +158,9 @@ function prepareAndLockOutOtherRestores({ dirs, settings }: RestoreDestination):
 }
 
 /** Moves the staged data into place, unless the restore has expired or a running server holds the volume's lock. */
-async function applyPendingRestore(dirs: DataDirs): Promise<void> {
+async function applyPendingRestore(dirs: DataDirs, heldLock?: Lock): Promise<void> {
   const { dataDir } = dirs;
-  const lock = lockFile(lockPath(dataDir));
+  const lock = heldLock ?? lockFile(lockPath(dataDir));
   const expiryReason = findRestoreExpiryReason(dirs);
   await commitAndFinish('the restore');
   if (expiryReason !== undefined) {

@@ -95,9 +95,9 @@ it('ignores the epoch files of a standalone server', () => {
   expect(problemIdsAfter(withFiles({ currentEpoch: '' }), { isStandalone: true })).toEqual([]);
 });
 
-it('reports a gap in the logs as a warning', () => {
+it('reports a gap in the logs as an error', () => {
   expect(diagnosisAfter(withFiles({ 'log.20000000c': logOf(0x20000000cn) }))).toMatchObject([
-    { id: 'transaction-log-gap', severity: 'warning' },
+    { id: 'transaction-log-gap', severity: 'error' },
   ]);
 });
 

@@ -129,7 +129,11 @@ describe('log hole detection', () => {
       lastRun: { guardRecord: 'log.200000005' },
       isSearched: true,
     },
-    { name: 'skips the search on a standalone server', lastRun: { isStandalone: true }, isSearched: false },
+    {
+      name: 'searches the last log of a standalone server',
+      lastRun: { isStandalone: true },
+      isSearched: true,
+    },
   ])('$name', ({ lastRun, isSearched }) => {
     expect(problemIdsAfter(torn, lastRun)).toEqual(isSearched ? ['transaction-log-hole'] : []);
   });
@@ -175,7 +179,11 @@ describe('missing first log detection', () => {
     ['a snapshot sync or a restore, and an election', withOnlyLog(0x300000001n), { newestLog: 0x300000001n }],
     ['the removal of logs that the snapshot covers', withOnlyLog(0x300000001n), { newestLog: 0x200000005n }],
     ['a purge', { 'log.200000002': null, 'snapshot.200000001': null }, { newestLog: 0x200000002n }],
-    ['a truncation', { 'log.300000001': logOf(0x300000001n) }, { newestLog: 0x20000000an }],
+    [
+      'a truncation',
+      { 'snapshot.200000009': snapshotOf(), 'log.300000001': logOf(0x300000001n) },
+      { newestLog: 0x20000000an },
+    ],
     ['a sync without a later write', { 'log.200000002': null, 'log.200000005': null }, {}],
   ])('reports nothing after %s', (_name, files, lastRun) => {
     expect(problemIdsAfter(files, lastRun)).toEqual([]);

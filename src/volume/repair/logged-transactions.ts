@@ -1,0 +1,65 @@
+// Compares a replay with the transactions that the guard record and the history show the server to have logged.
+import { statSync } from 'node:fs';
+import type { Problem } from '../../base/problem.ts';
+import type { DataFile } from '../../zookeeper/data/files.ts';
+import { counterOf, epochOf, maxZxid, zxidText } from '../../zookeeper/data/zxid.ts';
+import type { History } from '../history.ts';
+import { findLastLoggedZxid } from '../lost-logs.ts';
+import type { VolumeReplay } from '../replay.ts';
+import type { DiagnosedServer } from './diagnosed-server.ts';
+import { formatTransactions } from './lost-transactions.ts';
+import { lostWritesFixes } from './redundancy.ts';
+
+/**
+ * For a member, missing transactions are only a warning: its peers probably have them, and after a live copy of every volume, a
+ * refusal would stop all members. The exception is a gap that the tree digests confirm, which no leader would fill.
+ */
+export function checkLoggedTransactions(
+  replay: VolumeReplay,
+  { volume, state: { history }, dataLogDir, redundancy }: DiagnosedServer,
+  unusedLogs: readonly DataFile[],
+): Problem | undefined {
+  if (!history) return undefined;
+  const logged = [
+    ...listFromLastStartup(history, replay, unusedLogs),
+    findLastLoggedZxid(history, volume) ?? 0n,
+  ];
+  const missing = maxZxid(...logged.filter((zxid) => reachedBefore(zxid, replay) < zxid));
+  if (missing === 0n) return undefined;
+
+  const reached = reachedBefore(missing, replay);
+  const count = counterOf(missing) - (epochOf(missing) === epochOf(reached) ? counterOf(reached) : 0);
+  const subject = `${dataLogDir}/version-2`;
+  const message = `${subject} lacks at least ${formatTransactions(count)} after zxid ${zxidText(reached)}: this server had logged up to zxid ${zxidText(missing)}`;
+  if (redundancy === 'none' || replay.damage.some(({ kind }) => kind === 'digest-mismatch'))
+    return {
+      id: 'transactions-missing',
+      severity: 'error',
+      subject,
+      message: `${message}, and ZooKeeper would silently start without them`,
+      fix: `put the intact logs back, or ${lostWritesFixes[redundancy]}`,
+    };
+  const fix = `check the storage; if the other members are serving, ${lostWritesFixes.quorum}`;
+  return { id: 'transactions-may-be-lost', severity: 'warning', subject, message, fix };
+}
+
+/** Lists transactions that the logs had at the last startup, and that no leader has truncated since. */
+function listFromLastStartup(
+  { started: { before, members, time } }: History,
+  { snapshot, last }: VolumeReplay,
+  unusedLogs: readonly DataFile[],
+): readonly bigint[] {
+  // A log is named after its first transaction, but an earlier release may have recorded a log without one.
+  const wasUnused = unusedLogs.some(({ zxid }) => zxid === before.newestLog);
+  const zxids = [wasUnused ? null : before.newestLog, before.loggedZxid].flatMap((zxid) => zxid ?? []);
+  if (members.servers.size <= 1) return zxids;
+  // After a truncation, a member takes a snapshot before it logs again.
+  const hasNewSnapshot = snapshot !== undefined && statSync(snapshot.path).mtimeMs > Date.parse(time);
+  return hasNewSnapshot ? [] : zxids.filter((zxid) => zxid < last.zxid);
+}
+
+/** Returns where the part of the replay that starts at or before this zxid ends. */
+function reachedBefore(zxid: bigint, { snapshot, logs, onlyInSnapshot }: VolumeReplay): bigint {
+  const runs = logs.flatMap((log) => log.runs).filter(({ first }) => first.zxid <= zxid);
+  return maxZxid(onlyInSnapshot?.last ?? snapshot?.zxid ?? 0n, ...runs.map(({ last }) => last.zxid));
+}

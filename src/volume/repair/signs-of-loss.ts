@@ -1,0 +1,87 @@
+// Warns about files that a loss of transactions would leave, but that also have a harmless explanation.
+import { statSync } from 'node:fs';
+import type { Problem } from '../../base/problem.ts';
+import type { Log } from '../../zookeeper/data/files.ts';
+import { zxidText } from '../../zookeeper/data/zxid.ts';
+import { isJustRestored } from '../history.ts';
+import { wasFileDeleted } from '../read.ts';
+import type { VolumeReplay } from '../replay.ts';
+import type { DiagnosedServer } from './diagnosed-server.ts';
+import { formatTransactions } from './lost-transactions.ts';
+
+export const possibleLossFix =
+  'a crash, a purge or a full volume can cause this without losing an acknowledged write; but if logs were deleted, emptied or copied incompletely, writes may be missing: put the logs back or restore a backup';
+
+/** A file, and the rest of a sentence about it. */
+type Sign = readonly [subject: string, description: string];
+
+export function checkSignsOfLoss(replay: VolumeReplay, server: DiagnosedServer): Problem | undefined {
+  const { history } = server.state;
+  // A restore has already checked its files, and has removed their padding.
+  if (history && isJustRestored(history)) return undefined;
+  // A leader sends a member the transactions that it lacks at the end, but not those that it lacks in the middle.
+  const sign =
+    findSignInMiddle(replay) ?? (server.redundancy === 'none' ? findSignAtEnd(replay, server) : undefined);
+  if (!sign) return undefined;
+  const [subject, description] = sign;
+  const message = `${subject} ${description}`;
+  return { id: 'transactions-may-be-lost', severity: 'warning', subject, message, fix: possibleLossFix };
+}
+
+function findSignInMiddle({ snapshot, damage, onlyInSnapshot }: VolumeReplay): Sign | undefined {
+  const mismatch = damage.find(({ kind }) => kind === 'digest-mismatch');
+  if (mismatch) return [mismatch.file.path, mismatch.description];
+  if (!snapshot || !onlyInSnapshot) return undefined;
+  const range = `${zxidText(onlyInSnapshot.first)} to ${zxidText(onlyInSnapshot.last)}`;
+  return [
+    snapshot.path,
+    `has changes of the transactions ${range}, which no log has; it may have only part of a multi among them`,
+  ];
+}
+
+function findSignAtEnd(replay: VolumeReplay, server: DiagnosedServer): Sign | undefined {
+  const { snapshot, logs, last } = replay;
+  if (snapshot && snapshot.statZxid > last.zxid)
+    return [snapshot.path, `has later changes than the logs, which end at zxid ${zxidText(last.zxid)}`];
+  const logAtLastStartup = server.state.history?.started.before.newestLog ?? 0n;
+  for (const [index, log] of logs.entries()) {
+    const end = log.runs.at(-1)?.last.zxid ?? 0n;
+    const isContinued = logs[index + 1]?.zxid === end + 1n;
+    // A server without peers takes a snapshot at startup, which replaces the earlier logs.
+    const isReplaced = log.zxid <= logAtLastStartup && end <= (snapshot?.zxid ?? 0n);
+    const description = isContinued || isReplaced ? undefined : describeEnd(log, end);
+    if (description) return [log.path, description];
+  }
+  return findSignOfDeletedLog(replay, server);
+}
+
+/** ZooKeeper pads a log with zeros. Its own truncation removes them, and so can a large record or a copy. */
+function describeEnd(
+  { path, skipped, validBytes, partialRecordBytes }: Log,
+  end: bigint,
+): string | undefined {
+  const after = `after zxid ${zxidText(end)}`;
+  if (skipped.length > 0)
+    return `has a blank block ${after}, so ZooKeeper drops the ${formatTransactions(skipped.length)} that follow it`;
+  const recordPrefixBytes = 12;
+  const isPadded = statSync(path).size > validBytes + recordPrefixBytes + partialRecordBytes;
+  return isPadded ? undefined : `ends without its padding ${after}, as if it was cut short`;
+}
+
+/** Without the guard, nothing records a log until the next startup. */
+function findSignOfDeletedLog(
+  { snapshot, logs, last }: VolumeReplay,
+  { volume, state: { history }, dataLogDir }: DiagnosedServer,
+): Sign | undefined {
+  const log = logs.at(-1);
+  if (!snapshot || !log || !history || volume.fingerprint.loggedZxid !== undefined) return undefined;
+  const { before, time } = history.started;
+  // A running server takes a snapshot when it closes a log. It may also have stopped before its next write.
+  const isNearEnd = last.zxid - snapshot.zxid < snapshot.zxid - log.zxid;
+  if (isNearEnd && log.zxid > (before.newestLog ?? 0n))
+    return [log.path, `was closed for ${snapshot.name}, but no later log exists`];
+  const directory = `${dataLogDir}/version-2`;
+  if (statSync(directory).mtimeMs > Date.parse(time) && wasFileDeleted(dataLogDir))
+    return [directory, `has lost a file since the last write to ${log.name}, through a purge or by hand`];
+  return undefined;
+}

@@ -1,0 +1,61 @@
+// Sets aside the transaction logs that have no transaction (see `findUnusedLogs`).
+//
+// The history and the guard record name the newest log. If that log disappears, startup suspects data loss, so moving a log must
+// update both.
+import { statSync } from 'node:fs';
+import { writeFile } from '../../base/files.ts';
+import type { Problem } from '../../base/problem.ts';
+import { type DataFile, listDataFiles, openDataSet } from '../../zookeeper/data/files.ts';
+import { logHeaderBytes } from '../../zookeeper/data/log.ts';
+import { forgetRecordedLog } from '../guard-record.ts';
+import type { History } from '../history.ts';
+import { renderHistory } from '../history-json.ts';
+import { hasServedSinceStart } from '../last-served.ts';
+import { findUnusedLogs } from '../replay.ts';
+import { formatStamp, moveAside } from '../set-aside.ts';
+import { resolveVolumeState } from '../state.ts';
+import { type DataDirs, historyPath, type Volume } from '../volume.ts';
+import { possibleLossFix } from './signs-of-loss.ts';
+
+/** Omits a log that is known to have been emptied, which is left for the other checks to report. */
+export function listUnusedLogs({ dataDir, dataLogDir }: DataDirs, volume: Volume): readonly DataFile[] {
+  return findUnusedLogs(openDataSet(dataDir, dataLogDir, 'quick')).filter((log) => !wasEmptied(log, volume));
+}
+
+/** Every release sets aside a last log of this size, so the log was longer if the server has started with it and served. */
+function wasEmptied(log: DataFile, volume: Volume): boolean {
+  const { history } = resolveVolumeState(volume);
+  if (history?.started.before.newestLog !== log.zxid) return false;
+  return hasServedSinceStart(history, volume.fingerprint) && statSync(log.path).size <= logHeaderBytes;
+}
+
+/** Moves the log out of version-2 and returns a warning about it. The caller must hold the volume lock. */
+export function setUnusedLogAside(
+  { dataDir, dataLogDir }: DataDirs,
+  volume: Volume,
+  log: DataFile,
+  time: string,
+): Problem {
+  const { history } = resolveVolumeState(volume);
+  const previous = listDataFiles(dataLogDir, 'log').findLast(({ zxid }) => zxid < log.zxid);
+  // The records are updated first, or the volume rules would report the log as lost.
+  if (history) writeFile(historyPath(dataDir), renderHistory(forgetLog(history, log, previous)));
+  forgetRecordedLog(dataLogDir, log, previous);
+  const target = moveAside(log.path, formatStamp(time), dataLogDir);
+  return {
+    id: 'transaction-log-empty',
+    severity: 'warning',
+    subject: log.path,
+    message: `${log.path} has no transaction and was moved to ${target}; ZooKeeper can skip other logs because of such a log, or fail with "java.io.EOFException"`,
+    fix: possibleLossFix,
+  };
+}
+
+/** Returns the history as if the log had never existed. Moving the log changes its directory's time, so that is dropped. */
+function forgetLog(history: History, log: DataFile, previous: DataFile | undefined): History {
+  const { started } = history;
+  const newestLog =
+    started.before.newestLog === log.zxid ? (previous?.zxid ?? null) : started.before.newestLog;
+  const before = { ...started.before, newestLog, logDirModifiedMs: null };
+  return { ...history, started: { ...started, before } };
+}
