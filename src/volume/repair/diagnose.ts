@@ -54,9 +54,10 @@ function findProblems(
   ].filter((problem) => problem !== undefined);
   const loss = checkFirstLog(replay, state.history, fix) ?? checkLogsForHole(replay, dataLogDir, redundancy);
   if (loss) return [...loadFailures, loss];
-  // The volume rules report an incomplete replay after a corrupt or missing snapshot.
-  if (volume.isReplayComplete === false || replay.damage.some(({ stopsServer }) => stopsServer))
-    return loadFailures;
+  // The volume rules report an incomplete replay after a corrupt or missing snapshot, unless only its end is missing.
+  const lacksOnlyEnd = volume.hasValidSnapshot && volume.isSnapshotAheadOfLogs;
+  const isReported = volume.isReplayComplete === false && !lacksOnlyEnd;
+  if (isReported || replay.damage.some(({ stopsServer }) => stopsServer)) return loadFailures;
 
   const missing =
     checkLogsForGap(replay, fix) ??

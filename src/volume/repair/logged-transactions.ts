@@ -12,7 +12,7 @@ import { lostWritesFixes } from './redundancy.ts';
 
 /**
  * For a member, missing transactions are only a warning: its peers probably have them, and after a live copy of every volume, a
- * refusal would stop all members. The exception is a gap that the tree digests confirm, which no leader would fill.
+ * refusal would stop all members. The exception is a gap in the middle, which no leader would fill.
  */
 export function checkLoggedTransactions(
   replay: VolumeReplay,
@@ -31,7 +31,7 @@ export function checkLoggedTransactions(
   const count = counterOf(missing) - (epochOf(missing) === epochOf(reached) ? counterOf(reached) : 0);
   const subject = `${dataLogDir}/version-2`;
   const message = `${subject} lacks at least ${formatTransactions(count)} after zxid ${zxidText(reached)}: this server had logged up to zxid ${zxidText(missing)}`;
-  if (redundancy === 'none' || replay.damage.some(({ kind }) => kind === 'digest-mismatch'))
+  if (redundancy === 'none' || isCertainGap(missing, replay))
     return {
       id: 'transactions-missing',
       severity: 'error',
@@ -56,6 +56,16 @@ function listFromLastStartup(
   // After a truncation, a member takes a snapshot before it logs again.
   const hasNewSnapshot = snapshot !== undefined && statSync(snapshot.path).mtimeMs > Date.parse(time);
   return hasNewSnapshot ? [] : zxids.filter((zxid) => zxid < last.zxid);
+}
+
+/**
+ * A member that loses its leader between a truncation and the snapshot continues without that snapshot. Its log then ends
+ * without padding, and its tree digest has not changed.
+ */
+function isCertainGap(missing: bigint, { logs, damage, last }: VolumeReplay): boolean {
+  if (missing > last.zxid) return false;
+  const mayBeTruncated = logs.some(({ path, validBytes }) => statSync(path).size === validBytes);
+  return !mayBeTruncated || damage.some(({ kind }) => kind === 'digest-mismatch');
 }
 
 /** Returns where the part of the replay that starts at or before this zxid ends. */

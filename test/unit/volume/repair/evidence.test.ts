@@ -64,6 +64,9 @@ const acrossEpochs = (treeDigest: bigint | undefined) => ({
 
 describe('the guard record and the history', () => {
   const atLastStartup = { loggedZxid: zxidOf(2, 20) };
+  const truncated = {
+    'log.20000000c': logOf({ zxid: zxidOf(2, 12), ...operations.createSession(), treeDigest: 5n }),
+  };
 
   it.each<[string, Case, string[], string[]]>([
     ['a record at the end of the logs', { logged: zxidOf(2, 9) }, [], []],
@@ -87,12 +90,24 @@ describe('the guard record and the history', () => {
       'a missing log of the last startup',
       { before: { newestLog: zxidOf(2, 15) }, files: acrossEpochs(undefined) },
       error,
+      error,
+    ],
+    ['a shorter previous epoch', { before: atLastStartup, files: acrossEpochs(undefined) }, error, error],
+    [
+      'a truncated previous epoch',
+      { before: atLastStartup, files: { ...acrossEpochs(undefined), ...truncated } },
+      error,
       warning,
     ],
-    ['a shorter previous epoch', { before: atLastStartup, files: acrossEpochs(undefined) }, error, warning],
     [
-      'a shorter previous epoch and a changed digest',
-      { before: atLastStartup, files: acrossEpochs(6n) },
+      'a shorter previous epoch and a snapshot ahead of the logs',
+      { before: atLastStartup, files: { ...acrossEpochs(undefined), 'snapshot.300000009': '' } },
+      error,
+      error,
+    ],
+    [
+      'a truncated previous epoch and a changed digest',
+      { before: atLastStartup, files: { ...acrossEpochs(6n), ...truncated } },
       error,
       error,
     ],
