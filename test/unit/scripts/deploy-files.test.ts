@@ -93,7 +93,9 @@ it('includes the manifests, the chart and the guides in the check', () => {
 
 function findSubcommand(command: string, args: string): readonly string[] {
   const [first = ''] = args.trim().split(/[^a-z-]/);
-  const names = { 'zk-local': subcommandNames, 'zk-member': Object.keys(ofMember) }[command] ?? [];
+  const names =
+    { 'zk-local': subcommandNames, 'zk-member': Object.keys(ofMember), 'zk-backup': ['undelete'] }[command] ??
+    [];
   return names.includes(first) ? [first] : [];
 }
 
