@@ -166,7 +166,10 @@ describe('zk-backup', () => {
 
   // Each row changes the volume after the old backup was taken, so that a new backup does not supersede it.
   it.each<[string, (dirs: DataDirs) => void]>([
-    ['a higher zxid', ({ dataLogDir }) => truncateSync(join(dataLogDir, 'version-2/log.200000005'), 200)],
+    [
+      'a higher zxid',
+      ({ dataLogDir }) => truncateSync(join(dataLogDir, 'version-2/log.200000005'), logOf(1n, 2n, 3n).length),
+    ],
     ['another volume ID', (dirs) => writeHistory(dirs, { volumeId: 'new' })],
     ['another ensemble ID', (dirs) => writeHistory(dirs, { ensemble })],
   ])('never rotates out a backup with %s', async (_, change) => {
