@@ -35,12 +35,13 @@ export function findIntendedValue(
   return spellings.find((spelling) => spelling && parser.parse(spelling).ok);
 }
 
+/** Returns the number without digit grouping or an exponent, and converted from its own unit to `unit` or to a JVM size. */
 function spellNumber(text: string, unit: string): readonly string[] {
   if (/^0x[\da-f]{1,12}$/i.test(text)) return [String(Number(text))];
   const ungrouped = /^\d{1,3}(?:[,_ ]\d{3})+$/.test(text) ? text.replace(/\D/g, '') : text;
   const [, digits, suffix = ''] =
     /^(\d+(?:\.\d+)?(?:e[+-]?\d+)?) ?([a-z]*)$/.exec(ungrouped.toLowerCase()) ?? [];
-  // In 10.000, the dot may group thousands.
+  // 10.000 is ambiguous, because the dot may group thousands or start a fraction.
   if (digits === undefined || /^\d{1,3}\.\d{3}$/.test(digits)) return [];
   const scale = (factor = Number.NaN) => String(Number(digits) * factor);
   if (suffix === '') return [scale(1)];

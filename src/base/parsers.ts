@@ -262,7 +262,10 @@ function heapSize(count: string, unit = ''): HeapSize {
   return { text: `${count}${unit}`, bytes: Number(count) * (unitBytes[unit.toLowerCase()] ?? 1) };
 }
 
-/** A smaller number was probably meant as MiB. At 1G, the sum of the limit and ZooKeeper's margin overflows a Java int. */
+/**
+ * Parses jute.maxbuffer. A number below the minimum was probably meant as MiB. The maximum stays below 1G, at which the limit
+ * plus ZooKeeper's margin overflows a Java int.
+ */
 export const bufferSize = matching(
   'a size from 64K to 512M, such as 4M, 4194304 or 0x400000',
   /^(?:([1-9][0-9]{0,14})(?:([km])i?)?|0x[0-9a-f]{1,8})$/i,

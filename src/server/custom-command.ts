@@ -28,6 +28,7 @@ export function checkCustomCommand(
   if (kafkaProblem) return kafkaProblem;
   const [subject, configArgument] = serverStart.exec(code) ?? [];
   if (subject === undefined || providesConfiguration.test(code)) return undefined;
+  // Remove the shell's quotes, and expand $NAME and ${NAME}.
   const confDir = configArgument
     ?.replace(/["']/g, '')
     .replace(/\$\{?(\w+)\}?/g, (text, name) => environment[name] ?? text);

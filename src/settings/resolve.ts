@@ -46,6 +46,7 @@ export function resolveSettings(sources: SettingSources): Settings {
     if (problem) errors.set(name, problem);
   }
   for (const [name, definition] of settingEntries) {
+    // A default that depends on another setting can be computed only in this second pass.
     const dependent = values[name] === undefined ? findDependentDefault(definition, values) : undefined;
     if (dependent === undefined) continue;
     values[name] = dependent.value;

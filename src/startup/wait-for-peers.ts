@@ -53,7 +53,7 @@ export async function waitForPeers(
   // An intact member must not depend on the API server, which may be down too after a power failure.
   const watch = isIntactMember(self) ? noWatch : await watchDesiredMembers(server);
   try {
-    // This rewrites the recovery request. No fields are passed, because every rewrite fills in the configured voters.
+    // Record the configured voters in the recovery request. Every rewrite of the request adds them, so no fields are passed.
     if (addsVotersToRequest) writeProgress(program, server, { kind: 'requested' });
     await freeClientPort();
     const checkServedRecord = createRecordCheck(program, server, io);

@@ -92,6 +92,7 @@ export async function queryDesiredState(environment: NodeJS.ProcessEnv): Promise
 
   const listed = new Map(readListedMembers(environment).map(({ id, role }) => [id, role]));
   if (listed.size > 0) return { roles: listed, isOwn: ({ id = -1 }) => listed.has(id) };
+  // The local server's ID and ordinal reveal ZK_ID_OFFSET.
   const idOffset = Number(readLocalId(configuration)) - Number(ordinal);
   const voterCount = size.count - Number(configuration.get(observersHintKey) ?? 0);
   const roles = Array.from({ length: size.count }, (_, index): [number, Role] => [

@@ -1,8 +1,8 @@
 // Keeps empty volumes from replacing an ensemble that has served. After every volume is lost, the members look like a new
 // installation. Only the served record, which is stored outside the volumes, tells the two apart.
 //
-// Invariant: a new bootstrap proceeds only after the record has been read, and does not forbid it. Clients would otherwise
-// act on an empty tree; Solr, for example, deletes its indexes. No other decision depends on the record.
+// Invariant: a new bootstrap proceeds only once the record has been read and shows that no ensemble has served. Clients would
+// otherwise act on an empty tree; Solr, for example, deletes its indexes. No other decision depends on the record.
 
 import { isBootstrapStep } from './bootstrap.ts';
 import type { Decision } from './decision.ts';

@@ -19,7 +19,9 @@ import { watchForStop } from './stop.ts';
 
 /** Polling backs off, because the server logs every poll. */
 const backOff = (elapsedMs: number) => Math.min(5_000, 500 + elapsedMs / 40);
-/** The retries are limited, because zk-member join holds the reconfiguration lock until it exits. */
+/**
+ * The retries are limited, because zk-member join, which also runs this code, holds the reconfiguration lock until it exits.
+ */
 const retryTimeoutMs = 60_000;
 
 export const record = defineSubcommand({
