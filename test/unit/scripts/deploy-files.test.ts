@@ -47,7 +47,7 @@ describe.each(texts)('$file', ({ text }) => {
   it('passes only known flags to the commands', async () => {
     // An invocation ends at the end of its line, table cell or code span, or at the next command.
     const invocations = text
-      .split(/(?=\bzk-(?:ok|gen-config|entrypoint|metrics|local|member)\b)|[\n|#`}\])]/)
+      .split(/(?=\bzk-(?:ok|gen-config|entrypoint|metrics|local|member|restore)\b)|[\n|#`}\])]/)
       .flatMap((call) => [...call.matchAll(/^(zk-[a-z-]+)\b(.*)/g)]);
     const unknown: string[] = [];
     for (const [, name = '', args = ''] of invocations) {
