@@ -14,7 +14,7 @@ export interface ProblemEntry {
   readonly paragraphs: readonly string[];
 }
 
-const titleLine = /^\*\*(.+)\*\* \((error|warning|note|reason)\)$/;
+const titleLine = /^\*\*(.+)\*\* \((error|warning|note|reason)(?:, data fix)?\)$/;
 
 /** Parses each `### ID` section of the Markdown text into plain text. Throws if a section has no title line. */
 export function parseEntries(markdown: string): readonly ProblemEntry[] {

@@ -1,9 +1,12 @@
 // Triggers every problem through the real code and compares the messages with problems.txt.
 
+import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { formatProblem, type Problem } from '../../src/base/problem.ts';
 import { findEntry, problemIds } from '../../src/base/problem-reference.ts';
+import { followedIds } from '../support/fixes/cases.ts';
+import { affectsData, unmarkedIds } from '../support/fixes/unmarked.ts';
 import { backupProblems } from './problems/backup.ts';
 import { baseProblems } from './problems/base.ts';
 import type { ProblemCase } from './problems/case.ts';
@@ -95,6 +98,20 @@ it('says so in every fix that discards writes', () => {
   const namesTheLoss = /discard(?!-newer)|gives? up/;
   const silentFixes = messages.filter(({ fix }) => discardsWrites.test(fix) && !namesTheLoss.test(fix));
   expect(silentFixes.map(({ id, fix }) => `${id}: ${fix}`)).toEqual([]);
+});
+
+describe('a fix that affects data', () => {
+  const reference = readFileSync(new URL('../../docs/problems.md', import.meta.url), 'utf8');
+  const marked = Array.from(reference.matchAll(/^### (\S+)\n\n.*, data fix\)$/gm), ([, id]) => id);
+
+  it('has a case that follows it', () => {
+    expect(marked.toSorted()).toEqual([...new Set(followedIds)].sort());
+  });
+
+  it('is marked in the reference, or has a reason not to be', () => {
+    const found = messages.filter(({ id, fix }) => affectsData.test(fix) && !marked.includes(id));
+    expect([...new Set(found.map(({ id }) => id))].sort()).toEqual(unmarkedIds.toSorted());
+  });
 });
 
 it.each(problemIds)('documents %s with a title, complete sentences and a fix', (id) => {

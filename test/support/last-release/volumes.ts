@@ -32,7 +32,7 @@ export const volumeCommits = [
 /** The recorded releases that support dynamic membership and backups. */
 export const dynamicCommits = ['6a9705f', '1226270', 'b638062', '31357cc2', '0534cffe'] as const;
 
-type Scenario = 'served' | 'start-failed' | 'dynamic';
+export type Scenario = 'served' | 'start-failed' | 'dynamic';
 
 /** The znodes on every recorded volume. Each znode contains its own path. */
 export const writtenPaths = ['/first', '/last'] as const;
@@ -53,6 +53,11 @@ export function unpackVolumes(commit: string, scenario: Exclude<Scenario, 'dynam
 /** Unpacks dynamic volumes into the pods of a StatefulSet, whose host names match the recorded names. */
 export function unpackDynamicVolumes(commit: string, { ensemble }: StatefulSet): void {
   unpack(archivePath(commit, 'dynamic'), ensemble.directory);
+}
+
+/** Unpacks volumes unchanged, into one subdirectory per pod. */
+export function unpackRecording(commit: string, scenario: Scenario, directory: string): void {
+  unpack(archivePath(commit, scenario), directory);
 }
 
 /** Returns the path of a recorded backup, which contains `writtenPaths`. */

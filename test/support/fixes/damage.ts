@@ -1,0 +1,140 @@
+// Damages a recorded volume in each way whose fix replaces the data.
+
+import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import type { ProblemId } from '../../../src/base/problem-ids.ts';
+import { guardRecordPath, renderGuardRecord } from '../../../src/volume/guard-record.ts';
+import { type DataDirs, logVolumeIdPath } from '../../../src/volume/volume.ts';
+import { logHeaderBytes } from '../../../src/zookeeper/data/log.ts';
+import { corruptions, lastLog, withTornRecord } from '../data-files/damage.ts';
+import type { Deployment } from './deployment.ts';
+import { confirmRestore } from './files.ts';
+import type { FixCase } from './fix-case.ts';
+import { alternative, extract } from './printed-fix.ts';
+
+interface Damage {
+  readonly id: ProblemId;
+  /** True if the damage needs the epoch files of a member. */
+  readonly needsMember?: true;
+  apply(dirs: DataDirs): void;
+}
+
+const snapshot = ({ dataDir }: DataDirs) => `${dataDir}/version-2/snapshot.0`;
+const recordEnd = (log: Buffer, start = logHeaderBytes) => start + 13 + log.readInt32BE(start + 8);
+
+/** Also removes the guard's record, so that startup reads every record. */
+function rewrite(dirs: DataDirs, path: string, change: (content: Buffer) => Buffer): void {
+  writeFileSync(path, change(readFileSync(path)));
+  rmSync(guardRecordPath(dirs.dataLogDir), { force: true });
+}
+
+/** Moves the last log's records, except the first two, into a log that skips one transaction. */
+function splitWithGap(dirs: DataDirs): void {
+  rewrite(dirs, lastLog(dirs), (log) => {
+    const firstEnd = recordEnd(log);
+    const later = Buffer.concat([log.subarray(0, logHeaderBytes), log.subarray(recordEnd(log, firstEnd))]);
+    writeFileSync(lastLog(dirs).replace(/1$/, '3'), later);
+    return Buffer.concat([log.subarray(0, firstEnd), Buffer.alloc(64)]);
+  });
+}
+
+/** Replaces the first log with one that starts at its second transaction. */
+function dropFirstTransaction(dirs: DataDirs): void {
+  const first = lastLog(dirs).replace('log.2', 'log.1');
+  rewrite(dirs, first, (log) =>
+    Buffer.concat([log.subarray(0, logHeaderBytes), log.subarray(recordEnd(log))]),
+  );
+  renameSync(first, first.replace(/1$/, '2'));
+}
+
+/** Ends the log of a single server before it created /last, and records a later transaction as the guard does. */
+function cutLog(server: Deployment): void {
+  server.useStandalone();
+  const dirs = server.hostDirs();
+  rewrite(dirs, lastLog(dirs), (log) => {
+    let end = logHeaderBytes;
+    while (recordEnd(log, end) < log.indexOf('/last')) end = recordEnd(log, end);
+    return log.fill(0, end);
+  });
+  writeFileSync(guardRecordPath(dirs.dataLogDir), renderGuardRecord('log.1', 6n));
+}
+
+const restoreBackup: FixCase['follow'] = (fix, server) =>
+  confirmRestore(server, extract(fix, /run (zk-restore FILE)/).replace('FILE', server.addBackup()));
+
+const epochDamages: readonly Damage[] = (
+  ['a stale currentEpoch', 'an empty currentEpoch', 'a low acceptedEpoch'] as const
+).map((name) => ({ ...corruptions[name], needsMember: true }));
+
+const damages: readonly Damage[] = [
+  ...epochDamages,
+  corruptions['a zero-filled log'],
+  {
+    id: 'transaction-logs-missing',
+    apply: (dirs) => rmSync(`${dirs.dataLogDir}/version-2`, { recursive: true }),
+  },
+  { id: 'transaction-logs-older', apply: (dirs) => rmSync(lastLog(dirs)) },
+  {
+    id: 'transaction-log-hole',
+    apply: (dirs) => rewrite(dirs, lastLog(dirs), (log) => withTornRecord(log, 1)),
+  },
+  { id: 'transaction-log-gap', apply: splitWithGap },
+  { id: 'first-transaction-log-missing', apply: dropFirstTransaction },
+  {
+    id: 'snapshots-missing',
+    apply(dirs) {
+      rmSync(snapshot(dirs));
+      dropFirstTransaction(dirs);
+    },
+  },
+  {
+    id: 'snapshot-corrupt',
+    apply: (dirs) => rewrite(dirs, snapshot(dirs), (content) => content.fill('x', 100, 101)),
+  },
+  {
+    id: 'snapshot-torn',
+    apply: (dirs) =>
+      writeFileSync(
+        `${dirs.dataDir}/version-2/snapshot.2000000ff`,
+        readFileSync(snapshot(dirs)).subarray(0, 100),
+      ),
+  },
+  {
+    id: 'folders-of-two-volumes',
+    apply: (dirs) => writeFileSync(logVolumeIdPath(dirs.dataLogDir), 'another\n'),
+  },
+];
+
+export const damageCases: readonly FixCase[] = [
+  ...damages
+    .filter(({ needsMember }) => !needsMember)
+    .map(
+      ({ id, apply }): FixCase => ({
+        id,
+        title: 'of the backup that a single server restores',
+        arrange(server) {
+          server.useStandalone();
+          apply(server.hostDirs());
+        },
+        follow: restoreBackup,
+      }),
+    ),
+  { id: 'transactions-missing', title: 'of the backup', arrange: cutLog, follow: restoreBackup },
+  {
+    id: 'transactions-missing',
+    title: 'before the first missing write',
+    arrange: cutLog,
+    follow: (fix, server) => server.follow(alternative(fix, /accept the loss/)),
+    givesUp: ['/last'],
+  },
+  ...epochDamages.map(
+    ({ id, apply }): FixCase => ({
+      id,
+      title: 'of a member whose peers have no quorum',
+      arrange(server) {
+        server.useMember();
+        apply(server.hostDirs());
+      },
+      follow: (fix, server) => server.follow(alternative(fix, /only if they cannot form a quorum/)),
+    }),
+  ),
+];
