@@ -4,7 +4,7 @@
 // A hole is an incomplete record inside a log, with valid records after it. A gap is a range of zxids that no log has.
 import { closeSync, constants, openSync, readSync, statSync } from 'node:fs';
 import type { Problem } from '../../base/problem.ts';
-import { type DataFile, type DataSet, openDataSet, readLog } from '../../zookeeper/data/files.ts';
+import { type DataFile, type DataSet, type Log, openDataSet } from '../../zookeeper/data/files.ts';
 import type { Depth } from '../../zookeeper/data/log.ts';
 import type { DataState } from '../../zookeeper/data/state.ts';
 import { wasGuarded } from '../guard-record.ts';
@@ -30,8 +30,10 @@ export function diagnose(server: DiagnosedServer): readonly Problem[] {
     withoutLogs(openDataSet(server.dataDir, server.dataLogDir, depth), unusedLogs);
   const data = open('quick');
   if (!mayHaveHole(server, data) && didLastRunLoadData(server, data)) {
-    const replay = replayVolume(withTailSearch(server, data), server.recordLimit);
-    if (findProblems(server, replay, unusedLogs).length === 0) return [];
+    const replay = replayVolume(data, server.recordLimit);
+    // A leader sends a member whatever follows the end of its last log.
+    const mayHideWrites = server.redundancy === 'none' && replay.logs.slice(-1).some(hasDataAfterEnd);
+    if (!mayHideWrites && findProblems(server, replay, unusedLogs).length === 0) return [];
   }
   return findProblems(server, replayVolume(open('full'), server.recordLimit), unusedLogs);
 }
@@ -66,17 +68,20 @@ function findProblems(
   return missing ? [...loadFailures, missing] : loadFailures;
 }
 
+const mebibyte = 1024 ** 2;
+
 /**
- * A quick scan stops at a blank block. In the last log, no later transaction reveals the gap, so a server without peers
- * searches the rest of that log, unless the guard record ends at the same transaction.
+ * A quick scan stops at a blank block, and in the last log no later transaction reveals the gap. The padding is 64 MiB but
+ * normally sparse, so the search ends shortly after the records, or after the size that the file has on disk.
  */
-function withTailSearch({ redundancy, volume }: DiagnosedServer, data: DataSet): DataSet {
-  if (redundancy !== 'none') return data;
-  const lastLog = data.logs.at(-1);
-  const { loggedZxid } = volume.fingerprint;
-  const needsSearch = (file: DataFile): boolean =>
-    file === lastLog && (!loggedZxid || data.readLog(file).runs.at(-1)?.last.zxid !== loggedZxid);
-  return { ...data, readLog: (file) => readLog(file, needsSearch(file) ? 'holes' : 'quick') };
+function hasDataAfterEnd({ path, validBytes }: Log): boolean {
+  const end = Math.max(validBytes, statSync(path).blocks * 512) + mebibyte;
+  const zeros = Buffer.alloc(mebibyte);
+  for (let offset = validBytes; offset < end; offset += mebibyte) {
+    const bytes = readAt(path, offset, mebibyte);
+    if (!bytes.equals(zeros.subarray(0, bytes.length))) return true;
+  }
+  return false;
 }
 
 /**

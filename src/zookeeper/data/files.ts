@@ -87,20 +87,16 @@ export function listDataFiles(
 type Cache<Result> = Map<string, { readonly fileStamp: string; readonly result: Result }>;
 
 const snapshotScans: Cache<SnapshotScan> = new Map();
-const logScans: Readonly<Record<Depth, Cache<LogScan>>> = {
-  quick: new Map(),
-  holes: new Map(),
-  full: new Map(),
-};
+const logScans: Readonly<Record<Depth, Cache<LogScan>>> = { quick: new Map(), full: new Map() };
 
 export function readSnapshot({ path, name }: DataFile): SnapshotScan {
   return scanFile(path, snapshotScanner(name), [snapshotScans]);
 }
 
 export function readLog({ path }: DataFile, depth: Depth): LogScan {
-  // A scan finds everything that a shallower scan would, so its result goes in those caches too.
-  const deepestFirst = [logScans.full, logScans.holes, logScans.quick];
-  return scanFile(path, logScanner(depth), deepestFirst.slice(deepestFirst.indexOf(logScans[depth])));
+  // A full scan has everything that a quick scan would find, so its result goes in both caches.
+  const caches = depth === 'full' ? [logScans.full, logScans.quick] : [logScans.quick];
+  return scanFile(path, logScanner(depth), caches);
 }
 
 /** Reads start small, because a log often has a few records followed by 64 MiB of preallocated zeros. */

@@ -70,9 +70,9 @@ export interface LogScan {
 /**
  * `full` validates every record and the space after the last one. `quick` validates only reconfigurations and the first
  * record of each run, which is enough to trust `runs` and `config`, and searches the space after the last record only if there
- * is none. `holes` is a quick scan that always searches that space.
+ * is none.
  */
-export type Depth = 'quick' | 'holes' | 'full';
+export type Depth = 'quick' | 'full';
 
 /** @param endOffset the file offset after the record */
 export type VisitTransaction = (transaction: Transaction, endOffset: number) => void;
@@ -270,7 +270,7 @@ class LogParser {
   #needsSearch(): boolean {
     const lastZxid = this.#runs.at(-1)?.last.zxid ?? 0n;
     if (typeof this.#depth === 'object') return lastZxid < this.#depth.last;
-    return this.#depth !== 'quick' || this.#runs.length === 0;
+    return this.#depth === 'full' || this.#runs.length === 0;
   }
 
   /** Searches the rest of the file for valid records that the server would never reach. */
