@@ -140,7 +140,11 @@ export function withoutClientAddress({ id, text }: ListedServer): ListedServer {
 
 /** Returns the hosts in lower case, except the wildcard that a server may use in its own line. */
 export function listHosts(servers: Servers): readonly string[] {
-  return quorumAddresses(servers).map(({ host }) => host);
+  // ZooKeeper reports a member's several addresses in any order.
+  const onePerAddress = [...servers.values()].flatMap(({ id, text }) =>
+    text.split('|').map((address) => parseListedServer(id, address)),
+  );
+  return quorumAddresses(onePerAddress).map(({ host }) => host);
 }
 
 /**
@@ -149,13 +153,15 @@ export function listHosts(servers: Servers): readonly string[] {
  * restart the same servers with other ports.
  */
 export function listAddresses(servers: Servers): readonly string[] {
-  const addresses = quorumAddresses(servers);
+  const addresses = quorumAddresses([...servers.values()]);
   const sharesHost = new Set(addresses.map(({ host }) => host)).size < addresses.length;
   return sharesHost ? [] : addresses.map(({ host, ports }) => `${host}:${ports}`);
 }
 
-function quorumAddresses(servers: Servers): readonly { readonly host: string; readonly ports: string }[] {
-  return [...servers.values()]
+function quorumAddresses(
+  servers: readonly ListedServer[],
+): readonly { readonly host: string; readonly ports: string }[] {
+  return servers
     .flatMap(({ endpoints }) => endpoints ?? [])
     .filter(({ host }) => !isWildcard(host))
     .map(({ host, serverPort, electionPort }) => ({

@@ -87,6 +87,13 @@ it.each([
   expect(decideWith([serving(9n)], { [limit]: true }).kind).toBe('join');
 });
 
+it('recognizes a source whose configured host is not its first address', () => {
+  const source = serving(9n, 'server.2=other-0:2888:3888|old-0:2888:3888');
+  expect(decideWith([source], { rejectsSeveralAddresses: true })).toMatchObject({
+    waitingFor: [{ cause: 'source-list-unusable' }, {}],
+  });
+});
+
 describe('a volume that was not running while its source changed its ID', () => {
   const restored = { ...recoveredIdentity, forkZxid: undefined };
   const attached = { ...withData, identity: originalIdentity, hasSource: true };
