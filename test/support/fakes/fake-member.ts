@@ -81,7 +81,7 @@ export async function fakeMember({
         received = Buffer.concat([received, chunk]);
         const command = received.toString('latin1', 0, 4);
         if (command === 'ruok') return void socket.end('imok');
-        if (command === 'mntr' || command === 'envi') return void socket.end();
+        if (command === 'mntr') return void socket.end();
         if (command === 'conf') return void socket.end(`membership: \n${formatConfig()}`);
         if (command === 'srvr') return void socket.end(srvrReply(version, mode));
         if (command === 'envi') return void socket.end('Environment:\n');
