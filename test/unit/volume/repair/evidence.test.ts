@@ -10,7 +10,7 @@ import { type DataDirs, historyPath, type VolumeFingerprint } from '../../../../
 import { zxidOf } from '../../../../src/zookeeper/data/zxid.ts';
 import { diagnosisOf, volumeWithData, withFiles } from '../../../support/data-files/diagnosis.ts';
 import { snapshotOf, snapshotWith } from '../../../support/data-files/snapshot.ts';
-import { logOf, operations } from '../../../support/data-files/transaction-log.ts';
+import { type LogRecord, logOf, operations } from '../../../support/data-files/transaction-log.ts';
 import { historyOf, servers, validateVolume } from '../../../support/fixtures/volume.ts';
 
 interface Case {
@@ -22,7 +22,7 @@ interface Case {
   readonly before?: Partial<VolumeFingerprint>;
 }
 
-const padded = (...records: Parameters<typeof logOf>) => Buffer.concat([logOf(...records)], 4096);
+const padded = (...records: readonly (bigint | LogRecord)[]) => Buffer.concat([logOf(...records)], 4096);
 const inEpoch2 = (...counters: number[]) => counters.map((counter) => zxidOf(2, counter));
 const epoch3 = { currentEpoch: '3', acceptedEpoch: '3' };
 
