@@ -27,10 +27,11 @@ export const volumeCommits = [
   'b638062',
   '31357cc2',
   '0534cffe',
+  'b11a3385',
 ] as const;
 
 /** The recorded releases that support dynamic membership and backups. */
-export const dynamicCommits = ['6a9705f', '1226270', 'b638062', '31357cc2', '0534cffe'] as const;
+export const dynamicCommits = ['6a9705f', '1226270', 'b638062', '31357cc2', '0534cffe', 'b11a3385'] as const;
 
 export type Scenario = 'served' | 'start-failed' | 'dynamic';
 
