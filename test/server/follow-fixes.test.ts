@@ -1,16 +1,50 @@
-// Carries out, as printed, the fixes that need another program.
+// Carries out, as printed, the fixes that need a running ensemble or another program.
 
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { beforeAll, describe, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { findExecutable } from '../../src/base/exec.ts';
+import { create, read, untilRead } from '../support/client/clients.ts';
+import { ensembleCases, useRecording } from '../support/fixes/ensembles.ts';
 import { extract, findFix } from '../support/fixes/printed-fix.ts';
-import { backupPath, volumeCommits, writtenPaths } from '../support/last-release/volumes.ts';
+import { backupPath, unpackVolumes, volumeCommits, writtenPaths } from '../support/last-release/volumes.ts';
 import { launcherPath, temporaryDirectory } from '../support/process/run.ts';
 import { installPackages } from '../support/server/debian-packages.ts';
+import { Pods } from '../support/server/pods.ts';
 
 const release = volumeCommits.at(-1) ?? '';
+
+describe('a member of a serving ensemble', () => {
+  let pods: Pods;
+  beforeAll(async () => {
+    pods = await Pods.create(3);
+    unpackVolumes(release, 'served', pods);
+    for (const pod of pods.pods(2, 3)) pod.start();
+    await pods.untilAllServe(2, 3);
+    await create(pods.pod(2).address, '/later', '/later');
+  });
+  afterAll(() => pods[Symbol.asyncDispose]());
+
+  it.each(ensembleCases)(
+    'serves the data after the fix for $id',
+    async ({ id, arrange, follow, givesUpEnsemble }) => {
+      const pod = pods.pod(1);
+      if (pod.isRunning) await pod.kill();
+      await pods.untilAllServe(2, 3);
+      useRecording(pods);
+      await arrange(pod, pods);
+      pod.start();
+      expect(await pod.untilExited(), pod.output).toBe(78);
+      await follow(findFix(pod.output, id), pod, pods);
+
+      pod.start();
+      await pods.untilAllServe();
+      for (const path of writtenPaths) await untilRead(pod.address, path, path);
+      expect(await read(pod.address, '/later')).toBe(givesUpEnsemble ? undefined : '/later');
+    },
+  );
+});
 
 /** Each command converts the directory `files`, and writes to stdout. */
 const formats = [

@@ -3,6 +3,7 @@
 import type { ProblemId } from '../../../src/base/problem-ids.ts';
 import { damageCases } from './damage.ts';
 import { directoryCases } from './directories.ts';
+import { ensembleCases } from './ensembles.ts';
 import { fileCases } from './files.ts';
 import type { FixCase } from './fix-case.ts';
 import { memberCases } from './members.ts';
@@ -12,6 +13,6 @@ export const fixCases: readonly FixCase[] = [...directoryCases, ...memberCases, 
 
 /** test/server/follow-fixes.test.ts converts the archives. */
 export const followedIds: readonly ProblemId[] = [
-  ...fixCases.map(({ id }) => id),
+  ...[...fixCases, ...ensembleCases].map(({ id }) => id),
   'backup-format-unsupported',
 ];

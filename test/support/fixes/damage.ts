@@ -1,9 +1,11 @@
-// Damages a recorded volume in each way whose fix replaces the data.
+// Damages a recorded volume in each way whose fix replaces the data: a single server restores a backup, and a member
+// resyncs (test/server/follow-fixes.test.ts).
 
 import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import type { ProblemId } from '../../../src/base/problem-ids.ts';
 import { guardRecordPath, renderGuardRecord } from '../../../src/volume/guard-record.ts';
 import { type DataDirs, logVolumeIdPath } from '../../../src/volume/volume.ts';
+import { listDataFiles } from '../../../src/zookeeper/data/files.ts';
 import { logHeaderBytes } from '../../../src/zookeeper/data/log.ts';
 import { corruptions, lastLog, withTornRecord } from '../data-files/damage.ts';
 import type { Deployment } from './deployment.ts';
@@ -65,14 +67,19 @@ const epochDamages: readonly Damage[] = (
   ['a stale currentEpoch', 'an empty currentEpoch', 'a low acceptedEpoch'] as const
 ).map((name) => ({ ...corruptions[name], needsMember: true }));
 
-const damages: readonly Damage[] = [
+export const damages: readonly Damage[] = [
   ...epochDamages,
   corruptions['a zero-filled log'],
   {
     id: 'transaction-logs-missing',
     apply: (dirs) => rmSync(`${dirs.dataLogDir}/version-2`, { recursive: true }),
   },
-  { id: 'transaction-logs-older', apply: (dirs) => rmSync(lastLog(dirs)) },
+  {
+    id: 'transaction-logs-older',
+    apply({ dataLogDir }) {
+      for (const { path } of listDataFiles(dataLogDir, 'log')) rmSync(path);
+    },
+  },
   {
     id: 'transaction-log-hole',
     apply: (dirs) => rewrite(dirs, lastLog(dirs), (log) => withTornRecord(log, 1)),

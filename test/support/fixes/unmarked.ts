@@ -47,7 +47,6 @@ const startsHarmless: readonly ProblemId[] = [
 /** The fix starts a procedure on several servers or on a backup store. No test takes its steps from the printed text. */
 const procedures: readonly ProblemId[] = [
   'backup-history-forked',
-  'ensemble-identity-mismatch',
   'member-id-taken',
   'member-running',
   'members-are-static',
@@ -56,7 +55,6 @@ const procedures: readonly ProblemId[] = [
   'restore-backup-superseded',
   'restore-peers-have-data',
   'resync-refused',
-  'standalone-volume-in-ensemble',
   'volume-not-chosen',
 ];
 

@@ -41,9 +41,18 @@ export const writtenPaths = ['/first', '/last'] as const;
 const smallLogs = '-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dzookeeper.preAllocSize=64';
 
 /** Unpacks static volumes into pods that have not started, and rewrites each history to use the pods' addresses. */
-export function unpackVolumes(commit: string, scenario: Exclude<Scenario, 'dynamic'>, pods: Pods): void {
-  unpack(archivePath(commit, scenario), pods.directory);
-  for (const pod of pods.all) {
+export function unpackVolumes(
+  commit: string,
+  scenario: Exclude<Scenario, 'dynamic'>,
+  pods: Pods,
+  selected = pods.all,
+): void {
+  unpack(
+    archivePath(commit, scenario),
+    pods.directory,
+    selected.map(({ name }) => name),
+  );
+  for (const pod of selected) {
     const path = historyPath(pod.dataDir);
     if (!existsSync(path)) continue;
     const address = (_: string, id: string) => `"server.${id}=${pods.pod(Number(id)).peerAddress}"`;
@@ -70,8 +79,8 @@ function archivePath(commit: string, scenario: Scenario): string {
   return join(import.meta.dirname, 'volumes', `${commit}-${scenario}.tar.gz`);
 }
 
-function unpack(archive: string, directory: string): void {
-  execFileSync('tar', ['-xzf', archive, '--no-same-owner', '-C', directory]);
+function unpack(archive: string, directory: string, members: readonly string[] = []): void {
+  execFileSync('tar', ['-xzf', archive, '--no-same-owner', '-C', directory, ...members]);
 }
 
 function pack(archive: string, directory: string): void {
