@@ -23,14 +23,16 @@ export function describeLostLog(history: History, volume: Volume): string | unde
 }
 
 /**
- * Returns the last transaction that the guard has seen reach the disk since the last startup. It is a lower bound, so it can
- * prove a loss, but never that nothing is lost.
+ * Returns the last transaction that the guard has seen reach the disk. It is a lower bound, so it can prove a loss, but never
+ * that nothing is lost.
  *
  * An unguarded server cannot lower the record when a leader truncates its log. That leader is normally from a later epoch, so
  * the record holds only in its own epoch.
  */
 export function findLastLoggedZxid(history: History, volume: Volume): bigint | undefined {
-  const zxid = findCurrentRecord(history, volume)?.loggedZxid;
+  const zxid = volume.guardRecord?.loggedZxid;
+  const wasConfirmedAtStartup = zxid === history.started.before.loggedZxid;
+  if (!wasConfirmedAtStartup && !findCurrentRecord(history, volume)) return undefined;
   return zxid && (volume.fingerprint.epoch?.value ?? 0) <= epochOf(zxid) ? zxid : undefined;
 }
 

@@ -17,7 +17,7 @@ import { checkFirstLog, checkLogsForGap, checkLogsForHole } from './lost-transac
 import { buildLoadFailure, checkLogsForCorruption, checkRecordSizes } from './problems.ts';
 import { lostWritesFixes, replaceDataFixes } from './redundancy.ts';
 import { checkSignsOfLoss } from './signs-of-loss.ts';
-import { listUnusedLogs } from './unused-logs.ts';
+import { findLogAtLastStartup, listUnusedLogs } from './unused-logs.ts';
 
 /**
  * Returns the problems that would stop ZooKeeper or make it serve incomplete data.
@@ -54,7 +54,9 @@ function findProblems(
     checkRecordSizes(replay),
     isStandalone ? undefined : checkEpochs(dataDir, lastZxid, redundancy),
   ].filter((problem) => problem !== undefined);
-  const loss = checkFirstLog(replay, state.history, fix) ?? checkLogsForHole(replay, dataLogDir, redundancy);
+  const logAtLastStartup = findLogAtLastStartup(state.history, unusedLogs);
+  const loss =
+    checkFirstLog(replay, logAtLastStartup, fix) ?? checkLogsForHole(replay, dataLogDir, redundancy);
   if (loss) return [...loadFailures, loss];
   // The volume rules report an incomplete replay after a corrupt or missing snapshot, unless only its end is missing.
   const lacksOnlyEnd = volume.hasValidSnapshot && volume.isSnapshotAheadOfLogs;
@@ -63,7 +65,7 @@ function findProblems(
 
   const missing =
     checkLogsForGap(replay, fix) ??
-    checkLoggedTransactions(replay, server, unusedLogs) ??
+    checkLoggedTransactions(replay, server, logAtLastStartup) ??
     checkSignsOfLoss(replay, server);
   return missing ? [...loadFailures, missing] : loadFailures;
 }

@@ -1,11 +1,11 @@
 // Compares a replay with the transactions that the guard record and the history show the server to have logged.
 import { statSync } from 'node:fs';
 import type { Problem } from '../../base/problem.ts';
-import type { DataFile } from '../../zookeeper/data/files.ts';
-import { counterOf, epochOf, maxZxid, zxidText } from '../../zookeeper/data/zxid.ts';
+import { compareZxids, counterOf, epochOf, maxZxid, zxidText } from '../../zookeeper/data/zxid.ts';
 import type { History } from '../history.ts';
 import { findLastLoggedZxid } from '../lost-logs.ts';
 import type { VolumeReplay } from '../replay.ts';
+import type { Volume } from '../volume.ts';
 import type { DiagnosedServer } from './diagnosed-server.ts';
 import { formatTransactions } from './lost-transactions.ts';
 import { lostWritesFixes } from './redundancy.ts';
@@ -17,17 +17,11 @@ import { lostWritesFixes } from './redundancy.ts';
 export function checkLoggedTransactions(
   replay: VolumeReplay,
   { volume, state: { history }, dataLogDir, redundancy }: DiagnosedServer,
-  unusedLogs: readonly DataFile[],
+  logAtLastStartup: bigint,
 ): Problem | undefined {
-  if (!history) return undefined;
-  const logged = [
-    ...listFromLastStartup(history, replay, unusedLogs),
-    findLastLoggedZxid(history, volume) ?? 0n,
-  ];
-  const missing = maxZxid(...logged.filter((zxid) => reachedBefore(zxid, replay) < zxid));
-  if (missing === 0n) return undefined;
-
-  const reached = reachedBefore(missing, replay);
+  const range = history && listMissingRanges(replay, history, volume, logAtLastStartup).at(-1);
+  if (!range) return undefined;
+  const { reached, missing } = range;
   const count = counterOf(missing) - (epochOf(missing) === epochOf(reached) ? counterOf(reached) : 0);
   const subject = `${dataLogDir}/version-2`;
   const message = `${subject} lacks at least ${formatTransactions(count)} after zxid ${zxidText(reached)}: this server had logged up to zxid ${zxidText(missing)}`;
@@ -43,15 +37,36 @@ export function checkLoggedTransactions(
   return { id: 'transactions-may-be-lost', severity: 'warning', subject, message, fix };
 }
 
+/** The server had logged the transactions after `reached`, up to `missing` at least. */
+interface MissingRange {
+  readonly reached: bigint;
+  readonly missing: bigint;
+}
+
+/** Returns the oldest range first. */
+export function listMissingRanges(
+  replay: VolumeReplay,
+  history: History,
+  volume: Volume,
+  logAtLastStartup: bigint,
+): readonly MissingRange[] {
+  return [
+    ...listFromLastStartup(history, replay, logAtLastStartup),
+    findLastLoggedZxid(history, volume) ?? 0n,
+  ]
+    .toSorted(compareZxids)
+    .map((missing) => ({ reached: reachedBefore(missing, replay), missing }))
+    .filter(({ reached, missing }) => reached < missing);
+}
+
 /** Lists transactions that the logs had at the last startup, and that no leader has truncated since. */
 function listFromLastStartup(
   { started: { before, members, time } }: History,
   { snapshot, last }: VolumeReplay,
-  unusedLogs: readonly DataFile[],
+  logAtLastStartup: bigint,
 ): readonly bigint[] {
-  // A log is named after its first transaction, but an earlier release may have recorded a log without one.
-  const wasUnused = unusedLogs.some(({ zxid }) => zxid === before.newestLog);
-  const zxids = [wasUnused ? null : before.newestLog, before.loggedZxid].flatMap((zxid) => zxid ?? []);
+  // A log is named after its first transaction.
+  const zxids = [logAtLastStartup, before.loggedZxid ?? 0n];
   if (members.servers.size <= 1) return zxids;
   // After a truncation, a member takes a snapshot before it logs again.
   const hasNewSnapshot = snapshot !== undefined && statSync(snapshot.path).mtimeMs > Date.parse(time);

@@ -5,7 +5,6 @@ import type { DataFile, Log } from '../../zookeeper/data/files.ts';
 import type { DataState } from '../../zookeeper/data/state.ts';
 import { counterOf, maxZxid, zxidText } from '../../zookeeper/data/zxid.ts';
 import { guardRecordPath } from '../guard-record.ts';
-import type { History } from '../history.ts';
 import type { VolumeReplay } from '../replay.ts';
 import { lostWritesFixes, type Redundancy } from './redundancy.ts';
 
@@ -19,11 +18,10 @@ import { lostWritesFixes, type Redundancy } from './redundancy.ts';
 function isFirstLogMissing(
   snapshot: DataFile,
   [oldestLog]: readonly DataFile[],
-  history: History | undefined,
+  logAtLastStartup: bigint,
 ): boolean {
   if (!oldestLog || oldestLog.zxid <= snapshot.zxid + 1n) return false;
   const startsInsideEpoch = counterOf(oldestLog.zxid) !== 1;
-  const logAtLastStartup = history?.started.before.newestLog ?? 0n;
   const hadLogInBetween = logAtLastStartup > snapshot.zxid && logAtLastStartup < oldestLog.zxid;
   return startsInsideEpoch || hadLogInBetween;
 }
@@ -31,12 +29,14 @@ function isFirstLogMissing(
 /** Reports a missing log between the snapshot and the oldest log. */
 export function checkFirstLog(
   { snapshot, logs, onlyInSnapshot }: VolumeReplay,
-  history: History | undefined,
+  logAtLastStartup: bigint,
   replaceDataFix: string,
 ): Problem | undefined {
   const [first] = logs;
   if (!snapshot || !first) return undefined;
-  if (!isFirstLogMissing({ ...snapshot, zxid: onlyInSnapshot?.last ?? snapshot.zxid }, logs, history))
+  if (
+    !isFirstLogMissing({ ...snapshot, zxid: onlyInSnapshot?.last ?? snapshot.zxid }, logs, logAtLastStartup)
+  )
     return undefined;
   return {
     id: 'first-transaction-log-missing',

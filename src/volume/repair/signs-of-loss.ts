@@ -2,7 +2,7 @@
 import { statSync } from 'node:fs';
 import type { Problem } from '../../base/problem.ts';
 import type { Log } from '../../zookeeper/data/files.ts';
-import { zxidText } from '../../zookeeper/data/zxid.ts';
+import { maxZxid, zxidText } from '../../zookeeper/data/zxid.ts';
 import { isJustRestored } from '../history.ts';
 import { wasFileDeleted } from '../read.ts';
 import type { VolumeReplay } from '../replay.ts';
@@ -28,10 +28,10 @@ export function checkSignsOfLoss(replay: VolumeReplay, server: DiagnosedServer):
   return { id: 'transactions-may-be-lost', severity: 'warning', subject, message, fix: possibleLossFix };
 }
 
-function findSignInMiddle({ snapshot, damage, onlyInSnapshot }: VolumeReplay): Sign | undefined {
+function findSignInMiddle({ snapshot, damage, onlyInSnapshot, last }: VolumeReplay): Sign | undefined {
   const mismatch = damage.find(({ kind }) => kind === 'digest-mismatch');
   if (mismatch) return [mismatch.file.path, mismatch.description];
-  if (!snapshot || !onlyInSnapshot) return undefined;
+  if (!snapshot || !onlyInSnapshot || onlyInSnapshot.last === last.zxid) return undefined;
   const range = `${zxidText(onlyInSnapshot.first)} to ${zxidText(onlyInSnapshot.last)}`;
   return [
     snapshot.path,
@@ -40,9 +40,10 @@ function findSignInMiddle({ snapshot, damage, onlyInSnapshot }: VolumeReplay): S
 }
 
 function findSignAtEnd(replay: VolumeReplay, server: DiagnosedServer): Sign | undefined {
-  const { snapshot, logs, last } = replay;
-  if (snapshot && snapshot.statZxid > last.zxid)
-    return [snapshot.path, `has later changes than the logs, which end at zxid ${zxidText(last.zxid)}`];
+  const { snapshot, logs } = replay;
+  const lastLogged = maxZxid(snapshot?.zxid ?? 0n, ...logs.map(({ runs }) => runs.at(-1)?.last.zxid ?? 0n));
+  if (snapshot && snapshot.statZxid > lastLogged)
+    return [snapshot.path, `has later changes than the logs, which end at zxid ${zxidText(lastLogged)}`];
   const logAtLastStartup = server.state.history?.started.before.newestLog ?? 0n;
   for (const [index, log] of logs.entries()) {
     const end = log.runs.at(-1)?.last.zxid ?? 0n;

@@ -29,6 +29,12 @@ function wasEmptied(log: DataFile, volume: Volume): boolean {
   return hasServedSinceStart(history, volume.fingerprint) && statSync(log.path).size <= logHeaderBytes;
 }
 
+/** Returns the zxid that names the newest log of the last startup, or 0. An earlier release may have recorded an unused log. */
+export function findLogAtLastStartup(history: History | undefined, unusedLogs: readonly DataFile[]): bigint {
+  const recorded = history?.started.before.newestLog ?? 0n;
+  return unusedLogs.some(({ zxid }) => zxid === recorded) ? 0n : recorded;
+}
+
 /** Moves the log out of version-2 and returns a warning about it. The caller must hold the volume lock. */
 export function setUnusedLogAside(
   { dataDir, dataLogDir }: DataDirs,

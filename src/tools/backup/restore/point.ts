@@ -18,7 +18,7 @@ import { formatRanges, type RestorableRange, restorableRanges } from './range.ts
 export type Target = { readonly flag: string } & (
   | { readonly zxid: bigint }
   | { readonly timeMs: number }
-  | { readonly isFirstLoss: true }
+  | { readonly lastIntactZxid: bigint }
 );
 
 /**
@@ -42,7 +42,7 @@ const beforeAllData: Point = { zxid: -1n, timeMs: undefined };
 export function loadRestoreState(backup: Backup, target: Target | undefined): DataState {
   const { path, data } = backup;
   if (!target || data.snapshots.length + data.logs.length === 0) return loadCompleteState(path, data);
-  if ('isFirstLoss' in target) return cutAtFirstLoss(backup);
+  if ('lastIntactZxid' in target) return salvageUpTo(backup, target.lastIntactZxid);
   const cut = 'zxid' in target ? cutAtZxid(data, target.zxid) : cutAtTime(backup, target.timeMs);
   const otherRanges: RestorableRange[] = [];
   for (const range of restorableRanges(backup)) {
@@ -52,11 +52,11 @@ export function loadRestoreState(backup: Backup, target: Target | undefined): Da
   throw rejection(targetUnreachable(target.flag, path, formatRanges(otherRanges)));
 }
 
-function cutAtFirstLoss({ path, data }: Backup): DataState {
+/** Unlike a point in time, a salvage keeps the newest snapshot even if that has later changes, because it has the most data. */
+function salvageUpTo({ path, data }: Backup, zxid: bigint): DataState {
   const replay = replayUsedLogs(data);
-  const { snapshot, completeZxid, last } = replay;
-  if (!snapshot && completeZxid === 0n) throw rejection(noData(path));
-  return truncateState(replay, completeZxid === last.zxid ? last : { zxid: completeZxid, timeMs: undefined });
+  if (!replay.snapshot && zxid === 0n) throw rejection(noData(path));
+  return truncateState(replay, zxid === replay.last.zxid ? replay.last : { zxid, timeMs: undefined });
 }
 
 function cutAtZxid({ logs, snapshots }: DataSet, targetZxid: bigint): Cut {

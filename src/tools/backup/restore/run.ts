@@ -36,7 +36,7 @@ import { readRecoveryRequest } from './existing-data.ts';
 import { clientAdvice, clientAdviceAtStartup, formatNextSteps } from './next-steps.ts';
 import { loadRestoreState, type Target } from './point.ts';
 import { flagWithFile, restoreApplied, restoreInProgress, restorePending } from './problems.ts';
-import { lockForSalvage, openVolumeSource } from './salvage.ts';
+import { lockForSalvage, openSalvage } from './salvage.ts';
 import { type RestoreDestination, stageRestore } from './stage.ts';
 
 const { name } = restoreSpec;
@@ -62,18 +62,14 @@ export async function runRestore(
 }
 
 async function salvage(options: RawOptions, destination: RestoreDestination): Promise<void> {
-  const { dirs } = destination;
-  const target: Target = { flag: '--salvage', isFirstLoss: true };
-  if (options.has('dry-run')) return dryRun(openVolumeSource(dirs), target, options, destination);
+  if (options.has('dry-run')) {
+    const { source, target } = openSalvage(destination.dirs);
+    return dryRun(source, target, options, destination);
+  }
   prepareAndLockOutOtherRestores(destination);
   const lock = await lockForSalvage(destination);
-  return restore(
-    openVolumeSource(dirs),
-    target,
-    options,
-    destination,
-    lock.kind === 'busy' ? undefined : lock,
-  );
+  const { source, target } = openSalvage(destination.dirs);
+  return restore(source, target, options, destination, lock.kind === 'busy' ? undefined : lock);
 }
 
 function parseTarget(options: RawOptions): Target | undefined {

@@ -3,28 +3,45 @@
 import { existsSync } from 'node:fs';
 import { type Lock, lockFile } from '../../../base/lock.ts';
 import { localAddress } from '../../../server/local-address.ts';
+import { parseHistory } from '../../../volume/history-json.ts';
 import { lockPath } from '../../../volume/lock.ts';
-import { replayUsedLogs } from '../../../volume/replay.ts';
+import { readVolume } from '../../../volume/read.ts';
+import { listMissingRanges } from '../../../volume/repair/logged-transactions.ts';
+import { findLogAtLastStartup } from '../../../volume/repair/unused-logs.ts';
+import { findUnusedLogs, replayUsedLogs, type VolumeReplay } from '../../../volume/replay.ts';
 import { type DataDirs, historyPath } from '../../../volume/volume.ts';
-import { openDataSet } from '../../../zookeeper/data/files.ts';
+import { type DataSet, openDataSet } from '../../../zookeeper/data/files.ts';
+import { compareZxids } from '../../../zookeeper/data/zxid.ts';
 import { sendCommand } from '../../../zookeeper/four-letter.ts';
 import { readHoldReason } from '../../../zookeeper/status.ts';
 import { filesSource, type Source } from '../archive/source.ts';
 import { formatDirs } from '../directories.ts';
 import { attemptRead, rejection } from '../problems.ts';
+import type { Target } from './point.ts';
 import { salvageWhileRunning } from './problems.ts';
 import type { RestoreDestination } from './stage.ts';
 
 /** Opens only the files that ZooKeeper would, because the volume must have room for a copy of them. */
-export function openVolumeSource(dirs: DataDirs): Source {
+export function openSalvage(dirs: DataDirs): { readonly source: Source; readonly target: Target } {
   const subject = formatDirs(dirs);
   return attemptRead(subject, () => {
     const data = openDataSet(dirs.dataDir, dirs.dataLogDir);
-    const { snapshot, logs } = replayUsedLogs(data);
-    const snapshots = data.snapshots.filter(({ zxid }) => zxid >= (snapshot?.zxid ?? 0n));
-    const paths = [...snapshots, ...logs].map(({ path }) => path);
-    return filesSource(subject, [...paths, ...[historyPath(dirs.dataDir)].filter(existsSync)]);
+    const replay = replayUsedLogs(data);
+    const paths = [replay.snapshot ?? [], replay.logs].flat().map(({ path }) => path);
+    const source = filesSource(subject, [...paths, ...[historyPath(dirs.dataDir)].filter(existsSync)]);
+    return { source, target: { flag: '--salvage', lastIntactZxid: findLastIntactZxid(dirs, data, replay) } };
   });
+}
+
+/** The zxids do not show a loss at the end of an epoch, but the tree digests or the history may. */
+function findLastIntactZxid({ dataDir, dataLogDir }: DataDirs, data: DataSet, replay: VolumeReplay): bigint {
+  const { volume } = readVolume(dataDir, dataLogDir);
+  const history = parseHistory(volume.history);
+  const logAtLastStartup = findLogAtLastStartup(history, findUnusedLogs(data));
+  const ranges = history ? listMissingRanges(replay, history, volume, logAtLastStartup) : [];
+  const mismatches = replay.damage.filter(({ kind }) => kind === 'digest-mismatch');
+  const ends = [...ranges.map(({ reached }) => reached), ...mismatches.map(({ afterZxid }) => afterZxid)];
+  return ends.filter((zxid) => zxid < replay.completeZxid).toSorted(compareZxids)[0] ?? replay.completeZxid;
 }
 
 /**

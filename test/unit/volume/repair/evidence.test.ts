@@ -2,6 +2,7 @@
 // in epoch 2 that has snapshot.200000006, and logs up to 0x200000009. test/server/volume-damage.test.ts enumerates real volumes.
 import { utimesSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import { openSalvage } from '../../../../src/tools/backup/restore/salvage.ts';
 import { guardRecordPath, renderGuardRecord } from '../../../../src/volume/guard-record.ts';
 import { parseHistory, renderHistory } from '../../../../src/volume/history-json.ts';
 import { readVolume } from '../../../../src/volume/read.ts';
@@ -85,6 +86,21 @@ describe('the guard record and the history', () => {
       [],
       [],
     ],
+    [
+      'an unused first log of the last startup',
+      {
+        before: { newestLog: zxidOf(2, 7) },
+        files: {
+          ...epoch3,
+          'log.200000002': null,
+          'log.200000005': null,
+          'log.200000007': padded(),
+          'log.300000001': padded(zxidOf(3, 1)),
+        },
+      },
+      [],
+      [],
+    ],
     ['logs that end earlier than at the last startup', { before: atLastStartup }, error, []],
     [
       'a missing log of the last startup',
@@ -125,6 +141,15 @@ describe('the guard record and the history', () => {
     ],
   ])('judges %s on a single server and on a member', (_name, change, single, member) => {
     expect([idsIn(1, change), idsIn(3, change)]).toEqual([single, member]);
+  });
+
+  it.each<[string, Case]>([
+    ['the history', { before: atLastStartup, files: acrossEpochs(undefined) }],
+    ['a changed digest', { files: acrossEpochs(6n) }],
+  ])('ends a salvage before a later epoch if %s shows a loss', (_name, change) => {
+    using dirs = volumeWithData();
+    prepare(dirs, 1, change);
+    expect(openSalvage(dirs).target).toMatchObject({ lastIntactZxid: zxidOf(2, 11) });
   });
 
   it('counts the missing transactions, and offers a restore and a salvage', () => {
@@ -172,6 +197,12 @@ describe('signs that may be harmless', () => {
       warning,
       [],
     ],
+    [
+      'a snapshot that is ahead of the logs',
+      { 'snapshot.200000009': containing(zxidOf(2, 10)) },
+      warning,
+      [],
+    ],
     ['a changed digest between epochs', acrossEpochs(6n), warning, warning],
     ['an unchanged digest between epochs', acrossEpochs(5n), [], []],
     [
@@ -214,6 +245,12 @@ describe('a torn snapshot that is ahead of the logs', () => {
 
   it.each<[string, number, Case, boolean]>([
     ['accepts a guarded member whose log is whole', 3, { files: torn, logged }, false],
+    [
+      'accepts that member again after a restart',
+      3,
+      { files: torn, logged, isRecordOld: true, before: { loggedZxid: logged } },
+      false,
+    ],
     ['refuses a single server', 1, { files: torn, logged }, true],
     ['refuses an unguarded member', 3, { files: torn }, true],
     ['refuses a member whose log is cut', 3, { files: torn, logged: zxidOf(2, 12) }, true],
