@@ -17,10 +17,29 @@ interface ApiOptions {
   readonly timeoutMs?: number;
 }
 
+/** The reasons why a call to the API server yields no usable response. */
+type ApiFailure =
+  /** The call failed, or its response is unusable. */
+  | { readonly kind: 'unknown'; readonly why: string }
+  /** There is no API server to query: the process is not in a pod, or the pod has no token. */
+  | { readonly kind: 'none' };
+
+/**
+ * The reasons why a query yields no size. Dynamic membership uses the size to add and remove ensemble members. With `unknown`,
+ * the members stay unchanged. With `none`, a server joins when it starts, and leaves with `zk-member leave`.
+ */
+export type NoSize =
+  | ApiFailure
+  /** The StatefulSet is gone, being deleted or scaled to 0. This is not treated as a scale-down, so the members stay. */
+  | { readonly kind: 'shutting-down'; readonly why: string };
+
+export type StatefulSetSize =
+  | NoSize
+  | { readonly kind: 'replicas'; readonly firstOrdinal: number; readonly count: number };
+
 /**
  * Returns the StatefulSet's replica count and first ordinal, or the reason why they are unavailable.
  * @param name the StatefulSet's name, which is the pod's name without the ordinal
- * @returns `none` if the pod has no token, and `unknown` for every failure
  */
 export async function queryStatefulSet(
   name: string,
@@ -75,7 +94,7 @@ interface ApiCall {
   readonly patch?: JsonObject | undefined;
 }
 
-type ApiResult = ({ readonly kind: 'response' } & ApiResponse) | Exclude<NoSize, { kind: 'shutting-down' }>;
+type ApiResult = ({ readonly kind: 'response' } & ApiResponse) | ApiFailure;
 
 async function callApi(
   { api, object, patch }: ApiCall,
@@ -138,19 +157,6 @@ function send(
   outgoing.end(patch && JSON.stringify(patch));
   return promise;
 }
-
-/** The reasons why a query yields no size. Dynamic membership uses the size to add and remove ensemble members. */
-export type NoSize =
-  /** The API server did not give a usable response. The members stay unchanged until it does. */
-  | { readonly kind: 'unknown'; readonly why: string }
-  /** The StatefulSet is gone, being deleted or scaled to 0. This is not treated as a scale-down, so the members stay. */
-  | { readonly kind: 'shutting-down'; readonly why: string }
-  /** There is no API server to query. A server joins when it starts, and leaves with `zk-member leave`. */
-  | { readonly kind: 'none' };
-
-export type StatefulSetSize =
-  | NoSize
-  | { readonly kind: 'replicas'; readonly firstOrdinal: number; readonly count: number };
 
 export interface ApiResponse {
   readonly status: number;

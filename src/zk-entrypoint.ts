@@ -76,7 +76,8 @@ function takeFlagsOrExec(argv: readonly string[]): readonly string[] {
   if (command === undefined || command.startsWith('-') || command === 'completion') return argv;
   if (basename(command) === 'zkServer.sh' && args[0] === 'start-foreground') return args.slice(1);
   const warning = checkCustomCommand([command, ...args], process.env);
-  // The general fix for a missing command is to correct its path, but no path has Kafka's script.
+  // The command is Kafka's script for starting ZooKeeper, which this image lacks. Fail with the warning's fix, because the
+  // usual fix for a missing command, to correct its path, cannot work.
   if (warning?.id === 'kafka-start-script-missing' && warning.subject === command)
     throw new OperationalError(exitCodes.notFound, {
       ...warning,
@@ -113,6 +114,7 @@ function buildServerCommand(
 function memberCommand({ mode, settings }: Server, flags: readonly string[]): readonly string[] | undefined {
   if (mode !== 'dynamic' && settings.values.servedRecord === undefined) return undefined;
   const { host, port } = localAddress(settings.values);
+  // after-load delays the command until ZooKeeper has loaded its data, so that Node does not compete with the JVM for the CPU.
   const afterLoad = [toolkitCommand('internal/after-load'), host, String(port)];
   return [...afterLoad, toolkitCommand('zk-member'), mode === 'dynamic' ? 'join' : 'record', ...flags];
 }

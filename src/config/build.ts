@@ -74,6 +74,10 @@ export function buildConfiguration(
   };
 }
 
+/**
+ * Sizes the heap from the container's own memory limit, then fits it under the ceiling: the lowest limit of the container
+ * and its parent cgroups, whose memory other containers may share.
+ */
 function chooseHeap(context: ConfigContext) {
   const { settings, jvmFlags, memoryLimitBytes, memoryCeilingBytes } = context;
   const result = resolveHeap(settings, jvmFlags, memoryLimitBytes);

@@ -42,7 +42,8 @@ const logback: LoggingLibrary = {
 };
 
 /**
- * This flag exists only to prevent zombie processes. It does not change what is logged, because TRACE is the default.
+ * Sets the console threshold, the level below which a generated log configuration hides messages. TRACE is the default and
+ * hides nothing, so the flag does not change what is logged. It exists only to prevent zombie processes.
  *
  * The JVM is PID 1 and inherits the orphans of killed probes, which the kernel reaps only while SIGCHLD is ignored
  * (bin/internal/run-server arranges that). Java 25 stops ignoring SIGCHLD when the environment is first read, and logback reads the
@@ -57,7 +58,7 @@ export function chooseLogging(context: ConfigContext): LoggingChoice {
   const generated = libraries
     .filter((library) => needsGeneratedFile(library, context))
     .map((library) => generateFile(library, context));
-  // The threshold would override the level that an existing file sets through the same property.
+  // An existing file may set its own console threshold through the same property, which the flag would override.
   const setsThreshold = generated.length > 0 && existingFiles.length === 0;
   return {
     files: generated.map(({ file }) => file),

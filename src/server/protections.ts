@@ -1,5 +1,5 @@
-// Finds the protections against an empty ensemble that are off although the ensemble is running. Nothing else would reveal
-// that before every volume is lost. zk-ok --all and zk-member status log the result.
+// Finds two faults that would otherwise go unnoticed until volumes are lost: the served record, a ConfigMap entry that forbids
+// a second bootstrap, is not written, or ZK_JOIN_SERVERS is left over from a move. zk-ok --all and zk-member status log them.
 
 import type { Problem } from '../base/problem.ts';
 import { displayName } from '../settings/resolve.ts';

@@ -22,9 +22,11 @@ export function recoveryFlags(
   outcome: StartupOutcome | undefined,
 ): readonly string[] {
   const identity = identityAfter(volumeState, outcome);
+  // A recovery records `forkZxid`, the last zxid that the new ensemble inherits.
   const isRecoveredEnsemble = identity?.forkZxid !== undefined;
   if (isStandalone || !isRecoveredEnsemble) return [];
-  // With static membership, any server with data can win the election, not only the server that was recovered from.
+  // Every server with data gets the flags, in any membership mode. The recovery source is not the only possible leader: with
+  // static membership, any of these servers can win the election.
   const mayLead = volumeState.content === 'data';
   const hasWriteSinceRecovery = epochOf(volume.fingerprint.newestLog ?? 0n) >= identity.epoch;
   return mayLead && !hasWriteSinceRecovery ? snapshotSyncFlags : [];

@@ -50,8 +50,8 @@ export function renderLaunch(
   outcome: StartupOutcome | undefined,
 ): LaunchPlan {
   const entry = buildStateClassPathEntry(server, outcome);
-  // The entry changes between startups. A single server's java.env may be on a read-only mount, and so must not change. Such
-  // a server gets the entry through the CLASSPATH variable instead.
+  // This class path entry tells peers how the server started, so it changes between startups. A single server's java.env may be
+  // on a read-only mount, and so must not change. Such a server gets the entry through the CLASSPATH variable instead.
   const isSingleServer = server.mode === 'static' && configuredQuorum(server.ensemble).voters.length < 2;
   const launch: JvmLaunch = {
     logDir: server.settings.values.logDir,

@@ -33,7 +33,7 @@ export function generateSuperUser(context: ConfigContext): SuperUser {
   try {
     return { password, digest: digestOf(findDigestAlgorithm(context) ?? defaultDigestAlgorithm) };
   } catch {
-    // Node does not know the name. Either it is Java's alias "SHA" for the default, or ZooKeeper rejects it too.
+    // Node does not know the algorithm's name. Either it is Java's alias "SHA" for the default, or ZooKeeper rejects it too.
     return { password, digest: digestOf(defaultDigestAlgorithm) };
   }
 }
@@ -107,7 +107,7 @@ export function isLeaving(settings: WithValues): boolean {
 
 const startOverPath = (settings: WithValues) => `${runtimeDirectory(settings)}/start-over`;
 
-/** The request is not on the volume, so a forgotten one expires with the pod. */
+/** Stores `zk-member record --start-over`. The request is not on the volume, so a forgotten one expires with the pod. */
 export function requestStartOver(settings: WithValues): void {
   makeDirectory(runtimeDirectory(settings), undefined);
   writeFile(startOverPath(settings), 'start-over\n', { isDurable: false });

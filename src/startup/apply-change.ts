@@ -42,10 +42,12 @@ async function changeVolume(
       return restoreBackup(program, server, flags);
     }
     case 'forbid-bootstrap':
+      // Marks this empty volume as attaching to the ensemble in ZK_JOIN_SERVERS. Such a volume never bootstraps.
       return writeProgress(program, server, { kind: 'attaching' });
     case 'undo-restore':
       return giveUpRestore(program, server);
     case 'authorize-voters':
+      // `requested` updates the operator's recovery request, here with the empty servers that may vote.
       return writeProgress(program, server, { kind: 'requested', authorizedVoters: decision.voters });
     case 'adopt-identity':
       return writeProgress(program, server, { kind: 'identity-updated', identity: decision.identity });

@@ -1,5 +1,7 @@
-// Describes the local deployment to zk-ok --all from the server's settings and volume, as startup sees them. This is a
-// separate bundle, so that probes do not load it.
+// Tells zk-ok --all which servers to query, from the local server's settings and volume, as startup sees them. A deployment is
+// the servers of one StatefulSet or configured list. During a move (docs/moving.md), an ensemble spans two deployments.
+//
+// This is a separate bundle, so that probes do not load it.
 
 import { ignoreErrors } from '../base/files.ts';
 import type { LocalDeployment } from '../health/ensemble/deployment.ts';
@@ -29,25 +31,27 @@ export async function loadDeployment(environment: NodeJS.ProcessEnv): Promise<Lo
   if (server === undefined || !hasEnsemble(server)) return undefined;
   const { host, settings, ensemble } = server;
   const { members, replicas } = settings.origins;
-  if (![members, replicas].some((origin) => origin && origin.source !== 'default')) return undefined;
+  const setsMembers = [members, replicas].some((origin) => origin && origin.source !== 'default');
+  if (!setsMembers) return undefined;
 
   const { clientPort, secureClientPort, tlsDir } = settings.values;
-  const current = findCurrentMembers(server);
-  const deployment = { names: resolveHostname(host, settings), settings };
-  const isAttached = current !== undefined && hasOnlyForeignVoters(deployment, current.servers);
+  const currentList = findCurrentMembers(server);
+  const names = resolveHostname(host, settings);
+  // While another deployment has all votes, this deployment's servers are attached: they sync, but the member list lacks them.
+  const isAttached =
+    currentList !== undefined && hasOnlyForeignVoters({ names, settings }, currentList.servers);
   const attached = isAttached ? await listOwnMembers(server) : [];
   return {
     myId: ensemble.myId,
     async readConfiguration() {
-      const list =
-        current ??
-        (server.mode === 'dynamic' ? toList(await listOwnMembers(server)) : toMemberList(ensemble));
+      const list = currentList ?? (await listIntendedMembers(server));
       const entries = toEntries(list).set('clientPort', String(clientPort));
       return secureClientPort === undefined
         ? entries
         : entries.set('secureClientPort', String(secureClientPort));
     },
     attachedEntries: toEntries(toList(attached.map((member) => ({ ...member, role: 'observer' })))),
+    // With TLS, startup's network client tries the plaintext port and then the TLS port.
     queryEitherPort:
       tlsDir === undefined
         ? undefined
@@ -57,7 +61,7 @@ export async function loadDeployment(environment: NodeJS.ProcessEnv): Promise<Lo
   };
 }
 
-/** Returns the stored member list, or else the servers that this server is to attach to. */
+/** Returns the stored member list, or else the servers in ZK_JOIN_SERVERS. Static membership uses neither. */
 function findCurrentMembers({
   mode,
   settings,
@@ -67,6 +71,11 @@ function findCurrentMembers({
   if (mode === 'static') return undefined;
   const source = findSourceServers(settings, volumeState, undefined);
   return dynamicConfig.storedList ?? (source.length > 0 ? toList(source) : undefined);
+}
+
+/** Only dynamic membership follows the StatefulSet. The other modes use the members in the settings. */
+async function listIntendedMembers(server: MemberServer): Promise<MemberList> {
+  return server.mode === 'dynamic' ? toList(await listOwnMembers(server)) : toMemberList(server.ensemble);
 }
 
 /** Returns the StatefulSet's replicas if they are known, and otherwise the members in the settings. */
@@ -89,6 +98,7 @@ function toList(members: readonly Member[]): MemberList {
   );
 }
 
+/** Returns the list as zoo.cfg entries, such as `server.1`. */
 function toEntries(list: MemberList): Map<string, string> {
   return new Map(parseZooCfg(Buffer.from(formatMemberList(list).join('\n'))));
 }

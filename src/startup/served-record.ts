@@ -13,7 +13,10 @@ import type { RecordCheck } from './peers/wait.ts';
 
 const readIntervalMs = 2_000;
 const logIntervalMs = 10_000;
-/** About a minute. Reads are counted instead of time, because they pause while the server waits for something else. */
+/**
+ * For this many reads, about a minute, a 403 may come from an API server that has just restarted. Reads are counted instead of
+ * time, because they pause while the server waits for something else.
+ */
 const maxForbiddenReads = 30;
 
 /** Returns the wait's access to the record. The wait checks it after every reply from a peer, so the reads are rate-limited. */

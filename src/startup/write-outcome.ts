@@ -42,7 +42,7 @@ export async function writeOutcome(
   writeFiles(program, changedFiles);
   updateVolume(program, plan, outcome);
   logProblems(program, protectSecrets(server.settings.values.dataDir));
-  // Both concern only the wait that has now ended.
+  // The volume's note that it has seen the served record, and `zk-member record --start-over`, applied only to the ended wait.
   removeSeenRecord(server.settings.values);
   removeStartOverRequest(server.settings);
   if (server.mode !== 'static') prepareStoredMemberList(program, server);

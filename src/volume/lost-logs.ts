@@ -36,7 +36,7 @@ export function findLastLoggedZxid(history: History, volume: Volume): bigint | u
   return zxid && (volume.fingerprint.epoch?.value ?? 0) <= epochOf(zxid) ? zxid : undefined;
 }
 
-/** An older record may describe data that has since been replaced. */
+/** A guard record from before the last startup may describe data that has since been replaced. */
 function findCurrentRecord({ started }: History, { guardRecord }: Volume): GuardRecord | undefined {
   return guardRecord && guardRecord.writtenMs > Date.parse(started.time) ? guardRecord : undefined;
 }

@@ -59,9 +59,12 @@ export interface RecoveryRequest {
   readonly discardsNewer?: boolean | undefined;
   /** From --lost: the IDs of the members that startup must not wait for. */
   readonly lost?: readonly number[] | undefined;
-  /** When those two flags expire, from `renderExpiry()`. The rest of the request stays. Set by `zk-member recover` only. */
+  /** When --discard-newer and --lost expire, from `renderExpiry()`. The rest stays valid. Only `zk-member recover` sets it. */
   readonly expiry?: string | undefined;
-  /** The `lastSyncToken()` at the time of the request. A later sync shows a working ensemble, and voids the whole request. */
+  /**
+   * Identifies this server's last sync with a leader before the request (`lastSyncToken()`). A later sync shows that the
+   * ensemble works, and voids the whole request.
+   */
   readonly lastSync?: string | undefined;
   /** From `zk-restore --replace-ensemble`: the ID of the ensemble whose members must give up their data for the backup. */
   readonly replaces?: string | undefined;

@@ -49,7 +49,7 @@ export function readVolume(
 ): { readonly volume: Volume; readonly unreadable: readonly UnreadablePath[] } {
   const dirs = { dataDir, dataLogDir };
   const reader = new Reader();
-  // A running server updates the record after the logs, so the record is read first.
+  // A running server updates the guard record after the logs, so the record is read first.
   const guardRecord = readGuardRecord(dataLogDir);
   const { data, misplaced, lacksLogDirectory } = listData(reader, dirs);
   const marker = readMarker(reader, dataLogDir);
@@ -207,7 +207,7 @@ type ReplayFacts = Pick<Volume, 'isReplayComplete' | 'isSnapshotAheadOfLogs'>;
 
 const notReplayed: ReplayFacts = { isReplayComplete: undefined };
 
-/** Unused logs are ignored, except without a valid snapshot, when their names may be the last trace of lost data. */
+/** Logs without transactions are ignored, unless no snapshot is valid. Their names may then be the last trace of lost data. */
 function inspectReplay(data: DataSet, { newestValid }: Snapshots): ReplayFacts {
   const { damage, completeZxid, last } = newestValid ? replayUsedLogs(data) : replayVolume(data);
   const losses = damage.filter(({ losesData }) => losesData);
@@ -216,7 +216,7 @@ function inspectReplay(data: DataSet, { newestValid }: Snapshots): ReplayFacts {
   return { isReplayComplete: false, ...(isAhead && { isSnapshotAheadOfLogs: true }) };
 }
 
-/** Returns the zxid only if the logs reach it, and end in its epoch. */
+/** Returns the guard record's zxid only if the logs reach it, and end in its epoch. */
 function confirmLoggedZxid(
   reader: Reader,
   dataLogDir: string,

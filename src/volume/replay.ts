@@ -15,7 +15,7 @@ import { type DataState, loadState, replayFrom } from '../zookeeper/data/state.t
 import type { ZxidRange } from '../zookeeper/data/zxid.ts';
 
 export interface VolumeReplay extends DataState {
-  /** Transactions after the snapshot's name that the logs lack, but whose changes are in the snapshot. */
+  /** Transactions after the zxid in the snapshot's name that the logs lack, but whose changes are in the snapshot. */
   readonly onlyInSnapshot?: ZxidRange;
 }
 
@@ -49,8 +49,8 @@ export function withoutLogs(data: DataSet, removed: readonly DataFile[]): DataSe
 }
 
 /**
- * A snapshot is usually named a few transactions before the end of a log, but contains them. If that log is damaged, the tree
- * is then complete all the same.
+ * The zxid in a snapshot's name is usually a few transactions before the end of a log, but the snapshot contains those too. If
+ * the end of that log is corrupt, the tree is then still complete.
  * @param recordLimit see `loadState`
  */
 export function replayVolume(data: DataSet, recordLimit?: number): VolumeReplay {

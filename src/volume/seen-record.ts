@@ -1,5 +1,6 @@
-// Stores on an empty volume that its server has seen the served record. The ConfigMap can later become unreadable, or be
-// replaced with an empty one, although nobody chose to start over. Earlier releases ignore the file.
+// Stores on an empty volume that its server has seen the served record, the ConfigMap entry which shows that the ensemble has
+// served. The ConfigMap can later become unreadable, or be replaced with an empty one, although no operator chose to start
+// over. Earlier releases ignore the file.
 
 import { existsSync } from 'node:fs';
 import { readTextIfExists, removeFile, writeFile } from '../base/files.ts';

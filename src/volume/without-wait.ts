@@ -23,8 +23,8 @@ export function planFilesWithoutWait(
 }
 
 /**
- * Other startups leave a lock file on the volume. Without such a trace, the next startup would take the data on an adopted
- * volume for another image's, and refuse it.
+ * Marks an adopted volume: an empty volume at another image's data directory that this server has chosen to use. Without a
+ * trace, the next startup would take the data there for that image's, and reject it. Other startups leave a lock file.
  */
 export function planClaim({ isLayoutAdopted, values }: Settings): readonly PlannedFile[] {
   return isLayoutAdopted ? [{ path: `${values.dataDir}/zk-bootstrap.adopted`, text: '' }] : [];

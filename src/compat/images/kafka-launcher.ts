@@ -1,5 +1,5 @@
 // Translates EXTRA_ARGS and JMX_PORT, which Kafka's startup scripts read in Confluent's image. Any application could use
-// these names, so they are not in the dialect's table, and are read only while that dialect is active.
+// these names, so they are not in the table of Confluent's variables, and are read only once that image is detected.
 
 import type { Problem } from '../../base/problem.ts';
 import { quoteForShell } from '../../base/shell.ts';

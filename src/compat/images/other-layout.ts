@@ -10,8 +10,8 @@ export interface OtherLayout {
 }
 
 /**
- * A server adopts the only empty volume, and on later startups the only volume that it has claimed. It never adopts another
- * image's data, which may be stale.
+ * A server adopts the only empty volume, and on later startups the only volume that it has claimed by writing a file to it. It
+ * never adopts another image's data, which may be stale.
  * @param defaults the directories that the server would use, and ZK_RESTORE_FROM
  */
 export function findOtherLayout(

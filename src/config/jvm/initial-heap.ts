@@ -1,5 +1,5 @@
 // Starts the default heap small. Garbage fills whatever heap a JVM starts with, so a nearly empty server would otherwise
-// occupy much of its maximum, and could be killed by a limit on its pod or slice that the container cannot see.
+// occupy much of its maximum, and could be killed by a limit on its pod or systemd slice that the container cannot see.
 
 import type { HeapSize } from '../../base/parsers.ts';
 import type { ConfigContext } from '../context.ts';
@@ -21,7 +21,7 @@ const fixedHeapFlag =
  */
 const minYoungLimitBytes = 192 * mebibyte;
 
-/** Flags that choose or tune a collector, whose owner also decides on the young generation. */
+/** Flags that choose or tune a garbage collector. An operator who sets one also decides on the young generation's size. */
 const collectorFlag = /^-XX:(?:[+-]Use\w+GC$|(?:MaxNewSize|NewRatio|MaxGCPauseMillis|GCTimeRatio|G1\w+)=)|^@/;
 
 /** Matches the generated -Xms flag in java.env, and captures the text before it and its size in MiB. */
@@ -61,7 +61,7 @@ function toHeapSize(bytes: number): HeapSize {
 function isUnconstrained({ max }: ServerHeap, context: ConfigContext): boolean {
   const { settings, allJvmFlags, memoryLimitBytes } = context;
   const isDefault = settings.origins.heapSize?.source === 'default' && max.sourceFlag === undefined;
-  // A parent's limit can be the whole node's memory, so it matters only if it has reduced the heap.
+  // A parent cgroup's limit can be the whole node's memory, so it matters only if it has reduced the heap.
   const isReduced = max.bytes !== heapSize(settings.values.heapSize, undefined)?.bytes;
   const hasLimit = memoryLimitBytes !== undefined || isReduced;
   return isDefault && !hasLimit && !allJvmFlags.some(({ flag }) => fixedHeapFlag.test(flag));

@@ -74,7 +74,10 @@ function checkPadding(password: string, description: string, subject: string): r
   return [{ subject, message, fix }];
 }
 
-/** @param customZooCfg the path of a user-supplied zoo.cfg, with which the ZK_ settings for its keys do not work */
+/**
+ * Returns the fix for a secret in a JVM flag.
+ * @param customZooCfg the path of a user-supplied zoo.cfg. With such a file, ZK_TLS_DIR and ZK_EXTRA_CONFIG are not options.
+ */
 function suggestSaferLocation(
   property: string,
   customZooCfg: string | undefined,

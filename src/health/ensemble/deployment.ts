@@ -12,7 +12,7 @@ export interface LocalDeployment {
    * with dynamic membership, has finished.
    */
   readConfiguration(): Promise<ReadonlyMap<string, string>>;
-  /** The server lines of this deployment while another deployment has all votes. The member list lacks them. */
+  /** This deployment's `server.N` entries, which the member list lacks while another deployment has all votes in a move. */
   readonly attachedEntries: ReadonlyMap<string, string>;
   /** Set if clients use TLS. Queries the plaintext port and then the TLS port, as a starting server does. */
   readonly queryEitherPort: ((host: string, word: string, timeoutMs: number) => Promise<Reply>) | undefined;

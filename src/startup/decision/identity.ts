@@ -65,8 +65,9 @@ function rejectIfForeignVolume(
 }
 
 /**
- * True if this server is attached, and a restore of its source has named this volume's ensemble in `--replace-ensemble`.
- * Such a restore waits only for the source's members, which set their data aside (restore.ts). This copy follows them.
+ * True if this server is attached to a source, the ensemble in ZK_JOIN_SERVERS that it copies without a vote, and a restore
+ * there has named this volume's ensemble in `--replace-ensemble`. Such a restore waits only for the source's members, which
+ * set their data aside (restore.ts). This server then does the same.
  */
 function hasMissedRestoreOfSource(self: LocalState, { identity }: ServingEnsemble): boolean {
   // With a pending list, a cut-over may have made this volume more than a copy.

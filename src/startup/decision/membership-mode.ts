@@ -47,7 +47,7 @@ function detectListFormat(self: LocalState, state: PeerState): ListFormat | unde
     case 'waiting':
       if (state.peer.content !== 'data') return undefined;
       if (state.peer.membershipMode === 'static') return 'unversioned';
-      // Members with data start together, so neither would see the other running.
+      // This server and the peer may be waiting for each other, so the peer's stored list must decide before the peer runs.
       return state.peer.hasStoredList && self.content === 'data' ? 'versioned' : undefined;
     case 'absent':
       return undefined;
@@ -61,6 +61,7 @@ function detectListFormat(self: LocalState, state: PeerState): ListFormat | unde
  */
 export function inheritKeptVersion(self: LocalState, peers: PeerStates): Pick<StartupOutcome, 'keptVersion'> {
   if (self.membershipMode !== 'kept' || self.hasStoredList) return {};
+  // A distance of 0 means the same IDs, in any order.
   const areOwnVoters = (voters: readonly number[] = []): boolean =>
     distance(voters, self.configuredList.voters) === 0;
   const versions = [...peers.values()].flatMap((state) => {

@@ -60,7 +60,7 @@ export type AbsenceCause =
   | 'unexpected-process'
   /** The peer is waiting for an operator to fix a volume error. */
   | 'on-hold'
-  /** The peer is ignored, because it belongs to the source of a completed move. */
+  /** The peer is ignored, because it belongs to the old deployment of a completed move (docs/moving.md). */
   | 'source-retired'
   /** The peer replied, but is ignored because it has another ensemble's data. */
   | 'conflicting-data';

@@ -18,8 +18,8 @@ export function waitForServedRecord(self: LocalState, peers: PeerStates, decisio
 }
 
 /**
- * Applies `zk-member record --start-over`, which replaces both answers that a bootstrap needs from the API server. The peers
- * must still report empty volumes.
+ * Applies `zk-member record --start-over`, which replaces the two answers that a bootstrap needs from the API server: the
+ * served record and the StatefulSet's size. The peers must still report empty volumes.
  */
 export function allowStartOver(self: LocalState): LocalState {
   return self.content === 'empty' ? { ...self, mayHaveServed: false, knowsDesiredMembers: true } : self;

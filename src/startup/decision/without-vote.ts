@@ -1,5 +1,6 @@
-// Decides when a server starts whose voters all belong to another deployment: it is attached to a source, or was retired by
-// a cut-over.
+// Decides when a server starts whose voters all belong to another deployment, as during a move (docs/moving.md). The
+// server is either attached to the source, the ensemble in ZK_JOIN_SERVERS, or a cut-over has passed its deployment's votes
+// to the other deployment.
 //
 // Invariant: such a server starts only with a member list that it has received from the ensemble, and never with the list
 // in its settings. Its deployment therefore has no quorum until a reconfiguration gives it one.

@@ -44,11 +44,13 @@ const zkBackup: Command = {
   run: create,
   subcommands,
   positionalChoices: Object.keys(subcommands),
-  // A URL is left to the argument parser, which hides any credentials in it.
+  // The unknown-subcommand message repeats the name, so the pattern excludes URLs, which may contain credentials. Without a
+  // fix, the argument parser reports the name, and hides them.
   unknownSubcommandFix: (name) =>
     /^[\w./-]+$/.test(name) ? 'see zk-backup --help; to back up to a file, use --output=FILE' : undefined,
 };
 
+/** `options` are the command's own flags, such as --output. `flags` are server settings, such as --data-dir. */
 async function create({ options, flags }: Invocation): Promise<void> {
   const settings = loadSettings(flags);
   const survey = () => surveyPeers(flags, findEnsemble(settings));

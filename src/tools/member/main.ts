@@ -84,9 +84,9 @@ async function runSubcommand(
 }
 
 /**
- * Loads the server's settings and volume. zk-member inherits the server's environment but not its flags, so zk-entrypoint
- * saves those in the configuration directory. The first load finds that directory, and the second applies the saved flags.
- * Flags on this command line take precedence.
+ * Loads the server's settings and volume. zk-member inherits the container's environment, but not the server's flags or the
+ * variables that a start script exported. Startup therefore saves the flags, and the variables that place the server in its
+ * ensemble. The first load finds the saved files, and the second applies them. Flags on this command line take precedence.
  */
 async function loadLocalServer(flags: Flags, { skipsDataParsing }: Subcommand): Promise<Server> {
   const inspection = skipsDataParsing ? 'names' : 'contents';

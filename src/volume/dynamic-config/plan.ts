@@ -58,9 +58,9 @@ export function planReplacement(
 }
 
 /**
- * Discards a pending list that was abandoned, which shows in a leader of a later epoch that still has an older list. A server
- * with a pending list follows a leader only if a quorum of that list does too. If only some servers logged an interrupted
- * cut-over, they would otherwise never rejoin.
+ * Discards an abandoned pending list. A leader of a later epoch that still has an older list proves that the change was never
+ * committed. A server with a pending list follows a leader only if a quorum of that list does too. If only some servers logged
+ * an interrupted reconfiguration, such as a move's cut-over, they would otherwise never rejoin.
  */
 export function withoutAbandonedList(
   state: DynamicConfigState,

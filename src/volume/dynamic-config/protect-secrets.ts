@@ -1,5 +1,5 @@
-// Closes the directories on the volume whose zoo.cfg contains a secret. The file's own mode does not protect it, because
-// ZooKeeper replaces the file at every reconfiguration.
+// Denies other users access to the directories on the volume whose zoo.cfg contains a secret. The file's own mode does not
+// protect it, because ZooKeeper replaces the file at every reconfiguration.
 
 import { chmodSync, readdirSync, statSync } from 'node:fs';
 import { ignoreErrors, readText } from '../../base/files.ts';
@@ -18,7 +18,7 @@ export function protectSecrets(dataDir: string): readonly Problem[] {
     .map(secretExposed);
 }
 
-/** The only digest in the file is that of the generated superuser, whose random password it does not reveal. */
+/** With dynamic membership, `superDigest` is not a secret: it is generated, and does not reveal its random password. */
 function containsSecret(zooCfg: string): boolean {
   const entries = parseProperties(ignoreErrors(() => readText(zooCfg)) ?? '');
   const isDynamic = new Map(entries).get('reconfigEnabled') === 'true';

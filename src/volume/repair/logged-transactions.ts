@@ -1,4 +1,5 @@
-// Compares a replay with the transactions that the guard record and the history show the server to have logged.
+// Compares a replay, the transactions that ZooKeeper would load, with the zxids that the server is known to have logged. The
+// guard record (guard-record.ts) and the volume history (history.ts) supply those zxids.
 import { statSync } from 'node:fs';
 import type { Problem } from '../../base/problem.ts';
 import { compareZxids, counterOf, epochOf, maxZxid, zxidText } from '../../zookeeper/data/zxid.ts';

@@ -69,7 +69,7 @@ function describeEnd(
   return isPadded ? undefined : `ends without its padding ${after}, as if it was cut short`;
 }
 
-/** Without the guard, nothing records a log until the next startup. */
+/** Without the guard record, a log that was created and deleted since the last startup leaves only indirect signs. */
 function findSignOfDeletedLog(
   { snapshot, logs, last }: VolumeReplay,
   { volume, state: { history }, dataLogDir }: DiagnosedServer,

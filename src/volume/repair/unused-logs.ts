@@ -1,7 +1,7 @@
 // Sets aside the transaction logs that have no transaction (see `findUnusedLogs`).
 //
-// The history and the guard record name the newest log. If that log disappears, startup suspects data loss, so moving a log must
-// update both.
+// The volume history and the guard record name the newest log. If that log disappears, startup suspects data loss, so moving a
+// log must update both.
 import { statSync } from 'node:fs';
 import { writeFile } from '../../base/files.ts';
 import type { Problem } from '../../base/problem.ts';
@@ -22,7 +22,7 @@ export function listUnusedLogs({ dataDir, dataLogDir }: DataDirs, volume: Volume
   return findUnusedLogs(openDataSet(dataDir, dataLogDir, 'quick')).filter((log) => !wasEmptied(log, volume));
 }
 
-/** Every release sets aside a last log of this size, so the log was longer if the server has started with it and served. */
+/** Startup sets aside a last log with at most a header. So if the server has served with this log, it was longer then. */
 function wasEmptied(log: DataFile, volume: Volume): boolean {
   const { history } = resolveVolumeState(volume);
   if (history?.started.before.newestLog !== log.zxid) return false;

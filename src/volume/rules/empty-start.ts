@@ -49,7 +49,8 @@ export function checkExistingStandalone(input: VolumeRuleInput): Problem | undef
 export function checkEnsembleState(input: VolumeRuleInput): Problem | undefined {
   const { ensemble, settings, volume, otherDirectoriesWithData = [] } = input;
   if (ensemble.members.length < 2 || settings.values.ensembleState !== 'new') return undefined;
-  // The fix for `data-in-other-folder` asks for this value, and must also work with ZK_STRICT.
+  // Here `new` has an effect: it confirms an empty start although another directory has data (`data-in-other-folder`). A
+  // warning would block that start under ZK_STRICT.
   if (!hasData(volume) && otherDirectoriesWithData.length > 0) return undefined;
   const subject = displayName(settings, 'ensembleState');
   return {

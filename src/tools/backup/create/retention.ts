@@ -40,9 +40,11 @@ function reasonToKeep(entry: CatalogEntry, latest: Description): string | undefi
   if (!isReadable(entry)) return 'its manifest cannot be read';
   const old = entry.description;
   if (old.provenance.ensemble !== latest.provenance.ensemble) return 'it is a backup of a different ensemble';
+  // The group is the ensemble ID or, without one, the volume's ID. The ensemble IDs are equal here.
   if (groupOf(old) !== groupOf(latest)) return 'it is a backup of a different volume';
   if (lastZxidOf(old) > lastZxidOf(latest)) return 'it has a higher zxid than the new backup';
-  // A recovery raises the zxids but can discard writes, so a backup from before it may have the only copy of them.
+  // A server that runs through a recovery keeps its old ensemble ID, so only a jump in its epochs shows that it has the data of
+  // a successor ensemble. A recovery can discard writes, so a backup from before it may have the only copy of them.
   if (mayBelongToSuccessor(latest) && !mayBelongToSuccessor(old))
     return 'a recovery seems to have followed it';
   return undefined;

@@ -2,7 +2,7 @@
 //
 // - `--replace=ZXID` gives up the data on this volume, up to that zxid.
 // - `--replace-ensemble=ID` gives up the data of that ensemble on every member, including this volume if it is a member.
-// - `--salvage` gives up the part of this volume's data that follows a loss.
+// - `--salvage` keeps this volume's data up to the first missing transaction, and gives up the rest.
 // - `--lost=IDS` names the servers that the restore must not wait for.
 import { logInfo, logProblems } from '../../../base/log.ts';
 import { parseOption, type RawOptions } from '../../../settings/cli/option-values.ts';
@@ -23,8 +23,9 @@ export interface Approval {
   /** Tells the next startup how to treat the other members. Undefined without --replace-ensemble and --lost. */
   readonly request: RecoveryRequest | undefined;
   readonly peers: PeerStates;
-  /** True if the restore replaces data, on this volume or on the other members. Only such a restore expires. */
+  /** True if the restore replaces data, on this volume or on the other members. */
   readonly isDestructive: boolean;
+  /** From --expire-after: a destructive restore is canceled if the servers have not restarted for it within this time. */
   readonly lifetimeMs: number;
 }
 

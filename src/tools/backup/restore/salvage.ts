@@ -45,7 +45,7 @@ function findLastIntactZxid({ dataDir, dataLogDir }: DataDirs, data: DataSet, re
 }
 
 /**
- * Locks the volume, unless a startup that is on hold has the lock.
+ * Locks the volume, unless the lock belongs to a startup that is on hold: waiting for the operator to fix a volume error.
  * @throws {OperationalError} if a server is running. It would lose the writes that it accepts until its restart.
  */
 export async function lockForSalvage({ dirs, settings }: RestoreDestination): Promise<Lock> {

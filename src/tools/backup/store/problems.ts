@@ -37,7 +37,11 @@ export function backupNotFound(location: string): Problem {
   };
 }
 
-/** @param isForStartup startup rejects the prefix of an ancestor, but zk-restore on the waiting server accepts any prefix */
+/**
+ * Each ensemble's backups have their own prefix.
+ * @param isForStartup the fix then names zk-restore, which accepts any of the prefixes. ZK_RESTORE_FROM rejects the prefix of
+ * an ensemble from which a later ensemble was restored or recovered (see `backupSuperseded`).
+ */
 export function ambiguousBackup(
   location: string,
   { reason, candidates }: Ambiguity,

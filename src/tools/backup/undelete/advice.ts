@@ -1,5 +1,5 @@
-// Tells the operator which of the listed incidents may be the accident. The newest is often not: an application reacts to an
-// accidental delete with deletes of its own.
+// Tells the operator which of the listed incidents (series of deletes by one session) may be the accident. The newest is often
+// not: an application reacts to an accidental delete with deletes of its own.
 import { shell } from '../../../base/shell.ts';
 import { type IncidentGroup, maxAccidentMs } from './incidents.ts';
 import { formatSelection, formatUndeleteCommand } from './report.ts';

@@ -1,4 +1,5 @@
-// Defines the command lines and help texts of `zk-backup deletes` and `zk-backup undelete`.
+// Defines the command lines and help texts of `zk-backup deletes` and `zk-backup undelete`. An incident is a series of deletes
+// by one session under one top-level znode, and is identified by its range of zxids.
 import { matching, maxJavaInt, wholeNumber } from '../../../base/parsers.ts';
 import { targetOptions } from '../../../health/options.ts';
 import type { CommandSpec } from '../../../settings/cli/command.ts';

@@ -1,7 +1,9 @@
-// Names the servers to start or restart after an interrupted cut-over.
+// Names the servers to start or restart after an interrupted cut-over, the reconfiguration that moves the votes to another
+// deployment.
 //
-// If the leader fails when only some servers have logged the change, the others elect a leader without it. A server with the
-// pending list does not follow that leader, and only startup discards the list (`withoutAbandonedList`).
+// If the leader fails when only some servers have logged the change, the others elect a leader without it. A server that has
+// logged it keeps the new members as a pending list, and does not follow that leader. Only startup discards the list
+// (`withoutAbandonedList`).
 
 import { readDynamicConfig } from '../../../volume/dynamic-config/files.ts';
 import { parseDynamicConfig } from '../../../volume/dynamic-config/format.ts';
