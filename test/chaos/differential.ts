@@ -1,4 +1,4 @@
-// Compares the toolkit with plain ZooKeeper over generated fault histories. docs/repair.md describes the method.
+// Compares the toolkit with plain ZooKeeper over generated fault histories. README.md describes the method.
 import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';

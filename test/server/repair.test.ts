@@ -153,8 +153,7 @@ it('starts a standalone server with the suggested jute.maxbuffer, and never resy
   expect(pod.output).toMatch(/transaction-log-corrupt.*zk-restore/s);
   expect(listSetAside(pod)).toEqual(before);
 
-  // The last resort in docs/repair.md: remove the corrupt log, and zk-bootstrap.json, which records that the log
-  // existed.
+  // Runbooks for earlier releases remove the corrupt log, and zk-bootstrap.json, which records that the log existed.
   for (const path of [lastLog(pod), `${pod.dataDir}/zk-bootstrap.json`]) rmSync(path);
   pod.start();
   await pod.untilServing();
