@@ -133,12 +133,9 @@ it('starts a standalone server with the suggested jute.maxbuffer, and never resy
   await pod.untilServing();
   await create(pod.address, '/large', large);
   await pod.kill();
-  // ZooKeeper fails first (exit code 1). The next startup diagnoses the cause (78) and suggests a limit.
-  for (const status of [1, 78]) {
-    pod.start(withFlag('-Djute.maxbuffer=4096'));
-    expect(await pod.untilExited(), pod.output).toBe(status);
-    expect(pod.output).toContain('Unreasonable length');
-  }
+  pod.start(withFlag('-Djute.maxbuffer=4096'));
+  expect(await pod.untilExited(), pod.output).toBe(78);
+  expect(pod.output).toContain('Unreasonable length');
   const fixed = withFlag(/fix: add (\S+)/.exec(pod.output)?.[1] ?? 'no fix');
   writeHalfHeader(pod);
   pod.start(fixed);

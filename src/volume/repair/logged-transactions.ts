@@ -17,16 +17,20 @@ import { lostWritesFixes } from './redundancy.ts';
  */
 export function checkLoggedTransactions(
   replay: VolumeReplay,
-  { volume, state: { history }, dataLogDir, redundancy }: DiagnosedServer,
+  { volume, state: { history, content }, dataLogDir, redundancy }: DiagnosedServer,
   logAtLastStartup: bigint,
 ): Problem | undefined {
-  const range = history && listMissingRanges(replay, history, volume, logAtLastStartup).at(-1);
+  // The startup decision handles a volume that has lost all of its data.
+  if (!history || content !== 'data') return undefined;
+  const ranges = listMissingRanges(replay, history, volume, logAtLastStartup);
+  const gap = ranges.findLast((range) => isCertainGap(range, replay));
+  const range = gap ?? ranges.at(-1);
   if (!range) return undefined;
   const { reached, missing } = range;
   const count = counterOf(missing) - (epochOf(missing) === epochOf(reached) ? counterOf(reached) : 0);
   const subject = `${dataLogDir}/version-2`;
   const message = `${subject} lacks at least ${formatTransactions(count)} after zxid ${zxidText(reached)}: this server had logged up to zxid ${zxidText(missing)}`;
-  if (redundancy === 'none' || isCertainGap(missing, replay))
+  if (redundancy === 'none' || gap)
     return {
       id: 'transactions-missing',
       severity: 'error',
@@ -78,9 +82,11 @@ function listFromLastStartup(
  * A member that loses its leader between a truncation and the snapshot continues without that snapshot. Its log then ends
  * without padding, and its tree digest has not changed.
  */
-function isCertainGap(missing: bigint, { logs, damage, last }: VolumeReplay): boolean {
+function isCertainGap({ reached, missing }: MissingRange, { logs, damage, last }: VolumeReplay): boolean {
   if (missing > last.zxid) return false;
-  const mayBeTruncated = logs.some(({ path, validBytes }) => statSync(path).size === validBytes);
+  const mayBeTruncated = logs.some(
+    ({ path, runs, validBytes }) => runs.at(-1)?.last.zxid === reached && statSync(path).size === validBytes,
+  );
   return !mayBeTruncated || damage.some(({ kind }) => kind === 'digest-mismatch');
 }
 

@@ -39,6 +39,8 @@ async function start(loaded: Server): Promise<StartupResult> {
     let server = reloadServer(loaded);
     while (await repairVolume(startup, server)) server = reloadServer(server);
     const validated = validate(startup, server);
+    // The decision, which is a later stage, lets such a volume neither vote nor serve before it has new data.
+    if (server.volumeState.content === 'lost') return { kind: 'refused', errors: [] };
     const record = async () => {
       using _ = captureStderr();
       const configured = configure(startup, acquireVolume(startup, validated));

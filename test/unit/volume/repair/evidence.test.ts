@@ -101,6 +101,20 @@ describe('the guard record and the history', () => {
       [],
       [],
     ],
+    [
+      'a volume without any data',
+      {
+        logged: zxidOf(2, 9),
+        files: {
+          'snapshot.200000001': null,
+          'snapshot.200000006': null,
+          'log.200000002': null,
+          'log.200000005': null,
+        },
+      },
+      [],
+      [],
+    ],
     ['logs that end earlier than at the last startup', { before: atLastStartup }, error, []],
     [
       'a missing log of the last startup',
