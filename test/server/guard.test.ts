@@ -152,6 +152,10 @@ describe('the guard', () => {
     await server.stop();
     expect(server.output).not.toContain(active);
     expect(recordedLog()).not.toBe(logs().at(-1));
+
+    server.start();
+    await server.untilServing();
+    expect(recordedLog()).toBe(logs().at(-1));
   });
 
   it('withdraws the recorded commit when a leader truncates it', async () => {

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import java.io.File;
 import java.io.IOException;
 import java.io.RandomAccessFile;
+import java.nio.file.Files;
 import java.util.zip.Adler32;
 
 /**
@@ -28,6 +29,18 @@ final class GuardRecord {
 
   GuardRecord(File dataLogDir) {
     path = new File(dataLogDir, "zk-bootstrap.guard");
+  }
+
+  /** Startup has scanned the logs of an unguarded run, so the next startup need not. A record of this log keeps its zxid. */
+  synchronized void adoptLog(String name) {
+    try {
+      if (new String(Files.readAllBytes(path.toPath()), US_ASCII).endsWith(name + "\n")) {
+        return;
+      }
+    } catch (IOException ignored) {
+      // There is no record to keep.
+    }
+    recordLog(name);
   }
 
   synchronized void recordLog(String name) {

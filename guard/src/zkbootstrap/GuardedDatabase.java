@@ -55,6 +55,11 @@ final class GuardedDatabase extends ZKDatabase {
       setSnapshotSizeFactor(DEFAULT_SNAPSHOT_SIZE_FACTOR);
     }
     LOG.info("The server guard is active");
+    Util.sortDataDir(new File(dataLogDir, "version-2").listFiles(), "log", false).stream()
+        .map(File::getName)
+        .filter(Util::isLogFileName)
+        .findFirst()
+        .ifPresent(record::adoptLog);
   }
 
   @Override
