@@ -58,10 +58,10 @@ describe('the default image', () => {
     expect(await execOutput('which', '-a', 'node')).toBe('');
   });
 
-  // The AWS SDK takes 0.43 MiB of this. Only commands that use object storage load it.
-  it('keeps the toolkit under 4.5 MiB, excluding Node', async () => {
+  // The AWS SDK and the settings loader of zk-ok --all take 0.44 MiB each. Both are loaded only on demand.
+  it('keeps the toolkit under 5 MiB, excluding Node', async () => {
     const sizes = await execOutput('du', '-sb', '--exclude=node', '/opt/zk-bootstrap');
-    expect(Number.parseInt(sizes, 10)).toBeLessThan(4.5 * mebibyte);
+    expect(Number.parseInt(sizes, 10)).toBeLessThan(5 * mebibyte);
     expect(Number.parseInt(sizes, 10)).toBeGreaterThan(mebibyte / 2);
   });
 
