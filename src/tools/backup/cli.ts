@@ -24,10 +24,11 @@ export function runCli(command: Command): void {
   });
 }
 
-/** Reads the settings, and applies their log format. */
+/** Reads the settings, including the variables that the local server was started with, and applies their log format. */
 export function loadSettings(flags: Invocation['flags']): Settings {
   const { settings } = readSettings(flags, process.env, readHost(process.env));
-  if (inheritStartupVariables(settings, process.env)) return loadSettings(flags);
+  const hasEnvironmentChanged = inheritStartupVariables(settings, process.env);
+  if (hasEnvironmentChanged) return loadSettings(flags);
   setLogFormat(settings.values.logFormat);
   return settings;
 }

@@ -33,6 +33,7 @@ export class ContentCounter {
 
   visit({ zxid, operations }: Transaction): void {
     let change = 0;
+    // The scanner summarizes a large transaction: one operation then stands for `count` operations of the same name.
     for (const { name, path, count = 1 } of operations) {
       if (path === undefined) continue;
       if (name.startsWith('create')) change += count;
@@ -53,13 +54,14 @@ export class ContentCounter {
     const duringSnapshot = this.#sumChanges(snapshotStart, snapshotEnd);
     const afterSnapshot = this.#sumChanges(snapshotEnd, last.zxid);
     const znodes = (snapshot?.znodes ?? builtInZnodes) + afterSnapshot.created - afterSnapshot.deleted;
+    const configZnodes = snapshot?.config === undefined ? 0 : 1;
     // The estimate can fall below zero, because the snapshot may already include the deletes. At least the root exists.
     const maxZnodes = Math.max(1, znodes + duringSnapshot.created);
     return {
       minZnodes: Math.max(1, znodes - duringSnapshot.deleted),
       maxZnodes,
       transactions: countTransactions(state, snapshotStart),
-      isEmpty: maxZnodes === builtInZnodes + (snapshot?.config === undefined ? 0 : 1),
+      isEmpty: maxZnodes === builtInZnodes + configZnodes,
     };
   }
 

@@ -44,8 +44,8 @@ const zkBackup: Command = {
   run: create,
   subcommands,
   positionalChoices: Object.keys(subcommands),
-  // The unknown-subcommand message repeats the name, so the pattern excludes URLs, which may contain credentials. Without a
-  // fix, the argument parser reports the name, and hides them.
+  // The unknown-subcommand message repeats the name, and a URL may contain credentials. For a URL, this therefore returns
+  // undefined, which leaves the error to the argument parser. The parser hides the credentials.
   unknownSubcommandFix: (name) =>
     /^[\w./-]+$/.test(name) ? 'see zk-backup --help; to back up to a file, use --output=FILE' : undefined,
 };

@@ -17,7 +17,7 @@ async function restore({ options, flags, args: [path] }: Invocation): Promise<vo
     ensemble,
     surveyPeers: () => surveyPeers(flags, ensemble),
   }).catch((error: unknown) => {
-    // Startup repeats the reason in its replies to probes.
+    // Startup reads the first error as JSON from standard output, and repeats it in its replies to probes.
     if (options.has('for-startup') && error instanceof OperationalError)
       writeStdout(`${JSON.stringify(error.problems.find(({ severity }) => severity === 'error') ?? null)}\n`);
     throw error;

@@ -79,7 +79,7 @@ function loadStateToBackUp(subject: string, data: DataSet): DataState {
   const state = loadCompleteState(subject, data);
   const { snapshot, last } = state;
   // If the server appends to a log while it is read, the reader can see preallocated zeros and then new records, which looks
-  // like a hole. A second read that gets further shows that the log is intact.
+  // like a hole. A second read that gets further shows that the log is intact, and the error makes `collect` try again.
   const log = state.logs.at(-1);
   if (log?.fault === 'hole' && data.readLog(log).validBytes > log.validBytes)
     throw new OperationalError(exitCodes.files, changedDuringBackup(log.name));

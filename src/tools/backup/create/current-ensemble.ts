@@ -20,8 +20,9 @@ export async function readCurrentHistory(
   const history = parseHistory(volume.history);
   const identity = parseIdentity(history?.ensemble);
   const epoch = Math.max(epochOf(lastZxid), volume.fingerprint.epoch?.value || 0);
-  // Query the peers only if the epoch suggests a recovery. A recovery skips `epochGap` epochs, and an election adds only one.
-  if (!history || epoch < (identity?.epoch ?? 0) + epochGap) return volume.history;
+  // `identity.epoch` is the ensemble's starting epoch. An election adds only one, but a recovery skips `epochGap` epochs.
+  const mayHaveJoinedSuccessor = epoch >= (identity?.epoch ?? 0) + epochGap;
+  if (!history || !mayHaveJoinedSuccessor) return volume.history;
   const peers = await surveyPeers().catch((error: unknown): PeerStates => {
     // A backup needs only the volume, so it must work without valid server settings.
     if (error instanceof OperationalError) return new Map();

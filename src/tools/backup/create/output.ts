@@ -84,7 +84,7 @@ export async function saveArchive(archive: Archive, output: Output): Promise<voi
 
 /**
  * Verifies the backup. Removes it if it proves corrupt, because a restore would otherwise choose it as the newest.
- * @returns false if a concurrent run has already rotated it out, which that run does only for a backup that supersedes it
+ * @returns false if a concurrent run has already deleted the backup, because that run's own backup supersedes it
  */
 async function readBack(backup: StoredBackup): Promise<boolean> {
   try {
@@ -101,6 +101,7 @@ async function readBack(backup: StoredBackup): Promise<boolean> {
   }
 }
 
+/** True if the backup is gone and the store has a later backup, as after the rotation of a concurrent run. */
 async function isRotatedOut(backup: StoredBackup): Promise<boolean> {
   const names = (await listBackups(backup.store)).map((listed) => listed.name);
   return !names.includes(backup.name) && names.some((other) => other > backup.name);

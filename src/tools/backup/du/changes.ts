@@ -1,7 +1,7 @@
 // Applies the transaction logs to the znodes of a snapshot as they stream past. Only the paths in the logs are kept in memory.
 //
 // A snapshot is fuzzy: it may or may not include a change that was made while it was written. The logs therefore decide the
-// final state of every path that they change, and the snapshot contributes only the znodes that are older than itself.
+// final state of every path that they change, and the snapshot contributes only the znodes that existed when it began.
 //
 // To save memory, each path is a row number (`PathIndex`), and each attribute is a column: a typed array, indexed by row.
 import type { ZnodeOutline, ZnodeSize } from '../../../zookeeper/data/snapshot-tree.ts';
@@ -42,6 +42,7 @@ export class LoggedChanges {
     this.#linkChildren();
     // A stack of the current znode's ancestors that have a changed descendant.
     const ancestorsWithChanges: Ancestor[] = [];
+    // The path length of the dropped znode whose subtree is being skipped; infinite while no subtree is skipped.
     let droppedAncestorLength = Number.POSITIVE_INFINITY;
     return (znode) => {
       const { pathBytes, parentPathBytes } = znode;
@@ -50,7 +51,8 @@ export class LoggedChanges {
       while ((ancestorsWithChanges.at(-1)?.pathBytes ?? 0) > parentPathBytes) ancestorsWithChanges.pop();
       const row = this.#findRow(znode, ancestorsWithChanges.at(-1));
       const state = row === undefined ? states.unchanged : this.#states.get(row);
-      // Drop a deleted znode. Drop a created one too: the logs have its whole subtree, which is emitted after its parent.
+      // Drop a deleted znode, and an ephemeral znode whose session has closed. Drop a created znode too: the logs have its
+      // whole subtree, which `#emitCreatedDescendants` emits after its parent.
       const isDropped =
         state === states.created || state === states.deleted || this.#isClosed(znode.ephemeralOwner);
       droppedAncestorLength = isDropped ? pathBytes : Number.POSITIVE_INFINITY;
@@ -62,7 +64,10 @@ export class LoggedChanges {
     };
   }
 
-  /** Returns undefined if the logs change nothing in the znode's subtree. */
+  /**
+   * Returns undefined if the logs change nothing in the znode's subtree.
+   * @param nearest the nearest ancestor with a changed descendant. The znode can have a row only if this is its parent.
+   */
   #findRow(
     { encodedPath, pathBytes, parentPathBytes }: ZnodeOutline,
     nearest: Ancestor | undefined,
@@ -76,6 +81,7 @@ export class LoggedChanges {
     if (name === 'closeSession') this.#closedSessions.add(session);
     if (path === undefined) return;
     if (name.startsWith('delete')) this.#states.set(this.#paths.add(path), states.deleted);
+    // Only a create, a setData or a reconfig has data.
     if (dataBytes === undefined) return;
     const row = this.#paths.add(path);
     this.#dataBytes.set(row, dataBytes);

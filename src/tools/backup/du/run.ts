@@ -42,9 +42,9 @@ async function retryOnVolume(attempt: () => Promise<Report>): Promise<Report> {
     try {
       return await attempt();
     } catch (error) {
-      const mayPass =
+      const mayBeTransient =
         hasProblemId(error, 'backup-of-damaged-data') || hasProblemId(error, 'backup-unreadable');
-      if (!mayPass || count === maxVolumeAttempts) throw error;
+      if (!mayBeTransient || count === maxVolumeAttempts) throw error;
     }
   }
 }

@@ -41,13 +41,14 @@ export interface Selection {
 }
 
 interface Ancestor {
-  /** Among the ancestors of a znode, the length of the path identifies each. */
+  /** Identifies the ancestor without a path string, because the ancestors of one znode all differ in length. */
   readonly pathBytes: number;
   readonly subtree: Subtree;
   readonly childList: ChildList;
 }
 
 const maxLargest = 10;
+const lengthPrefixBytes = 4;
 
 export class Tally {
   readonly #selection: Selection;
@@ -74,7 +75,8 @@ export class Tally {
       const parent = nearest.pathBytes === parentPathBytes ? nearest : this.#enterPrevious(znode, nearest);
       addTo(parent.subtree, 1, dataBytes, pathBytes);
       parent.childList.children += 1;
-      parent.childList.bytes += 4 + (pathBytes - parentPathBytes - 1);
+      const nameBytes = pathBytes - parentPathBytes - '/'.length;
+      parent.childList.bytes += lengthPrefixBytes + nameBytes;
     } else {
       if (!this.#isSelected(znode)) return;
       this.#enter(this.#selection.path, pathBytes, dataBytes);
@@ -129,7 +131,7 @@ export class Tally {
     this.#childLists.add(childList.bytes, childList);
     if (this.#ancestors.length > this.#selection.depth) return;
     this.#subtreeCount += 1;
-    // The znode count ranks a subtree above its descendants even at the root, whose path is empty.
+    // The root's path has 0 bytes, so its size could equal its only child's. Adding the znode count ranks the root first.
     this.#subtrees.add(subtree.dataBytes + subtree.pathBytes + subtree.znodes, subtree);
   }
 }
@@ -140,7 +142,7 @@ function addTo(subtree: Subtree, znodes: number, dataBytes: number, pathBytes: n
   subtree.pathBytes += pathBytes;
 }
 
-/** Keeps the items with the largest positive sizes. */
+/** Keeps the items with the largest positive sizes. To sort rarely, it collects twice its capacity before it trims. */
 class Largest<Item> {
   readonly #capacity: number;
   #entries: { readonly size: number; readonly item: Item }[] = [];

@@ -35,10 +35,10 @@ export function chooseEpochAbove({ data, epochs }: Backup, dirs: DataDirs, peers
 export function chooseRestoreEpoch(known: readonly number[], nowMs: number): number {
   const highest = Math.max(0, ...known);
   const clockEpoch = Math.floor((nowMs - clockOriginMs) / 1000);
+  // This is `clockEpoch` modulo `epochGap`, computed with a mask so that a clock before 2020 cannot make it negative.
+  const timeOffset = clockEpoch & (epochGap - 1);
   // The clock normally gives an epoch above all known epochs. Otherwise, skip `epochGap` (65,536) epochs beyond the
   // highest, because unreachable servers may have used the next few. `timeOffset` makes two restores of one backup differ.
-  // It is `clockEpoch` modulo `epochGap`, computed with a mask so that a clock before 2020 cannot make it negative.
-  const timeOffset = clockEpoch & (epochGap - 1);
   const epoch = clockEpoch > highest ? clockEpoch : highest + epochGap + timeOffset;
   if (epoch > maxEpoch) throw rejection(epochExhausted(highest, nowMs));
   return epoch;

@@ -18,6 +18,7 @@ import { formatRanges, type RestorableRange, restorableRanges } from './range.ts
 export type Target = { readonly flag: string } & (
   | { readonly zxid: bigint }
   | { readonly timeMs: number }
+  /** For --salvage: the last zxid before the first missing transaction. */
   | { readonly lastIntactZxid: bigint }
 );
 
@@ -52,7 +53,7 @@ export function loadRestoreState(backup: Backup, target: Target | undefined): Da
   throw rejection(targetUnreachable(target.flag, path, formatRanges(otherRanges)));
 }
 
-/** Unlike a point in time, a salvage keeps the newest snapshot even if that has later changes, because it has the most data. */
+/** A salvage should keep the most data, so it uses the newest snapshot even if that contains changes after `zxid`. */
 function salvageUpTo({ path, data }: Backup, zxid: bigint): DataState {
   const replay = replayUsedLogs(data);
   if (!replay.snapshot && zxid === 0n) throw rejection(noData(path));

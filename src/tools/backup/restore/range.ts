@@ -67,8 +67,8 @@ function findSnapshotEnd(replay: DataState): bigint | undefined {
   // Without a digest, search the snapshot for the effects of the logged transactions. That requires all of them.
   if (endByDigest === undefined)
     return losesTransactions(replay) ? undefined : lastZxidByContent(snapshot, logs);
-  // ZooKeeper changes the tree before it updates the digest, so a digest at 0x15 gives the end 0x16, to be safe. If the
-  // backup itself ends at 0x15, no target would be left. Use 0x15 then, the state that a restore without a target gives.
+  // For a digest at 0x15, `endByDigest` is 0x16, because ZooKeeper changes the tree before it updates the digest. If the
+  // backup ends at 0x15, that would leave nothing to restore. Allow 0x15 then, as a restore without a target does.
   if (lastApplied(snapshot) === last.zxid) return last.zxid;
   // A follower that has received a snapshot from the leader can keep its old digest: snapshot.20 may have the digest of
   // zxid 0x12, which says nothing about its end. If the digest is not newer than the file name, search the snapshot too.

@@ -69,6 +69,7 @@ async function salvage(options: RawOptions, destination: RestoreDestination): Pr
   prepareAndLockOutOtherRestores(destination);
   const lock = await lockForSalvage(destination);
   const { source, target } = openSalvage(destination.dirs);
+  // A busy lock belongs to a startup that is on hold, so the restore stays pending until the server restarts.
   return restore(source, target, options, destination, lock.kind === 'busy' ? undefined : lock);
 }
 
@@ -105,6 +106,7 @@ async function resumePendingRestore(options: RawOptions, destination: RestoreDes
   if (flagsThatNeedFile.some((flag) => options.has(flag)) || !isRestorePending(dirs))
     throw new OperationalError(exitCodes.usage, fileMissing(name));
   prepareAndLockOutOtherRestores(destination);
+  // Check again, because another zk-restore may have applied or canceled the restore before this one took the lock.
   if (isRestorePending(dirs) && !options.has('for-startup')) await applyPendingRestore(dirs);
 }
 

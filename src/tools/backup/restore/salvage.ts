@@ -33,15 +33,23 @@ export function openSalvage(dirs: DataDirs): { readonly source: Source; readonly
   });
 }
 
-/** The zxids do not show a loss at the end of an epoch, but the tree digests or the history may. */
+/**
+ * Returns the zxid before the earliest loss. `completeZxid` stops at a gap in the zxids, but a loss at the end of an epoch
+ * leaves no gap. Two other signs can reveal it: the volume's records name a transaction that the logs lack, or a digest
+ * of the tree does not match.
+ */
 function findLastIntactZxid({ dataDir, dataLogDir }: DataDirs, data: DataSet, replay: VolumeReplay): bigint {
   const { volume } = readVolume(dataDir, dataLogDir);
   const history = parseHistory(volume.history);
   const logAtLastStartup = findLogAtLastStartup(history, findUnusedLogs(data));
-  const ranges = history ? listMissingRanges(replay, history, volume, logAtLastStartup) : [];
+  const missingRanges = history ? listMissingRanges(replay, history, volume, logAtLastStartup) : [];
   const mismatches = replay.damage.filter(({ kind }) => kind === 'digest-mismatch');
-  const ends = [...ranges.map(({ reached }) => reached), ...mismatches.map(({ afterZxid }) => afterZxid)];
-  return ends.filter((zxid) => zxid < replay.completeZxid).toSorted(compareZxids)[0] ?? replay.completeZxid;
+  const zxidsBeforeLoss = [
+    ...missingRanges.map(({ reached }) => reached),
+    ...mismatches.map(({ afterZxid }) => afterZxid),
+  ];
+  const [earliest] = zxidsBeforeLoss.filter((zxid) => zxid < replay.completeZxid).toSorted(compareZxids);
+  return earliest ?? replay.completeZxid;
 }
 
 /**

@@ -8,8 +8,8 @@ import { snapshotScanner } from '../../../zookeeper/data/snapshot.ts';
 import type { DataState } from '../../../zookeeper/data/state.ts';
 
 /**
- * Returns every session that is open or owns an ephemeral znode. Any logged transaction counts as a sign of an open session,
- * because closing an unknown session has no effect.
+ * Returns every session that is open or owns an ephemeral znode. Any logged transaction marks its session as open.
+ * That can include too many sessions, which is harmless: closing an unknown session has no effect.
  * @param state a backup whose files have been extracted to disk
  */
 export function findOpenSessions({ snapshot, logs, last }: DataState): ReadonlySet<bigint> {

@@ -44,6 +44,7 @@ export async function addBackup(
   // named 14:00:02. Only the next minute is checked, so that a name from a wrong clock does not push all later names ahead.
   const hasBackupInMinuteFrom = (timeMs: number): boolean =>
     existing.some(({ name }) => name >= backupNameAt(timeMs) && name < backupNameAt(timeMs + 60_000));
+  // Start a second early, because `nextName` advances the time before it checks a name.
   let timeMs = Date.parse(description.manifest.time) - 1000;
   const nextName = (): string => {
     do timeMs += 1000;

@@ -53,8 +53,10 @@ async function readOtherPrefixes(
   entries: readonly CatalogEntry[],
   { isForStartup }: Request,
 ): Promise<readonly CatalogEntry[]> {
-  if (!entries.filter(isReadable).some(({ description }) => isFiledUnder({ store }, groupOf(description))))
-    return [];
+  const isEnsemblePrefix = entries
+    .filter(isReadable)
+    .some(({ description }) => isFiledUnder({ store }, groupOf(description)));
+  if (!isEnsemblePrefix) return [];
   try {
     const backups = await listDestination(store.parent());
     return await describeBackups(backups.filter(({ location }) => !location.startsWith(store.location)));

@@ -6,6 +6,7 @@ import { groupOf, lastZxidOf } from '../archive/description.ts';
 import { type CatalogEntry, isReadable, newestFirst, type ReadableBackup } from './entry.ts';
 
 export interface BackedUpEnsemble {
+  /** The ensemble ID or, without one, the volume ID (`groupOf`). */
   readonly id: string;
   /** The location that selects this ensemble. */
   readonly prefix: string;

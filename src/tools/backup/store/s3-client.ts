@@ -17,7 +17,7 @@ interface Download {
   readonly key: string;
   readonly end: number;
   position: number;
-  /** Identifies the content that the first response had. */
+  /** The ETag of the first response. A resumed download must have the same, or it would mix two objects. */
   version?: string;
   /** The response that is being read; undefined before the first request, and after a failure. */
   response?: AsyncGenerator<Chunk> | undefined;
@@ -91,7 +91,7 @@ export class Bucket {
       new GetObjectCommand({ Bucket: this.#name, Key: key, Range }),
     );
     if (!(Body instanceof IncomingMessage)) throw new Error('the response has no body');
-    // The SDK's timeout ends when the response headers arrive.
+    // The SDK's timeout ends when the response headers arrive, so the body needs its own.
     Body.socket?.setTimeout(idleTimeoutMs);
     Body.once('timeout', () => Body.destroy(sdkError('TimeoutError')));
     const objectBytes = ContentRange ? Number(ContentRange.split('/')[1]) : ContentLength;
@@ -100,7 +100,7 @@ export class Bucket {
       Body.destroy();
       throw sdkError('PreconditionFailed');
     }
-    // A server that ignores the range sends the whole object.
+    // `offset` is the position in the object of the next received byte. A server that ignores the range starts at 0.
     let offset = ContentRange ? position : 0;
     for await (const received of Body as AsyncIterable<Buffer>) {
       const content = received.subarray(download.position - offset, end - offset);

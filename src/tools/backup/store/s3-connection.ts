@@ -12,7 +12,7 @@ const completionTimeoutMs = 900_000;
 
 export interface Connection {
   readonly client: S3Client;
-  /** For the request that completes an upload. */
+  /** Has a longer timeout, for the request that completes an upload. */
   readonly patientClient: S3Client;
   /** Runs a request of either client, and repeats it after a redirect or a temporary failure. */
   send<Result>(request: () => Promise<Result>): Promise<Result>;
@@ -55,6 +55,7 @@ function buildConfig({ forcePathStyle, ca, proxyEnv }: S3Options, socketTimeout:
   const agentOptions = { keepAlive: true, proxyEnv };
   return {
     forcePathStyle,
+    // `Retrier` replaces the SDK's retries.
     maxAttempts: 1,
     // Many S3-compatible servers reject the SDK's default CRC checksums. Each part has a Content-MD5 header instead.
     requestChecksumCalculation: 'WHEN_REQUIRED',

@@ -9,7 +9,7 @@ import { invalidCaBundle, invalidProxy } from './problems.ts';
 export interface S3Options {
   readonly forcePathStyle: boolean;
   readonly defaultRegion: string;
-  /** Limits the attempts for one request. Otherwise, only time limits them. */
+  /** The maximum number of attempts for one request. If undefined, only the limits in s3-retry.ts apply. */
   readonly maxAttempts: number | undefined;
   /** The certificates to trust instead of the default ones. */
   readonly ca: string | undefined;

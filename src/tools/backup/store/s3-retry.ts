@@ -88,7 +88,8 @@ export class Retrier {
         );
       }
       const pauseMs = Math.min(firstPauseMs * 2 ** (attempt - 1), maxPauseMs);
-      await this.#clock.pause((pauseMs * (1 + Math.random())) / 2);
+      const jitteredPauseMs = (pauseMs * (1 + Math.random())) / 2;
+      await this.#clock.pause(jitteredPauseMs);
     }
   }
 

@@ -63,6 +63,7 @@ export class Upload {
     const starting = send(() => client.send(new CreateMultipartUploadCommand(request))).then(
       ({ UploadId }) => new Upload(connection, signals, { Bucket, Key, UploadId }, token),
     );
+    // A signal can arrive before the upload has its ID. The cleanup then waits for the ID, so that it can abort the upload.
     using _ = signals.cleanUpRemotelyOnStop(async () => (await starting).#abort());
     return await starting;
   }
@@ -117,11 +118,13 @@ export class Upload {
     const pending = await send(() => client.send(new ListMultipartUploadsCommand(request))).catch(
       () => undefined,
     );
+    // One of the listed uploads is this upload.
     if ((pending?.Uploads ?? []).filter(hasKey).length > 1) return true;
     const { Contents = [] } = await send(() => client.send(new ListObjectsV2Command(request)));
     return Contents.some(hasKey);
   }
 
+  /** @param IfNoneMatch `*` makes the store reject the upload if the key exists. It is dropped if the store lacks support. */
   async #complete(Parts: CompletedPart[], IfNoneMatch: '*' | undefined): Promise<void> {
     const { patientClient, send } = this.#connection;
     const request = { ...this.#id, MultipartUpload: { Parts }, IfNoneMatch };

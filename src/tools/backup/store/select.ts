@@ -47,13 +47,15 @@ export type Selection =
       readonly backup: ReadableBackup;
       /** The IDs of the ensembles under the URL, from the first ancestor to the selected ensemble. */
       readonly line: readonly string[];
-      /** Latest name first. */
+      /** The earlier backups that cannot be read, latest name first. */
       readonly skipped: readonly UnreadableBackup[];
     }
   | { readonly kind: 'none-readable' }
   | Ambiguity
   | Fork
+  /** A descendant of the backup's ensemble has backups too. */
   | { readonly kind: 'superseded'; readonly backup: StoredBackup; readonly descendant: BackedUpEnsemble }
+  /** An unreadable backup may have later writes. */
   | { readonly kind: 'blocked'; readonly backup: StoredBackup; readonly unreadable: UnreadableBackup };
 
 /**
@@ -65,10 +67,12 @@ export function selectBackup(prefix: string, catalog: readonly CatalogEntry[], r
   const isUnderPrefix = ({ location }: CatalogEntry): boolean => location.startsWith(prefix);
   const ensembles = groupByEnsemble(withCurrentEnsembles(catalog));
   const underPrefix = ensembles.filter(({ backups }) => backups.some(isUnderPrefix));
-  // If the URL names an ensemble, ignore its successors. A server that ran through a recovery files their backups here too.
+  // If the URL names an ensemble, ignore its successors. Their backups can be under the same prefix, because a server that
+  // kept running through a recovery still records the old ID.
   const named = underPrefix.find(({ id }) => prefix.endsWith(`/${id}/`));
   const successors = named ? findDescendants(named.id, underPrefix) : [];
   const candidates = underPrefix.filter((ensemble) => !successors.includes(ensemble));
+  // Each ensemble without descendants ends one line of descent.
   const [latest, ...otherLatest] = candidates.filter(
     ({ id }) => findDescendants(id, candidates).length === 0,
   );
@@ -79,7 +83,8 @@ export function selectBackup(prefix: string, catalog: readonly CatalogEntry[], r
 
   const backup = request.timeMs === undefined ? latest.newest : selectByTime(latest, request.timeMs);
   const line = candidates.map(({ id }) => id).reverse();
-  // A target time can fall into either history, even if the newest backup is beyond the fork.
+  // With a target time, check every backup for a fork: the time can fall into either history, even if the newest backup
+  // has since passed both.
   const fork = findFork(request.timeMs === undefined ? [backup] : latest.backups, latest.backups);
   if (!request.isForStartup) return fork ?? checkUnreadable(backup, line, catalog.filter(isUnderPrefix));
   return checkDescendants(backup, ensembles) ?? fork ?? checkUnreadable(backup, line, catalog);
@@ -145,7 +150,10 @@ function selectByTime({ backups, newest }: BackedUpEnsemble, timeMs: number): Re
   return first;
 }
 
-/** True if the backup ends before the time, and another backup shows that its server had missed writes. */
+/**
+ * True if the backup ends before the time, and its server had missed writes. Another backup with a higher zxid shows that,
+ * if it was taken earlier, or if its last write is not after the time either.
+ */
 function isStaleAt(timeMs: number, backup: ReadableBackup, backups: readonly ReadableBackup[]): boolean {
   if (lastWriteMs(backup) > timeMs) return false;
   return backups.some(

@@ -35,8 +35,8 @@ export function adviseOnIncidents(
 }
 
 /**
- * True if every other incident is a running application's, and none began long after the candidate. Otherwise the candidate
- * could be an old, intended cleanup, and an application's delete the accident.
+ * True if every other incident comes from a running application, and none began long after the candidate. A much later
+ * incident could itself be the accident, and the candidate only an old, intended cleanup.
  */
 function isOnlyPlausibleAccident(candidate: IncidentGroup, groups: readonly IncidentGroup[]): boolean {
   const endMs = Math.max(...candidate.ranges.map(({ lastMs }) => lastMs));

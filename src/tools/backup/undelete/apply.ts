@@ -120,6 +120,7 @@ async function commit(
   for (const step of steps) {
     if (step.kind === 'create') {
       progress.restored.add(step.row);
+      // Each operation after the create raises the version by one.
       progress.versionIncrements += step.operations.length - 1;
     } else progress.increments += 1;
   }

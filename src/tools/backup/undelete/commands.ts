@@ -120,7 +120,8 @@ export async function undelete(
         options['from-ensemble'],
       );
   warn(warnings);
-  // A backup does not contain the undeletes that ran after it.
+  // A backup lacks the undeletes that ran after it, so search the local logs too. Search all of them if the backup is from
+  // an unrelated ensemble, whose zxids mean nothing here.
   if (file !== undefined) {
     const logs = ignoreErrors(() => listDataFiles(resolveSourceDirs(settings).dataLogDir, 'log')) ?? [];
     undeletes.addLogs(logs, isForeign ? 0n : reconstruction.firstDeleteZxid);
@@ -171,7 +172,8 @@ function findWarnings(
   if (reusedNames.size > 0) warnings.push(namesReused(sample(reusedNames), reusedNames.size));
   if (plan.countersLowered.size > 0) warnings.push(countersLowered(sample(plan.countersLowered)));
   // The suggested --max-version-increments must also cover what this run wrote before a concurrent change made it plan again.
-  const neededIncrements = versions.neededIncrements + versionIncrements - versions.increments;
+  const incrementsOfEarlierPlans = versionIncrements - versions.increments;
+  const neededIncrements = versions.neededIncrements + incrementsOfEarlierPlans;
   for (const [cause, rows] of versions.lowered)
     warnings.push(versionsLowered(cause, sample(rows), { neededIncrements, isApplied }));
   return warnings;

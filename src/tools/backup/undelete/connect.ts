@@ -49,7 +49,10 @@ export async function findServer(
   return { host, port, tls };
 }
 
-/** In the server's own container, the volume history also names the volume, and covers a server that publishes no identity. */
+/**
+ * Asks the server for its ensemble. For the local server, the volume history is used unless the server reports a different
+ * ensemble, because the history also has the volume ID, and exists even if the server publishes no identity.
+ */
 export async function findServerProvenance(
   server: SessionServer,
   options: UndeleteOptions,

@@ -29,7 +29,7 @@ export interface Incident extends ZxidRange {
   readonly isRoutine: boolean;
 }
 
-/** Incidents that look like parts of one accident, oldest first. */
+/** Incidents that look like parts of one accident, oldest first. They are in `ranges`, so that a group is a selection. */
 export interface IncidentGroup extends Selection {
   readonly ranges: readonly Incident[];
 }
@@ -75,7 +75,9 @@ export async function findIncidents(
   const finish = (series: Series): void => {
     if (isInPeriod(series.firstMs, series.lastMs)) finished.push(series);
   };
+  // For each session and top-level subtree, the series that the next delete may continue.
   const latest = new Map<string, Series>();
+  // The keys whose session wrote in the subtree after it had deleted there.
   const routineKeys = new Set<string>();
   const applicationSessions = new Set<bigint>();
   const visit = visitChanges({
@@ -179,7 +181,10 @@ export function groupIncidents(oldestFirst: readonly Incident[]): readonly Incid
     }
     const created = { newest: incident, ranges: [incident], path: incident.path };
     groups.push(created);
-    if (!incident.isRoutine && candidates.unshift(created) > maxCandidates) candidates.pop();
+    // A routine incident stays in a group of its own.
+    if (incident.isRoutine) continue;
+    candidates.unshift(created);
+    if (candidates.length > maxCandidates) candidates.pop();
   }
   return groups.reverse().map(({ ranges, path }) => ({ ranges: ranges.reverse(), path }));
 }
@@ -190,7 +195,8 @@ function isRelated({ session, path, firstMs, lastMs }: Incident, group: GrowingG
   if (session === newest.session) return newest.firstMs - lastMs <= maxAccidentMs;
   const isNearby =
     isInSubtree(path, group.path) || isInSubtree(group.path, path) || parentOf(path) === parentOf(group.path);
-  // Another session that had been deleting for longer is a queue's consumer, not a part of the accident.
+  // For another session, the limit applies to the incident's start. A session that began earlier is a queue's consumer,
+  // not a part of the accident.
   return isNearby && newest.firstMs - firstMs <= maxAccidentMs;
 }
 

@@ -72,7 +72,9 @@ export class MemoryGuard {
     let bufferedBytes = 0;
     const write = (chunk: Buffer): boolean => {
       bufferedBytes = isBuffering() ? bufferedBytes + chunk.length : 0;
-      if (maxCopies * bufferedBytes > marginBytes / 2) this.reserve(maxCopies * bufferedBytes);
+      const copiedBytes = maxCopies * bufferedBytes;
+      // The margin covers a small value, so the cheaper periodic check is enough for it.
+      if (copiedBytes > marginBytes / 2) this.reserve(copiedBytes);
       else this.poll();
       return scanner.write(chunk);
     };

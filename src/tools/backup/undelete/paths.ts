@@ -70,6 +70,7 @@ export class PathIndex {
     if (path === this.#lastFound.path) return this.#lastFound.row;
     if (path === '/') return rootRow;
     const parentPath = parentOf(path);
+    // Move `#lastParent` to the path's parent: up until it is an ancestor, then down one name at a time.
     while (parentPath !== this.#lastParent.path) {
       const { row, path: known } = this.#lastParent;
       if (row !== rootRow && !isInSubtree(parentPath, known)) {
@@ -104,6 +105,7 @@ export class PathIndex {
     this.#namePageIndexes.set(row, this.#namePages.length - 1);
     this.#nameEnds.set(row, end);
     this.#pageUsedBytes = end;
+    // The table stays at most half full. Growing it inserts every row again, including the new row.
     if (2 * this.#size <= this.#slots.length) this.#insert(row);
     else this.#growTable();
     return row;
@@ -159,6 +161,7 @@ export class PathIndex {
     return page?.toString('utf8', this.#nameStart(row), this.#nameEnds.get(row)) ?? '';
   }
 
+  /** Names are stored in row order, so a name starts where the previous row's ends, or at the start of a new page. */
   #nameStart(row: Row): number {
     return this.#namePageIndexes.get(row - 1) === this.#namePageIndexes.get(row)
       ? this.#nameEnds.get(row - 1)

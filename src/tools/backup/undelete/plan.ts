@@ -21,7 +21,7 @@ export interface Original {
   readonly minParentCounter: number;
   /** The size of a request that creates the znode with its data. */
   readonly createBytes: number;
-  /** The size of the larger request if the znode is created empty, and its data is then set. */
+  /** The znode can also be created empty and then filled by a setData. This is the size of the larger of the two requests. */
   readonly twoStepBytes: number;
   readonly version: number;
   /** The size of the operations that take a new znode to that version. */
@@ -75,7 +75,7 @@ const planSets = [
   'ephemeral',
   /** The application's znode has taken the original's place. */
   'recreated',
-  /** Recreated by a sequential create that got the same name, for an unrelated znode. */
+  /** A sequential create has given the original's name to an unrelated znode. */
   'reusedNames',
   /** Missing beneath a recreated znode, or beneath one that was deleted during this run. */
   'withheld',
@@ -83,8 +83,9 @@ const planSets = [
   'countersWithheld',
   /** Their counters stay too low, to keep the increments within the limit. */
   'countersLowered',
-  /** These two sets prevent the undelete. */
+  /** The session may not read them, so their counters are unknown. This prevents the undelete. */
   'unreadable',
+  /** Too large even for a setData. This prevents the undelete. */
   'oversized',
 ] as const;
 
@@ -125,7 +126,8 @@ function planZnode(draft: Draft, row: Row, original: Original, live: Surveyed, o
     return;
   }
   draft.minCounters.set(parent, Math.max(draft.minCounters.get(parent), minParentCounter));
-  const isParentWritable = parent === row || draft.writable.has(parent);
+  const isRoot = parent === row;
+  const isParentWritable = isRoot || draft.writable.has(parent);
   if (live !== 'missing') planExisting(draft, row, original, live, isParentWritable, options);
   // Invariant: a run creates no path twice. A queue's consumer would receive the item twice.
   else if (options.seen.has(row)) return;
@@ -158,7 +160,8 @@ function planExisting(
   if (options.beneathRecreated && isParentWritable) draft.writable.add(row);
   // A znode that never had children is as good as the original if it has the same data.
   if (!live.hasOriginalData || original.sequenceCounter > 0) draft.recreated.add(row);
-  if (!live.hasOriginalData && original.minParentCounter > 0) draft.reusedNames.add(row);
+  const hasSequentialName = original.minParentCounter > 0;
+  if (!live.hasOriginalData && hasSequentialName) draft.reusedNames.add(row);
 }
 
 /** A setData request is smaller than a create, so an application can fill a znode beyond what a create can carry. */
@@ -168,8 +171,8 @@ function planLargeValue(draft: Draft, row: Row, original: Original, { maxRequest
 }
 
 /**
- * Invariant: a counter ends at the original's, or else the plan names its znode. An application can depend on numbers that
- * left no child behind: ClickHouse discards an insert whose block number it has used before.
+ * Invariant: a counter regains its original value, or else the plan reports its znode. An application can depend on numbers
+ * that left no child behind: ClickHouse discards an insert whose block number it has used before.
  *
  * Invariant: even a lowered counter ends past the restored children. A sequential create fails if its name is taken, and a
  * failed create does not advance the counter, so it would fail forever.
@@ -217,8 +220,8 @@ function countIncrements(
   live: Surveyed,
 ): { readonly full: number; readonly min: number } {
   const newChildren = draft.newChildren.get(row);
-  if (live === 'unreadable' && (newChildren > 0 || (original.isDeleted && original.sequenceCounter > 0)))
-    draft.unreadable.add(row);
+  const needsLiveCounter = newChildren > 0 || (original.isDeleted && original.sequenceCounter > 0);
+  if (live === 'unreadable' && needsLiveCounter) draft.unreadable.add(row);
   const existing = typeof live === 'object' ? live : undefined;
   if (!existing && !draft.create.has(row)) return { full: 0, min: 0 };
   const reached = (existing?.sequenceCounter ?? 0) + newChildren;

@@ -127,6 +127,7 @@ export function checkOriginalsAreGone(
   stateName: string,
   hasOriginal: (row: Row) => boolean,
 ): void {
+  // The cutoff of a deleted path is the zxid of its last selected delete, so this finds the earliest such delete.
   let first: Row | undefined;
   for (const row of deleted)
     if (hasOriginal(row) && (first === undefined || cutoffZxids.get(row) < cutoffZxids.get(first)))

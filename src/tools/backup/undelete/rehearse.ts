@@ -33,6 +33,7 @@ export async function rehearse(writer: Writer, plan: Plan): Promise<Rehearsal> {
   const pending: Promise<void>[] = [];
   const sample = async (write: Write): Promise<void> => {
     const failure = await rehearseWrite(writer, plan, write);
+    // The setData of a create only restores the version, so its failure does not prevent the undelete.
     if (failure?.isSetData && write.kind === 'create') readOnlyAclIds.add(acls.idOf(write.row));
     else if (failure) failures.push(failure);
   };
@@ -54,8 +55,8 @@ function sampleKey({ kind, row }: Write, { paths, originals }: Reconstruction, p
   // The permission to create comes from the parent's ACL. A missing znode will get its original ACL, so equal ACLs share a
   // sample. The current ACL of an existing znode is unknown, so each is tested separately.
   const aclOwner = kind === 'create' ? paths.parent(row) : row;
-  const guard = plan.create.has(aclOwner) ? `acl ${acls.idOf(aclOwner)}` : `row ${aclOwner}`;
-  return `${kind} ${guard} ${acls.idOf(row)} ${modes.get(row).kind} ${versions.get(row) > 0}`;
+  const permissionKey = plan.create.has(aclOwner) ? `acl ${acls.idOf(aclOwner)}` : `row ${aclOwner}`;
+  return `${kind} ${permissionKey} ${acls.idOf(row)} ${modes.get(row).kind} ${versions.get(row) > 0}`;
 }
 
 async function rehearseWrite(
@@ -73,7 +74,7 @@ async function rehearseWrite(
   const change = setsData ? setDataOperation(path, null, 0) : undefined;
   if (change) operations.push(change);
   if (kind === 'advance-counter') operations.push(...incrementCounter(reconstruction, row));
-  // This check always fails: the multi has just deleted that znode, or left it with the version 0 or 1.
+  // A check for version 2 always fails: the multi has just deleted that znode, or left it with the version 0 or 1.
   const abort = checkOperation(operations.at(-1)?.path ?? path, 2);
   const failure = await runMulti(connection, [...operations, abort]);
   if (!failure || failure.operation === abort) return undefined;

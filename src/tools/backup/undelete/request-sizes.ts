@@ -9,7 +9,7 @@ import { requestLimitFor } from './versions.ts';
 
 /** The memory that the survey and the plan use for each znode. */
 const planBytesPerZnode = 45;
-/** Sent requests stay in memory until V8 collects them. In measurements, it did so before they reached either limit. */
+/** Sent requests stay in memory until V8 collects them. In measurements, it did so before either of these limits. */
 const maxUncollectedRequests = 100;
 const maxUncollectedBytes = 64 * 1024 ** 2;
 /** The memory needed per byte of version increments. The request's objects and the reply are much larger than its encoding. */

@@ -65,6 +65,7 @@ const maxAttempts = 20;
 interface Undelete extends Request, Writer {
   /** The deleted znodes that have existed at some point during this run. */
   readonly seen: RowSet;
+  /** The most bytes of version increments that one znode may need. */
   readonly maxVersionBytes: number;
 }
 

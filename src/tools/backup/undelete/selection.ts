@@ -15,8 +15,8 @@ export interface Deletes {
   readonly paths: PathIndex;
   readonly deleted: ReadonlyRowSet;
   /**
-   * A path can be created and deleted many times. The znode to restore is the first that is deleted at or after the path's
-   * cutoff. For a deleted path, that is its last selected delete. An ancestor has the lowest cutoff of its children.
+   * A path can be created and deleted many times, so its cutoff selects the znode to restore: the first one that is deleted
+   * at or after that zxid. A deleted path's cutoff is its last selected delete. An ancestor's is the lowest of its children's.
    */
   readonly cutoffZxids: Column<bigint>;
   /** The paths that were deleted more than once, and the first delete of the first such path. */
@@ -54,8 +54,8 @@ export function findDeletes(
   for (let row = paths.size - 1; row > rootRow; row -= 1) {
     const parent = paths.parent(row);
     const [cutoff, parentCutoff] = [cutoffZxids.get(row), cutoffZxids.get(parent)];
-    if (!deleted.has(parent) && (parentCutoff === 0n || cutoff < parentCutoff))
-      cutoffZxids.set(parent, cutoff);
+    const lacksCutoff = parentCutoff === 0n;
+    if (!deleted.has(parent) && (lacksCutoff || cutoff < parentCutoff)) cutoffZxids.set(parent, cutoff);
   }
   return { paths, deleted, cutoffZxids, repeated, firstRepeatedZxid, firstDeleteZxid, lastDeleteZxid };
 }

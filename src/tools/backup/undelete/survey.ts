@@ -50,8 +50,9 @@ export async function surveyTree(
   let batchBytes = 0;
   for (let row = rootRow; row < paths.size; row += 1) {
     const parent = paths.parent(row);
-    // An unread znode also counts as missing, so trust that value only for a parent in an earlier batch.
-    if (parent < (batch[0] ?? row) && survey.get(parent) === 'missing') continue;
+    // `survey` also returns 'missing' for a znode that has not been read yet, such as a parent in the current batch.
+    const isParentSurveyed = parent < (batch[0] ?? row);
+    if (isParentSurveyed && survey.get(parent) === 'missing') continue;
     batchBytes += values.length(row);
     if (batch.push(row) < maxPipelinedRequests && batchBytes < maxPipelinedBytes) continue;
     await Promise.all(batch.map(read));

@@ -22,7 +22,10 @@ export interface Originals {
   readonly modes: SharedColumn<ZnodeMode>;
   readonly czxids: Column<bigint>;
   readonly versions: Column<number>;
-  /** The highest counter that any znode with the path has reached since the first delete. */
+  /**
+   * A sequence counter supplies the numbers in the names of sequential children. So that no number is issued twice, this is
+   * the highest value of any znode that has had the path since the first delete, including a recreated znode.
+   */
   readonly sequenceCounters: Column<number>;
 }
 
@@ -98,8 +101,10 @@ export class ZnodeTracker implements Originals {
       const visit: VisitTransaction = ({ zxid, operations }) => {
         isBuffering = false;
         if (zxid <= reachedZxid) return;
-        // A jump in the zxids is a gap unless it lands on the first transaction of an epoch.
-        isPastGap ||= zxid > lastDeleteZxid && zxid > reachedZxid + 1n && counterOf(zxid) !== 1;
+        const startsEpoch = counterOf(zxid) === 1;
+        const followsGap = zxid > reachedZxid + 1n && !startsEpoch;
+        // A gap before the last delete need not stop the replay, because `reconstruct` then rejects the result.
+        isPastGap ||= followsGap && zxid > lastDeleteZxid;
         if (isPastGap) return;
         reachedZxid = zxid;
         for (const operation of operations) this.#apply(operation, zxid, log);
@@ -114,11 +119,13 @@ export class ZnodeTracker implements Originals {
     const { name, path, data = null, dataOffset = 0, version = 0, acl, parentCounter } = operation;
     const { paths, cutoffZxids, firstDeleteZxid } = this.#deletes;
     if (path === undefined) return;
-    if (parentCounter !== undefined) this.#raiseCounter(parentOf(path), parentCounter);
+    // A create logs its parent's new sequence counter, which matters even if the child is not tracked.
+    if (parentCounter !== undefined) this.#raiseSequenceCounter(parentOf(path), parentCounter);
     const row = paths.find(path);
     if (row === undefined || this.#final.has(row)) return;
     const isCreate = name.startsWith('create');
     if (isCreate) this.#create(row, modeOf(operation), zxid);
+    // A new znode's sequence counter starts at 0. From the first delete on, the path keeps its highest value instead.
     if (isCreate && zxid < firstDeleteZxid) this.sequenceCounters.set(row, 0);
     if (isCreate || name === 'setData') {
       this.values.set(row, data, log, dataOffset);
@@ -126,7 +133,8 @@ export class ZnodeTracker implements Originals {
     }
     if (isCreate || name === 'setACL') this.#setAcl(row, acl);
     if (!name.startsWith('delete')) return;
-    // A delete before the cutoff removed an earlier znode with this path, not the one to restore.
+    // The cutoff is the last selected delete of the path or, for an ancestor, the lowest cutoff of its children. An earlier
+    // delete removed a previous znode with this path, so the znode to restore is still to be created.
     if (zxid >= cutoffZxids.get(row)) this.#final.add(row);
     else this.#known.delete(row);
   }
@@ -146,8 +154,8 @@ export class ZnodeTracker implements Originals {
     this.acls.set(row, acl);
   }
 
-  /** @param counter a Java int, which is negative after it has overflowed */
-  #raiseCounter(path: string, counter: number): void {
+  /** @param counter a Java int, which is negative after it has overflowed, so it is compared as unsigned */
+  #raiseSequenceCounter(path: string, counter: number): void {
     const row = this.#deletes.paths.find(path);
     if (row !== undefined && counter >>> 0 > this.sequenceCounters.get(row))
       this.sequenceCounters.set(row, counter);

@@ -9,6 +9,7 @@ export function buildTree(reconstruction: Reconstruction): Tree {
   const { paths, deleted, originals } = reconstruction;
   const { acls, modes, values, versions, sequenceCounters } = originals;
   const [minParentCounters, createBytes, twoStepBytes] = [uint32Column(), uint32Column(), uint32Column()];
+  // The size of one version increment, which is a setData without data.
   const incrementBytes = uint32Column();
   for (let row = rootRow + 1; row < paths.size; row += 1) {
     const path = paths.path(row);

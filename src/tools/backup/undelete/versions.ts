@@ -1,7 +1,7 @@
 // Decides which znodes get their data versions back. Kafka and Solr ignore a znode whose version is lower than they have seen.
 //
 // ZooKeeper has no request to set a version, so the create is followed by one setData for each increment.
-// Invariant: they share one transaction, so no client reads an intermediate value or version.
+// Invariant: the create and its increments share one transaction, so no client reads an intermediate value or version.
 // Invariant: a version never prevents an undelete. If it cannot be reached, the znode is created without it, and reported.
 import { type ReadonlyRowSet, type Row, RowSet } from './columns.ts';
 import type { Original, Plan, Survey, Tree } from './plan.ts';
@@ -46,7 +46,8 @@ export function planVersions(tree: Tree, survey: Survey, plan: Plan, limits: Ver
   for (const row of tree.rows) {
     const original = tree.original(row);
     // A value that is set in a second request reaches version 1 without increments.
-    if (original.version <= (plan.setData.has(row) ? 1 : 0)) continue;
+    const versionWithoutIncrements = plan.setData.has(row) ? 1 : 0;
+    if (original.version <= versionWithoutIncrements) continue;
     const live = survey.get(row);
     if (typeof live === 'object' && live.creator === 'undelete' && live.hasLowerVersion)
       lower(row, 'already-restored');
