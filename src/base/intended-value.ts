@@ -43,6 +43,7 @@ function spellNumber(text: string, unit: string): readonly string[] {
     /^(\d+(?:\.\d+)?(?:e[+-]?\d+)?) ?([a-z]*)$/.exec(ungrouped.toLowerCase()) ?? [];
   // 10.000 is ambiguous, because the dot may group thousands or start a fraction.
   if (digits === undefined || /^\d{1,3}\.\d{3}$/.test(digits)) return [];
+  // An unknown suffix has no factor and yields "NaN", which the final filter drops.
   const scale = (factor = Number.NaN) => String(Number(digits) * factor);
   if (suffix === '') return [scale(1)];
   const jvmSize = /^[kmgt]i?b?$/.test(suffix)

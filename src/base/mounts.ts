@@ -32,10 +32,9 @@ export function parseMounts(mountinfo: string): readonly Mount[] {
     if (options.split(',').includes('ro')) return [{ path, kind: 'none' }];
     const kind = anonymousVolumePath.test(sourcePath) ? 'anonymous' : 'explicit';
     if (sourcePath.includes('/kubernetes.io~empty-dir/')) return [{ path, kind, scratch: 'emptyDir' }];
-    // A directory of a tmpfs is a bind mount from the host, and outlives the container.
-    return [
-      sourcePath === '/' && line.includes(' - tmpfs ') ? { path, kind, scratch: 'tmpfs' } : { path, kind },
-    ];
+    // A subdirectory of a tmpfs is a bind mount from the host, which outlives the container and is not scratch space.
+    const isWholeTmpfs = sourcePath === '/' && line.includes(' - tmpfs ');
+    return [isWholeTmpfs ? { path, kind, scratch: 'tmpfs' } : { path, kind }];
   });
 }
 

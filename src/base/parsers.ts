@@ -270,6 +270,7 @@ export const bufferSize = matching(
   'a size from 64K to 512M, such as 4M, 4194304 or 0x400000',
   /^(?:([1-9][0-9]{0,14})(?:([km])i?)?|0x[0-9a-f]{1,8})$/i,
   ([text, count = text, unit]) => {
+    // A hexadecimal size has no capture groups, so the whole text is its count.
     const { bytes } = heapSize(count, unit);
     return bytes >= 64 * 1024 && bytes <= 512 * 1024 ** 2 ? bytes : undefined;
   },

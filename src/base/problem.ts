@@ -77,6 +77,7 @@ export function errorCode(error: unknown): string {
     : String(error);
 }
 
+/** Matches a key or variable whose name suggests a secret, such as ssl.keyStore.password. */
 const secretKey =
   '[\\w.-]{0,200}?(?:password|passwd|passphrase|(?:key|store)pass|secret|token|superdigest|credential|(?:api|access|license)[._-]?key)[\\w.-]{0,200}';
 
@@ -84,7 +85,8 @@ const secretKey =
 const jvmFlag = String.raw`(?<!\S)(?:"-[a-z][^"\n]*"|'-[a-z][^'\n]*')\S*|(?<![^\s"'=(])-[a-z](?:=\\?"[^"\n]*"|='[^'\n]*'|\S)*`;
 /**
  * Matches a property or variable anywhere in a line, such as a comment. A dotted key can also end at a space, as in a
- * Properties file. The value is the rest of the line, including spaces and continuation lines.
+ * Properties file. The value is the rest of the line, including spaces and continuation lines. The one capture group holds the
+ * key and its separator.
  */
 const assignment = String.raw`(?<![\w./-])(${secretKey}(?:["']?[ \t]*[=:][ \t]*|(?<=\.\w{0,40}password)[ \t]+))\S(?:\\\r?\n|.)*`;
 
@@ -102,8 +104,8 @@ function redactFlag(flag: string): string {
 
 /** Replaces the passwords, secrets, tokens, digests and URL credentials in a value or file with `[hidden]`. */
 export function redact(text: string): string {
-  return redactUrls(text).replace(new RegExp(`${jvmFlag}|${assignment}`, 'gi'), (match, name?: string) =>
-    name === undefined ? redactFlag(match) : `${name}[hidden]`,
+  return redactUrls(text).replace(new RegExp(`${jvmFlag}|${assignment}`, 'gi'), (match, key?: string) =>
+    key === undefined ? redactFlag(match) : `${key}[hidden]`,
   );
 }
 
@@ -127,7 +129,10 @@ export function redactProblem({ id, severity, subject, message, fix }: Problem):
   };
 }
 
-/** Returns the invalid part of an input for a message. The part alone may not reveal that it belongs to a secret. */
+/**
+ * Returns the invalid part of an input for a message, or `[hidden]` if the part lies within a secret's value. Without the key
+ * before it, `redact` would not recognize such a part. A part that includes its key is returned, and is redacted when quoted.
+ */
 export function visiblePart(input: string, part = input): string {
   return hasSecret(part) || !hasSecret(input) || redact(input).includes(part) ? part : '[hidden]';
 }

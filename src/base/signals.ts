@@ -70,6 +70,7 @@ export async function stopIfSignaled(): Promise<void> {
   // Node handles signals in the event loop's poll phase, which the current turn may already have passed.
   await nextTurn();
   await nextTurn();
+  // Wait forever: `stop` exits the process after the cleanups.
   if (phase.kind === 'stopping') await new Promise(() => {});
 }
 
@@ -96,7 +97,10 @@ export function deferCleanup(cleanUp: () => void): Disposable {
   };
 }
 
-/** Runs `cleanUp` only if a signal stops the command within the scope. Meanwhile, the command passes no commit point. */
+/**
+ * Runs `cleanUp`, a request such as aborting an S3 upload, only if a signal stops the command within the scope. The command
+ * keeps running during the request, but `stopIfSignaled` blocks it at its next commit point.
+ */
 export function cleanUpRemotelyOnStop(cleanUp: () => Promise<unknown>): Disposable {
   remoteCleanups.add(cleanUp);
   return { [Symbol.dispose]: () => void remoteCleanups.delete(cleanUp) };

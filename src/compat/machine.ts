@@ -18,7 +18,7 @@ export interface DataDirectory {
   readonly keepsLogsWithSnapshots: boolean;
 }
 
-/** For a first translation, which only has to find the data directory that is then inspected. */
+/** For a translation that does not depend on the machine, such as the preliminary one that finds the data directory. */
 export const unknownMachine: Machine = { hostName: undefined, volume: undefined };
 
 /** Makes the data directory the default for dataLogDir if the logs belong there. Otherwise returns no setting. */

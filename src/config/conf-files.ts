@@ -63,8 +63,8 @@ const headerPattern = /^(?:#|\/\/|<!--) (?:Written|Made) by zk-gen-config/;
 
 export function findAuthor(text: string, { isMounted, environment }: Circumstances): Author {
   if (headerPattern.test(text)) {
-    // The header survives when the user copies a generated file, edits it and mounts it. An edit to a file that is not
-    // mounted does not count, because a start script may repeat it after every regeneration.
+    // The header survives when the user copies a generated file, edits it and mounts it. An edited file that is not mounted
+    // still belongs to the toolkit, because a startup script may apply the same edit each time the file is regenerated.
     const hasEdits = checksumPattern.test(text) ? isEdited(text) : hasAddedFlags(text, environment);
     return isMounted && hasEdits ? 'user' : 'toolkit';
   }

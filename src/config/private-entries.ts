@@ -1,6 +1,6 @@
 // Keeps the secrets in ZK_EXTRA_CONFIG off the data volume. Unless membership is static, zoo.cfg is on the volume, and
-// ZooKeeper rewrites it for all users to read. ZooKeeper only copies most keys to system properties, so a private argument
-// file in the configuration directory can set them instead. The process list shows only the file's path.
+// ZooKeeper rewrites it as a world-readable file. ZooKeeper turns most keys into system properties, so JVM flags can replace
+// those lines. The flags go in a private argument file (`java @FILE`), so that the process list shows only the file's path.
 
 import { hasSecret } from '../base/problem.ts';
 import type { ConfigEntry } from '../zookeeper/zoo-cfg.ts';
@@ -40,7 +40,7 @@ export function separateSecrets(context: ConfigContext, lines: readonly ConfigEn
     redactedText: renderArguments(moved, () => '[hidden]'),
     mode: 0o600,
   };
-  // zk-ok opens the key store with the password that zoo.cfg has or names.
+  // zk-ok finds the key store's password through zoo.cfg, so a moved password also needs a file that zoo.cfg names.
   const passwordFiles = moved
     .filter(([key]) => key === keyStorePassword && !new Map(lines).has(`${key}Path`))
     .map(([key, text]) => ({ path: `${directory}/${key}`, text, redactedText: '[hidden]\n', mode: 0o600 }));
@@ -54,6 +54,7 @@ export function separateSecrets(context: ConfigContext, lines: readonly ConfigEn
   };
 }
 
+/** Argument files need Java 9 or newer. A script that sets JAVA_HOME may select an older runtime. */
 function readsArgumentFiles({ installation, userScripts }: ConfigContext): boolean {
   return (installation.java?.release ?? 0) >= 9 && findJavaHomeScript(userScripts) === undefined;
 }
@@ -67,7 +68,7 @@ function worksAsFlag(
   const hasProvider =
     settings.values.metricsPort !== undefined || new Map(lines).has('metricsProvider.className');
   if (key.startsWith('metricsProvider.') && hasProvider) return false;
-  // The launcher decodes arguments by the locale, which in a container is often ASCII.
+  // Only printable ASCII is safe, because java decodes its arguments by the locale, which in a container is often ASCII.
   return /^[ -~]*$/.test(value);
 }
 

@@ -14,6 +14,7 @@ export function suggestRequiredAuth(
   const { membership, tlsDir, saslUsers } = settings.values;
   const scheme = enforcesSchemes(version) && ['x509', 'digest'].includes(requested) ? requested : 'sasl';
   const changes = [`${nativeName(settings, 'requireAuth')}=${scheme}`];
+  // Dynamic membership needs the digest scheme, with which zk-member authenticates.
   if (membership === 'dynamic' && scheme !== 'digest')
     changes.push(`${nativeName(settings, 'membership')}=static`);
   if (scheme === 'x509' && tlsDir === undefined) changes.push(nativeName(settings, 'tlsDir'));
@@ -24,7 +25,7 @@ export function suggestRequiredAuth(
   return `${upgrade}set ${changes.join(' and ')}`;
 }
 
-/** A custom JAAS file conflicts with ZK_SASL_USERS, and needs only the authentication provider. */
+/** Names the two ways to configure SASL users. A custom JAAS file conflicts with ZK_SASL_USERS, and needs only the provider. */
 export function describeSaslSource(settings: Settings): string {
   const provider = 'authProvider.sasl=org.apache.zookeeper.server.auth.SASLAuthenticationProvider';
   return `${settingsTable.saslUsers.env}_FILE (with a custom JAAS file, add ${provider} to ${nativeName(settings, 'extraConfig')} instead)`;

@@ -42,6 +42,7 @@ function findMissingKeys(
   const isStandalone = memberCount < 2 && values.get('standaloneEnabled')?.toLowerCase() !== 'false';
   const required = isStandalone ? ['dataDir'] : ['dataDir', 'initLimit', 'syncLimit'];
   const missing = required.filter((key) => !values.has(key));
+  // An unreadable dynamic configuration file may hold the members, and is reported separately.
   if (!isStandalone && memberCount === 0 && !unreadableDynamicFile) missing.push('server.1');
   // The port may also come from a server.N line.
   if (!settings.has('clientPort')) missing.push('clientPort');

@@ -1,6 +1,6 @@
 // Translates the client authentication of Bitnami's image into ZK_SASL_USERS. That image admits anonymous clients even with
 // ZOO_ENABLE_AUTH. It protects the data only with an ACL on the root znode, which it sets when it creates an ensemble.
-// Existing data has that ACL, so the users are all that must carry over. startup/root-acl.ts covers a new ensemble.
+// Existing data already has that ACL, so only the users need translating. startup/root-acl.ts covers a new ensemble.
 //
 // The translation applies whichever image is detected, because a request for authentication must never be ignored.
 
@@ -71,7 +71,10 @@ function splitList({ text }: ConfiguredVariable): readonly string[] {
   return text.split(/[;, \t]+/).filter((item) => item !== '');
 }
 
-/** The image reads only the first line of a list. Neither valid names nor valid passwords contain a line break. */
+/**
+ * Reports an empty list or an invalid item. `isValid` also rejects line breaks, because the image reads only the first line.
+ * @param description completes "one line of … quotes, backslashes or ${"
+ */
 function checkList(
   list: ConfiguredVariable,
   description: string,

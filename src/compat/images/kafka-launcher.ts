@@ -1,5 +1,5 @@
-// Translates EXTRA_ARGS and JMX_PORT, which Kafka's startup scripts read in Confluent's image. Any application could use
-// these names, so they are not in the table of Confluent's variables, and are read only once that image is detected.
+// Translates EXTRA_ARGS and warns about JMX_PORT. Kafka's startup scripts read both in Confluent's image. Any application could
+// use these names, so they are not in the table of Confluent's variables, and are read only once that image is detected.
 
 import type { Problem } from '../../base/problem.ts';
 import { quoteForShell } from '../../base/shell.ts';
@@ -41,7 +41,10 @@ function agentMissing(subject: string, path: string): Problem {
   };
 }
 
-/** The variable is not translated, because an upgrade would then open an unauthenticated port that was closed before. */
+/**
+ * Warns that JMX_PORT has no effect, unless another variable opens the JMX port. Translating JMX_PORT would open an
+ * unauthenticated port on existing servers when zk-bootstrap is upgraded.
+ */
 function checkJmxPort({ JMX_PORT = '', KAFKA_JMX_PORT, JMXPORT }: Environment): readonly Problem[] {
   if (!hasValue(JMX_PORT) || KAFKA_JMX_PORT || JMXPORT) return [];
   return [

@@ -81,7 +81,7 @@ function unknownVariable(name: string, text: string, activeDialect: DialectName 
   };
 }
 
-/** Describes the expected value if the variable would reject the current one. */
+/** Suggests a ZK_ variable, and describes its expected value if it would reject `text`. */
 function suggestSettingVariable(variable: string | undefined, text: string): string | undefined {
   if (variable === undefined) return undefined;
   const parser = settingEntries.find(([, definition]) => variableNames(definition).includes(variable))?.[1]
@@ -90,7 +90,10 @@ function suggestSettingVariable(variable: string | undefined, text: string): str
   return `use ${variable} instead${isAccepted ? '' : `, set to ${parser.expected}`}`;
 }
 
-/** The closest name may be rejected, or belong to an inactive dialect. A variable that works is suggested then. */
+/**
+ * Suggests a replacement for an unknown ZOO_ or ZOOKEEPER_ variable: the closest known name, if the active dialect reads it.
+ * If that name is an unsupported security switch or belongs to another dialect, suggests an equivalent variable that works.
+ */
 function suggestForImageVariable(
   name: string,
   text: string,
@@ -107,8 +110,8 @@ function suggestForImageVariable(
     return `remove it, and configure TLS or authentication with ${securitySettings}`;
 
   const active = dialects.find((dialect) => dialect.name === activeName);
-  const isReadable = fileSuffix === '' || active?.supportsFileVariables;
-  if (isReadable && matches.some(({ dialect }) => dialect === active))
+  const isFormSupported = fileSuffix === '' || active?.supportsFileVariables;
+  if (isFormSupported && matches.some(({ dialect }) => dialect === active))
     return `use ${closest}${fileSuffix} instead`;
   const setting = matches
     .map(({ dialect, definition }) => findTargetSetting(dialect, closest, definition))

@@ -10,8 +10,10 @@ export interface OtherLayout {
 }
 
 /**
- * A server adopts the only empty volume, and on later startups the only volume that it has claimed by writing a file to it. It
- * never adopts another image's data, which may be stale.
+ * Looks for another layout if the default data directory has no explicit volume and has never been used. In order, it returns:
+ * 1. The only volume that this server has claimed by writing a file to it at an earlier startup. The server adopts it.
+ * 2. The layout with another image's data, or nothing if there are several. The data may be stale, so it is never adopted.
+ * 3. The first empty volume. The server adopts it only if there is no other empty volume.
  * @param defaults the directories that the server would use, and ZK_RESTORE_FROM
  */
 export function findOtherLayout(
@@ -40,7 +42,10 @@ function isVolume({ mount }: Directory): boolean {
   return mount.kind === 'explicit' && mount.scratch !== 'tmpfs';
 }
 
-/** The source of a restore is never written to. A server may, however, keep a backup on the volume that it already uses. */
+/**
+ * True if the layout overlaps with ZK_RESTORE_FROM, which must never be written to: its data files are within that path, or
+ * the path is on its volume. The second case excludes a claimed volume, because a server may keep a backup on its own volume.
+ */
 function holdsBackup(
   { dataDir, dataLogDir }: Layout,
   restoreFrom: string | undefined,

@@ -50,7 +50,7 @@ export function translateVariables(image: DetectedImage, machine: Machine): Tran
   };
 }
 
-/** `errors` are for invalid values and belong to a setting each. `problems` are all the others. */
+/** In the result, `errors` has the invalid values by setting, and `problems` has every other problem. */
 function deriveSettings(image: DetectedImage, machine: Machine) {
   const { dialect, sources, configuredVariables } = image;
   const zooCfg = reconstructZooCfg(dialect, configuredVariables, sources.environment);

@@ -30,7 +30,7 @@ export function runtimeFlags(
 /**
  * Makes the JVM exit with code 3 when its heap is full. zkServer.sh sends it SIGKILL instead, which the kernel does not deliver
  * to PID 1 from inside the container. OpenJ9, and HotSpot since 8u92, accept the flag, so an unknown runtime gets it too.
- * @param jvmFlags the operator's JVM flags; the command line would override those in JAVA_TOOL_OPTIONS
+ * @param jvmFlags the operator's JVM flags, including those in JAVA_TOOL_OPTIONS, which the returned flag would override
  */
 export function outOfMemoryFlags(java: Java | undefined, jvmFlags: readonly JvmFlag[]): readonly string[] {
   const isSetByUser = jvmFlags.some(({ flag }) => /^-XX:[+-]ExitOnOutOfMemoryError$/.test(flag));

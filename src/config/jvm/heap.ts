@@ -43,17 +43,19 @@ export function resolveHeap(
 
 /**
  * Adjusts the heap to the "ceiling", the memory limit of a parent cgroup. Other containers may share that memory, so it only
- * ever reduces the heap. A fixed maximum stays. If it exceeds the ceiling, the initial size is lowered instead, because the
- * JVM would fill an initial heap of that size with garbage before it collects any.
+ * ever reduces the heap. A maximum from -Xmx or from a fixed ZK_HEAP_SIZE is kept. If that maximum exceeds the ceiling, the
+ * initial size is lowered instead, because the JVM fills its initial heap with garbage before it collects any.
  */
 export function fitUnderCeiling(heap: ServerHeap, settings: Settings, ceilingBytes: number): ServerHeap {
   const fitted = heap.max.sourceFlag ? undefined : resolveHeapSetting(settings, ceilingBytes);
   const max = fitted && fitted.bytes < heap.max.bytes ? fitted : heap.max;
+  // Without -Xms, `initial` is a copy of `max`, including its source flag.
   const hasInitialFlag = heap.initial.sourceFlag !== heap.max.sourceFlag;
+  // The operator's -Xms is kept. The JVM would not start with a maximum below it.
   if (hasInitialFlag) return heap.initial.bytes > max.bytes ? heap : { ...heap, max };
-  const share =
+  const lowered =
     max.bytes > ceilingBytes ? heapSize({ percent: defaultHeapPercent }, ceilingBytes) : undefined;
-  return { max, initial: share ? { ...share, sourceFlag: undefined } : max };
+  return { max, initial: lowered ? { ...lowered, sourceFlag: undefined } : max };
 }
 
 /** The percentage in the default of ZK_HEAP_SIZE, `60% or 2G`. */

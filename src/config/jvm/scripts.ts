@@ -10,8 +10,8 @@ export interface Script {
 }
 
 /**
- * Returns the existing scripts that the server will source, in order. A "stock" java.env, an unedited one from ZooKeeper or
- * another image, is replaced by the generated one, except next to a user-supplied zoo.cfg, where no java.env is generated.
+ * Returns the existing scripts that the server will source, in order. A "stock" java.env is an unedited one from ZooKeeper or
+ * another image. Startup normally overwrites it, but leaves it in use next to a user-supplied zoo.cfg.
  */
 export function findUserScripts(confFiles: ConfFiles, hasCustomZooCfg: boolean): readonly Script[] {
   return scriptNames

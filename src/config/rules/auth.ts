@@ -1,6 +1,6 @@
 // Checks that the configured client and quorum authentication can work. Each rule is keyed by the ID of the problem that it
-// reports. A rule is skipped if a setting in its `reads` is invalid. `withCustomConfig` says what happens to the rule if
-// the user supplies zoo.cfg: it is skipped, or it applies unchanged.
+// reports. A rule is skipped if a setting in its `reads` is invalid. `withCustomConfig` specifies how the rule applies to a
+// user-supplied zoo.cfg (see rule.ts).
 
 import { quote } from '../../base/problem.ts';
 import { displayName, nativeName, type Settings } from '../../settings/resolve.ts';

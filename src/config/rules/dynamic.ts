@@ -171,6 +171,7 @@ export const dynamicRules = {
   },
 } as const satisfies Rules;
 
+/** A port that is bound to a loopback address counts as reachable only if the whole ensemble runs on this machine. */
 function isPlaintextPortReachable({ values }: Settings): boolean {
   if (isPlaintextLoopbackOnly(values)) return false;
   const allMembersAreLocal = values.members?.every(({ host }) => isLoopback(host)) ?? false;

@@ -33,10 +33,8 @@ export const joinRules = {
           message: `${subject} and ${displayName(settings, 'restoreFrom')} both specify the data for an empty volume`,
           fix: `${unsetInstruction(settings, 'restoreFrom')}; after a completed move, ${unsetInstruction(settings, 'joinServers')} instead`,
         });
-      if (
-        joinServers.some(({ host }) => isWildcard(host)) ||
-        duplicates(joinServers.map(({ id }) => id)).length > 0
-      )
+      const hasWildcard = joinServers.some(({ host }) => isWildcard(host));
+      if (hasWildcard || duplicates(joinServers.map(({ id }) => id)).length > 0)
         findings.push({
           subject,
           message: `${subject} has a wildcard address or a repeated server ID`,

@@ -52,7 +52,8 @@ function checkFlag(jvmFlag: JvmFlag, { settings, userScripts }: ConfigContext): 
   });
   if (name !== maxBufferProperty)
     return resemblesMaxBuffer(name) ? ignored(`the property is named ${maxBufferProperty}`) : undefined;
-  // A script's value is unknown if it uses a variable or a command, or if it is in its own quotes, which reads as empty.
+  // A value in a script is unknown if it uses a variable or a command. A quoted value, as in -Djute.maxbuffer="4194304", is
+  // unknown too: jvm/scripts.ts splits flags at quotes, which leaves the value empty.
   const isComputed = userScripts.some(({ path }) => path === from) && /^$|[$`]/.test(value);
   if (isComputed || decodeJavaInt(value) !== undefined) return undefined;
   return ignored('Java expects a number of bytes below 2 GiB, without a unit');

@@ -201,7 +201,10 @@ export const portRules = {
   },
 } as const satisfies Rules<EnsembleContext>;
 
-/** Empty if a setting other than reconfigEnabled, or the ZooKeeper version, rules out dynamic membership. */
+/**
+ * Returns the part of a fix that suggests dynamic membership, or an empty string if the settings or the version rule it out.
+ * The rule `dynamic-managed-key` is left out, because it would report the reconfigEnabled line that the fix removes.
+ */
 function suggestDynamic(context: ConfigContext): string {
   const { 'dynamic-managed-key': _reconfigEnabled, ...otherRules } = dynamicRules;
   if (Object.values(otherRules).some((rule) => [rule.find(context) ?? []].flat().length > 0)) return '';

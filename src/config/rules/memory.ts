@@ -26,6 +26,7 @@ export const memoryRules = {
     find(context) {
       const { heap, memoryLimitBytes: ownLimit, memoryCeilingBytes: limit = ownLimit } = context;
       if (limit === undefined) return undefined;
+      // A heap above the container's own limit is reported as `heap-exceeds-limit` instead.
       const isNearLimit =
         heap.max.bytes > limit * maxHeapFraction && heap.max.bytes <= (ownLimit ?? Infinity);
       if (!isNearLimit) return undefined;

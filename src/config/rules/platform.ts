@@ -90,9 +90,9 @@ export const versionRules = {
     reads: ['guard'],
     withCustomConfig: 'unchanged',
     find({ settings, version, installation }) {
-      // The guard follows the installed release, even if ZK_VERSION names another.
+      // Whether the guard runs depends on the installed release, even if ZK_VERSION names another.
       const release = installation.version ?? version;
-      // An operator who turns the guard off has accepted the risk, and can keep ZK_STRICT.
+      // An operator who turns the guard off has accepted the risk. The warning would still fail startup with ZK_STRICT.
       if (!isNewerThanTested(release) || settings.values.guard === 'off') return undefined;
       const subject = `ZooKeeper ${release}`;
       return {

@@ -119,6 +119,7 @@ export const quorumRules = {
     find({ settings, ensemble }) {
       const subject = displayName(settings, memberSource(settings));
       const count = listVoters(ensemble).length;
+      // Two voters have their own rule. With groups, a quorum is not a simple majority of the voters.
       if (count <= 2 || count % 2 === 1 || ensemble.groups.length > 0) return undefined;
       return {
         subject,
