@@ -57,8 +57,8 @@ export async function isGone(local: LocalMember, line: ServerLine | undefined): 
   const { host, client, electionPort } = line;
   const isElectionPortClosed = async (timeoutMs: number) =>
     (await probePeerPort({ host, port: electionPort, timeoutMs }, local.sendCommand)) === 'absent';
-  // Without a client port in the line, this server's is assumed. On a shared host, as on localhost, a reply could come from
-  // another member, and the absent one would never be removed.
+  // If the line has no client port, the query below uses this server's port number. On a shared host, such as localhost,
+  // another member could reply on that port, so only the election port is probed.
   const sharesHost = local.instance.settings.values.members?.some((member) => member.host === host);
   if (!client && sharesHost) return isElectionPortClosed(electionProbeMs);
 
@@ -69,7 +69,8 @@ export async function isGone(local: LocalMember, line: ServerLine | undefined): 
     timeoutMs: queryTimeoutMs,
   });
   if (client && provesAbsence(reply)) return true;
-  // A proxy closes the connection if its backend is down, but so does a live server at `maxClientCnxns`. The election port
-  // alone would not do, because a running server briefly closes it when the members change.
+  // A proxy closes the connection if its backend is down, but so does a live server at `maxClientCnxns`. An assumed
+  // client port may be wrong. In both cases, the election port must be closed too. That port is not enough by itself, because a
+  // running server briefly closes it when the members change.
   return (reply.kind === 'closed' || provesAbsence(reply)) && isElectionPortClosed(queryTimeoutMs);
 }

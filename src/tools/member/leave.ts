@@ -49,7 +49,10 @@ export const leave = defineSubcommand({
   },
 });
 
-/** True for an attached or retired server. A list of version 0 includes this server only in its own copy. */
+/**
+ * True if another deployment has all votes, as during a move, and its ensemble does not list this server. Version 0 means that
+ * the ensemble has reconfiguration disabled, so any line for this server exists only in the local copy of the list.
+ */
 function isOutsideEnsemble({ instance, myId }: LocalMember): boolean {
   const { storedList } = readDynamicConfig(instance.settings.values.dataDir);
   if (storedList === undefined || !hasOnlyForeignVoters(instance, storedList.servers)) return false;
@@ -99,18 +102,18 @@ async function leaveEnsemble(local: LocalMember, deadlineMs: number): Promise<nu
   await stopIfSignaled();
   // Tell `zk-member join` to stop. It runs alongside the server and would otherwise add it again.
   markLeaving(instance.settings);
-  let isGone = false;
+  let isOutOfEnsemble = false;
   using _ = deferCleanup(() => {
-    if (!isGone) unmarkLeaving(instance.settings);
+    if (!isOutOfEnsemble) unmarkLeaving(instance.settings);
   });
   if (!(await poll(() => mayBeMember(local), { deadlineMs: deadlineAfter(joinWindowMs), intervalMs }))) {
-    isGone = true;
+    isOutOfEnsemble = true;
     log(`server ${myId} has not joined the ensemble and can be stopped`);
     return exitCodes.done;
   }
   const hasLock = await acquireReconfigLock(instance.settings, deadlineMs);
   if (hasLock && (await removeUndesiredMembers(local, { idsToRemove: [myId], deadlineMs }))) {
-    isGone = true;
+    isOutOfEnsemble = true;
     log(`server ${myId} has left the ensemble and can be stopped`);
     return exitCodes.done;
   }

@@ -23,7 +23,7 @@ export interface ReconcileInput extends Membership {
   readonly readyIds: ReadonlySet<number>;
   /** Whether there is still time to wait for missing members that are not ready. */
   readonly mayDelay: boolean;
-  /** The servers that earlier steps removed. A desired server among them is being promoted, and must be added again. */
+  /** The servers that earlier steps removed. A desired server among them must be added again (see `limitPromotions`). */
   readonly removedIds?: readonly number[];
 }
 
@@ -76,7 +76,8 @@ export function planStep(input: ReconcileInput): Step {
  */
 function limitPromotions(change: Change, committed: Servers): Change {
   const promoted = change.join.filter(({ id }) => committed.get(id)?.role === 'observer');
-  const limit = countVotersAfter(change, committed) - promoted.length - 1;
+  const otherVoterCount = countVotersAfter(change, committed) - promoted.length;
+  const limit = otherVoterCount - 1;
   if (promoted.length <= limit) return change;
   if (limit < 1) return { kind: 'change', join: [], leave: promoted.map(({ id }) => id) };
   const postponed = promoted.slice(limit);

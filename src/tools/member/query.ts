@@ -139,7 +139,10 @@ export async function queryMember(
   return hasMoved && reply?.kind !== 'answer' ? send(endpoints.host, endpoints.client?.port ?? port) : reply;
 }
 
-/** Looks in ZK_JOIN_SERVERS first, and then in this deployment. An ID below ZK_ID_OFFSET belongs to no pod. */
+/**
+ * Looks in ZK_JOIN_SERVERS first, and then in this deployment. Without ZK_SERVERS, a pod's ordinal is its ID minus
+ * ZK_ID_OFFSET, so a lower ID belongs to no pod.
+ */
 function findConfiguredMember(local: LocalMember, target: QueryTarget): Member | undefined {
   const { joinServers, members, idOffset } = local.instance.settings.values;
   const sourceServer = joinServers?.find(({ id }) => id === target.id);

@@ -54,7 +54,7 @@ interface Round {
 export async function reconcile(local: LocalMember, options: ReconcileOptions): Promise<boolean> {
   const { deadlineMs, gracePeriodMs = 0 } = options;
   const log = withoutRepeats(options.log);
-  // When the local server was last seen in each state, counted from the start of polling like `elapsedMs`.
+  // These times count from the start of polling, like `elapsedMs`.
   let lastServingMs = 0;
   let lastNotServingMs = 0;
   let lastExplainedMs = 0;

@@ -87,6 +87,7 @@ export async function recordOnceServing(
     if (result.kind === 'found') return 'written';
     if (!hasWarned) logProblems(commandName, [recordNotWritten(name, result.why)]);
     hasWarned = true;
+    // A missing ConfigMap or token is final. A 403 is retried: a restarted API server returns it until it has loaded its roles.
     return result.kind === 'inaccessible' && !result.isForbidden ? 'given-up' : undefined;
   };
   const outcome = await poll(write, { deadlineMs: deadlineAfter(retryTimeoutMs), intervalMs: backOff });

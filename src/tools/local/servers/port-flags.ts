@@ -59,7 +59,7 @@ export function checkPortRanges(
   serverCount: number,
 ): readonly Problem[] {
   const usedFlags = portFlags.filter((flag) => hasTls || flag !== 'secure-client-port');
-  // 65535 is the highest TCP port.
+  // The last server's port, which is the first port plus `serverCount - 1`, must not exceed 65535.
   const maxFirstPort = 65_536 - serverCount;
   const tooHigh = usedFlags
     .filter((flag) => firstPortByFlag[flag] > maxFirstPort)

@@ -67,8 +67,8 @@ export function launch(index: number, config: LaunchConfig, logFile: string): Se
 
 /**
  * Returns a command line that runs the executable, and has the kernel kill it when zk-local exits for any reason. This
- * needs setpriv. If zk-local exits before setpriv has made its request, the kernel never sends the signal. A shell
- * therefore checks afterward that its parent is still zk-local.
+ * needs setpriv. If zk-local exits before setpriv has requested the signal, the kernel never sends it. The command line
+ * therefore includes a shell, which runs after setpriv and checks that its parent is still zk-local.
  */
 function killedWithThisProcess(executable: string): readonly [string, ...string[]] {
   const setpriv = findExecutable('setpriv', process.env.PATH);

@@ -16,8 +16,9 @@ const intervalMs = 250;
 const adoptionTimeoutMs = 15_000;
 
 /**
- * Commits the unchanged members, and returns the list with its new version once every voter reports that version.
- * @throws {OperationalError} if a voter does not
+ * Proves that every current and future voter applies reconfigurations, by committing one that leaves the members unchanged.
+ * Returns the list with its new version.
+ * @throws {OperationalError} if the trial is not committed, or a voter does not report the new version
  */
 export async function runTrial(local: LocalMember, { current, target }: CutOver): Promise<MemberList> {
   await submit(local, current, current.servers);
@@ -42,7 +43,7 @@ async function queryNewerVersion(local: LocalMember, previous: MemberList): Prom
   return list && list.version > previous.version && hasMembers(list, previous.servers) ? list : undefined;
 }
 
-/** Repeats the first checks too, because a server may have stopped since. */
+/** Also repeats the checks from before the trial, because a server may have stopped since. */
 async function findTrialProblems(
   local: LocalMember,
   current: MemberList,
@@ -103,7 +104,10 @@ export async function waitForAdoption(
   return remaining.map(({ id }) => id);
 }
 
-/** A leader that has lost its vote reports the target members before it steps down, so its election is still to come. */
+/**
+ * True if the server is serving with the target members. A leader that has lost its vote does not count: it reports those
+ * members before it steps down, so the election of its successor is still to come.
+ */
 export function hasAdopted(id: number, report: ServerReport | undefined, target: Servers): boolean {
   if (report?.mode === undefined || !hasMembers(report.list, target)) return false;
   return report.mode !== 'leader' || target.get(id)?.role === 'participant';

@@ -38,8 +38,8 @@ export function checkCutOver(cutOver: CutOver): readonly Problem[] {
     const obstacle =
       checkToolkit(report) ??
       (isVoterIn(current.servers, server) ? checkVoter(report, current) : undefined) ??
-      // Version 0 means that the source has reconfiguration disabled. Attached servers can then only be observers, so they
-      // are not reported for that.
+      // Version 0 means that the source has reconfiguration disabled, which `checkVoter` reports. Attached servers can then
+      // only be observers, so checking them would add errors with the same cause.
       (isVoterIn(target, server) && current.version > 0n ? checkFutureVoter(report, cutOver) : undefined);
     return obstacle ? [cutOverRefused(nameOf(server), ...obstacle)] : [];
   });
@@ -73,6 +73,7 @@ export function cutOverRefused(subject: string, reason: string, fix: string): Pr
   };
 }
 
+/** Rejects a toolkit release that removes foreign members, because that would undo the cut-over. */
 function checkToolkit({ startup }: ServerReport): Obstacle | undefined {
   if (startup === undefined || startup === 'plain' || startup.keepsForeignMembers) return undefined;
   // A static server never changes the members. `checkVoter` reports its mode instead.

@@ -1,4 +1,5 @@
-// zk-member cut-over moves all votes from a source to the deployment that is attached to it, or back.
+// zk-member cut-over moves all votes from the source ensemble of a move to the deployment that is attached to it, or back.
+// It checks the servers (check.ts), runs a trial reconfiguration, and then replaces the members in one step (apply.ts).
 
 import { formatColumns } from '../../../base/format.ts';
 import { deadlineAfter, poll } from '../../../base/poll.ts';
@@ -83,7 +84,7 @@ async function reportResult(
   { current, target }: CutOver,
   deadlineMs: number,
 ): Promise<number> {
-  const silentIds = await waitForAdoption(
+  const unconfirmedIds = await waitForAdoption(
     local,
     new Map([...target, ...current.servers]),
     target,
@@ -95,9 +96,9 @@ async function reportResult(
     return exitCodes.unhealthy;
   }
   log(`the voters are now ${formatVoters(target)}`);
-  if (silentIds.length === 0) return exitCodes.done;
+  if (unconfirmedIds.length === 0) return exitCodes.done;
   log(
-    `servers ${silentIds.join(', ')} have not confirmed the new member list; check them before you stop either side`,
+    `servers ${unconfirmedIds.join(', ')} have not confirmed the new member list; check them before you stop either side`,
   );
   const advice = await queryRestartAdvice(local, listServers({ current, target }));
   if (advice) log(advice);

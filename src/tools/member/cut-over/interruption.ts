@@ -11,7 +11,7 @@ import { indexById, type ListedServer } from '../../../zookeeper/member-list.ts'
 import type { LocalMember } from '../local-member.ts';
 import { queryReports } from '../query.ts';
 
-/** Returns undefined unless this volume has logged a change of the members, and has not committed it. */
+/** Returns advice if this volume has a pending list that is newer than its stored list, and some server is not serving. */
 export async function explainInterruption(local: LocalMember): Promise<string | undefined> {
   const { dataDir } = local.instance.settings.values;
   const { storedList, pendingList, pendingListCopy } = readDynamicConfig(dataDir);

@@ -16,7 +16,7 @@ import { indexById, type MemberList, type Servers, toMembers } from '../../../zo
 import { type LocalMember, resolveMember } from '../local-member.ts';
 import { cutOverRefused } from './check.ts';
 
-/** Returns the current members if none is foreign, so that a repeated cut-over changes nothing. */
+/** Returns this deployment's servers. If no current member is foreign, returns those, so that a second run changes nothing. */
 export async function resolveOwnServers(
   local: LocalMember,
   ensemble: Ensemble,
@@ -70,9 +70,9 @@ export function rejectIfNeverAttached(local: LocalMember, state: VolumeState, cu
 
 function mayHaveBeenAttached({ history, identity }: VolumeState, { version }: MemberList): boolean {
   if (history?.origin === 'bootstrapped' || history?.origin === 'adopted') return false;
-  // A restore or a recovery replaces the member list, and so hides an earlier cut-over.
+  // Only a bootstrapped ensemble starts at epoch 0. A restore or a recovery replaces the member list, and so hides a cut-over.
   if (identity && identity.epoch > 0) return true;
-  // The first leader versions the list with the start of its epoch. A cut-over would have replaced that version.
+  // The first leader sets the list's version to a zxid with counter 0. A cut-over would have replaced that version.
   return version !== zxidOf(epochOf(version), 0);
 }
 

@@ -70,7 +70,7 @@ export async function buildReport(local: LocalMember, server: MemberServer): Pro
   const members = await reportMembers(local, current, desired);
   const canPlanChange = serving && list && desired;
   const change = canPlanChange ? await planNextChange(local, list, desired, serving.epoch) : undefined;
-  const staticVoter = change && explainStaticVoter(await queryReports(local, listVoters(current)));
+  const staticVoterReason = change && explainStaticVoter(await queryReports(local, listVoters(current)));
   return {
     myId: local.myId,
     membershipMode: server.mode === 'dynamic' ? 'dynamic' : 'static',
@@ -82,8 +82,8 @@ export async function buildReport(local: LocalMember, server: MemberServer): Pro
     desiredMembersError: resolved.kind === 'unknown' ? resolved.why : undefined,
     isSettled: desired ? isSettled(current, desired) : undefined,
     hasOnlyForeignVoters: hasOnlyForeignVoters(local.instance, current),
-    obstacle: serving ? staticVoter : await explainMissingSync(local, current),
-    nextChange: staticVoter ? undefined : change,
+    obstacle: serving ? staticVoterReason : await explainMissingSync(local, current),
+    nextChange: staticVoterReason ? undefined : change,
     ...(await reportVolume(local, members)),
   };
 }
