@@ -8,8 +8,8 @@
 // election instead of carrying out the request. An election during the intended restart does not count, because this server
 // is down and its epoch stays the same.
 //
-// A request also expires if the clock is before its staging time. That clock is wrong, as on a node that has booted without
-// NTP, and cannot show whether the deadline has passed.
+// A request also expires if the clock is before its staging time, when it was recorded. That clock is wrong, as on a node
+// that has booted without NTP, and cannot show whether the deadline has passed.
 
 import { matching } from '../base/parsers.ts';
 import type { Problem } from '../base/problem.ts';
@@ -94,7 +94,7 @@ export function expireRecoveryFlags(
   const expiry = parseExpiry(request?.expiry ?? '');
   const isAcceptedByStartup = request?.proposedIdentity !== undefined;
   if (!request || !expiry || isAcceptedByStartup) return undefined;
-  // Either the request was staged during this startup, or the clock was wrong when the startup began.
+  // `startedAt` does not apply if the request was staged during this startup, or if the clock was wrong when the startup began.
   const isStagedLater = isBeforeStaging(expiry, startedAt);
   const reason = findExpiryReason(expiry, { volume, time: isStagedLater ? time : startedAt });
   if (reason === undefined) return undefined;
@@ -102,9 +102,9 @@ export function expireRecoveryFlags(
 }
 
 /**
- * Returns the reason why a restore has expired whose backup is on the volume, but whose server has not started yet. The
- * server waits for the other members to restart, and they may still be accepting writes that the restore would discard.
- * Startup therefore undoes an overdue restore (startup/decision/restore.ts).
+ * Returns the reason why a restore is overdue, or undefined if it is not. This applies once the backup is in place, while the
+ * server waits for the other members to restart. They may still be accepting writes that the restore would discard, so startup
+ * undoes an overdue restore (startup/decision/restore.ts).
  */
 export function findOverdueReason({
   volumeState: { history, request },

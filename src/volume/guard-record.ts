@@ -29,8 +29,9 @@ export function readGuardRecord(dataLogDir: string): GuardRecord | undefined {
     const log = parseFileName(text);
     const digits = /^([0-9a-f]+) /.exec(text)?.[1];
     const loggedZxid = digits === undefined ? undefined : zxidFromHex(digits);
-    if (!log || (loggedZxid !== undefined && `${text}\n` !== renderGuardRecord(log.name, loggedZxid)))
-      return undefined;
+    if (!log) return undefined;
+    // Rendering the record again verifies its checksum.
+    if (loggedZxid !== undefined && `${text}\n` !== renderGuardRecord(log.name, loggedZxid)) return undefined;
     return { newestLog: log.zxid, loggedZxid, writtenMs: statSync(path).mtimeMs };
   });
 }
@@ -41,7 +42,7 @@ export function renderGuardRecord(logName: string, loggedZxid: bigint): string {
   return `${digits} ${checksum} version-2/${logName}\n`;
 }
 
-/** True if the guard was running when the newest of these logs was written, so that nothing was appended after a torn record. */
+/** True if the guard was running when the newest of these logs was written, so nothing follows a torn transaction in it. */
 export function wasGuarded(dataLogDir: string, logs: readonly DataFile[]): boolean {
   const record = readGuardRecord(dataLogDir);
   return record !== undefined && record.newestLog === logs.at(-1)?.zxid;
@@ -52,7 +53,10 @@ export function removeGuardRecord(dataLogDir: string): void {
   if (existsSync(guardRecordPath(dataLogDir))) removeFile(guardRecordPath(dataLogDir));
 }
 
-/** Call this before removing a log without transactions. It keeps the recorded zxid if the previous log is the guard's too. */
+/**
+ * Call this before removing a log without transactions, so that the guard record no longer names it. If the recorded zxid is
+ * in the previous log, the record then names that log. Otherwise the record is removed.
+ */
 export function forgetRecordedLog(dataLogDir: string, log: DataFile, previous: DataFile | undefined): void {
   const { newestLog, loggedZxid = 0n } = readGuardRecord(dataLogDir) ?? {};
   if (newestLog !== log.zxid) return;

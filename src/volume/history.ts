@@ -25,9 +25,9 @@ export interface History {
   /** Set by the first startup with dynamic membership. From then on, ZooKeeper stores the member list on the volume. */
   readonly membership?: 'dynamic';
   /**
-   * Set if startup found that the peer with this ID has diverged data that prevails: the peer accepted writes as a standalone
-   * server, or its ensemble replaced this volume's ensemble. This server then fails to start, until its data is removed or
-   * the operator recovers the ensemble from this volume.
+   * The ID of a peer whose data has diverged from this volume's, and takes precedence. Either the peer accepted writes as a
+   * standalone server, or its ensemble replaced this volume's ensemble. This server then fails to start, until its data is
+   * removed or the operator recovers the ensemble from this volume.
    */
   readonly supersededByServer?: number;
   /** If that peer's ensemble replaced this volume's ensemble: the ID of the peer's ensemble, the successor. */

@@ -60,6 +60,7 @@ export function ignoreCopiedTimes(history: History, volume: Volume): History {
     wereTimesReset || currentMs === roundDownToSecond(recordedMs);
 
   let { epoch, logDirModifiedMs } = before;
+  // A different newest log or snapshot shows that the server was active, so a copy is not the only explanation.
   if (epoch && current.epoch && haveSameNewestFiles(before, current)) {
     const { writtenMs } = current.epoch;
     if (isChangedByCopy(epoch.writtenMs, writtenMs)) epoch = { ...epoch, writtenMs };

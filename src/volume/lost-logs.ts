@@ -18,6 +18,7 @@ export function describeLostLog(history: History, volume: Volume): string | unde
   const wasLogCommitted = record && (record.loggedZxid ?? record.newestLog) >= record.newestLog;
   if (wasLogCommitted && isLogLost(record.newestLog, fingerprint))
     return `the server last wrote to ${logName(record.newestLog)}`;
+  // `logDirModifiedMs` is null if the logs share their directory with the snapshots.
   const lacksLogInSharedDir = fingerprint.newestLog === null && fingerprint.logDirModifiedMs === null;
   return lacksLogInSharedDir ? describeLostFirstLog(history, volume) : undefined;
 }
@@ -26,8 +27,8 @@ export function describeLostLog(history: History, volume: Volume): string | unde
  * Returns the last transaction that the guard has seen reach the disk. It is a lower bound, so it can prove a loss, but never
  * that nothing is lost.
  *
- * An unguarded server cannot lower the record when a leader truncates its log. That leader is normally from a later epoch, so
- * the record holds only in its own epoch.
+ * A leader can truncate the log of a server that runs without the guard, and the record is then too high. That leader is
+ * normally from a later epoch, so the zxid is ignored once the volume has entered a later epoch.
  */
 export function findLastLoggedZxid(history: History, volume: Volume): bigint | undefined {
   const zxid = volume.guardRecord?.loggedZxid;
@@ -52,13 +53,14 @@ function isLogLost(log: bigint | null, now: VolumeFingerprint): boolean {
   return compareZxids(now.newestLog, log) < 0 && !mayBeTruncated;
 }
 
-/** Without the guard, nothing records a server's first log until it restarts. */
+/** Without the guard, nothing records a server's first log until it restarts, so only indirect signs can show its loss. */
 function describeLostFirstLog({ started }: History, volume: Volume): string | undefined {
   const snapshot = volume.fingerprint.newestSnapshot ?? 0n;
   if (counterOf(snapshot) > 0 && snapshot > (started.before.newestSnapshot ?? 0n))
     return 'the server has stored writes since its last startup';
+  // Startup writes myid no later than `started.time`. If the file is newer, a copy has reset the times that show a deletion.
   const wereTimesReset = Math.floor(volume.myIdModifiedMs ?? 0) > Date.parse(started.time);
-  // A purge deletes nothing while the initial snapshot is the newest.
+  // A purge deletes nothing while the initial snapshot is the newest, so it cannot explain the deletion.
   const wasLogDeleted = volume.wasFileDeleted && snapshot === 0n && !wereTimesReset;
   return wasLogDeleted ? 'a file was deleted since the last startup' : undefined;
 }

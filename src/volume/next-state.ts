@@ -47,7 +47,7 @@ export type WaitProgress =
   | { readonly kind: 'attaching' }
   /** This server kept running through a recovery and synced with the new ensemble, but still records the old identity. */
   | { readonly kind: 'identity-updated'; readonly identity: EnsembleIdentity }
-  /** A peer has diverged data that prevails. `successor` is its ensemble, if that replaced this one. */
+  /** A peer's data has diverged and takes precedence. `successor` is its ensemble, if that replaced this one. */
   | {
       readonly kind: 'superseded';
       readonly peerId: number;

@@ -23,9 +23,11 @@ export function findOtherData(
   const usual = new Set([...reportIfUnreadable, ...roots.flatMap((root) => [root, `${root}/data`])]);
   const paths = new Set([...usual, ...roots.flatMap(listSubdirectories)]);
   for (const path of distinctDirs(used)) paths.delete(path);
+  // Only an unreadable directory has a `code`.
   const found = inspectDirectories([...paths].map((path) => ({ path }))).filter(
     ({ path, code }) => code === undefined || reportIfUnreadable.includes(path),
   );
+  // Data in a usual place is assumed to be this server's. Data elsewhere may belong to another server.
   return found.map((other) =>
     usual.has(other.path) ? other : { ...other, ownerIds: findOwnerIds(other, found) },
   );
@@ -46,9 +48,8 @@ function findOwnerIds(
   found: readonly OtherDirectory[],
 ): readonly number[] | undefined {
   const isLogDirectory = !other.hasSnapshots && Number.isNaN(readMyId(other));
-  const ids = (
-    isLogDirectory ? found.filter(({ hasSnapshots, hasLogs }) => hasSnapshots && !hasLogs) : [other]
-  ).map(readMyId);
+  const snapshotDirectories = found.filter(({ hasSnapshots, hasLogs }) => hasSnapshots && !hasLogs);
+  const ids = (isLogDirectory ? snapshotDirectories : [other]).map(readMyId);
   return ids.length === 0 || ids.some(Number.isNaN) ? undefined : ids;
 }
 

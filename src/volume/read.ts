@@ -197,7 +197,7 @@ export function wasFileDeleted(dataDir: string): boolean | undefined {
     const changedMs = statSync(directory).mtimeMs - clockToleranceMs;
     return ['..', ...readdirSync(directory)].every((name) => {
       const { ctimeMs, mtimeMs } = statSync(`${directory}/${name}`);
-      // An epoch file is renamed into place after an fsync, which can take long.
+      // An epoch file is renamed into place after an fsync, which can be slow. Only its ctime shows the time of the rename.
       return (name.endsWith('Epoch') ? ctimeMs : mtimeMs) < changedMs;
     });
   });
@@ -207,11 +207,15 @@ type ReplayFacts = Pick<Volume, 'isReplayComplete' | 'isSnapshotAheadOfLogs'>;
 
 const notReplayed: ReplayFacts = { isReplayComplete: undefined };
 
-/** Logs without transactions are ignored, unless no snapshot is valid. Their names may then be the last trace of lost data. */
+/**
+ * Checks whether the logs make up for a corrupt or missing snapshot. Logs without transactions are ignored if a snapshot is
+ * valid. If none is, their names may be the last trace of lost data.
+ */
 function inspectReplay(data: DataSet, { newestValid }: Snapshots): ReplayFacts {
   const { damage, completeZxid, last } = newestValid ? replayUsedLogs(data) : replayVolume(data);
   const losses = damage.filter(({ losesData }) => losesData);
   if (losses.length === 0) return { isReplayComplete: true };
+  // The logs have no gap, but they end before the zxid in the name of a corrupt snapshot.
   const isAhead = completeZxid === last.zxid && losses.every(({ file }) => file.kind === 'snapshot');
   return { isReplayComplete: false, ...(isAhead && { isSnapshotAheadOfLogs: true }) };
 }

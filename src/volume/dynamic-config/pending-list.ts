@@ -75,8 +75,8 @@ function readTail(data: DataSet, knownVersion: bigint): LogTail | undefined {
   if (data.logs.length === 0) return undefined;
   let lastZxid = 0n;
   for (const file of data.logs.toReversed()) {
-    // The newest logs may be empty.
     const { runs, config } = readLog(file, 'quick');
+    // The newest logs may be empty, so the last zxid comes from the newest log that has a transaction.
     if (lastZxid === 0n) lastZxid = runs.at(-1)?.last.zxid ?? 0n;
     if (config !== undefined || file.zxid <= knownVersion) return { lastZxid, listText: config };
     const [snapshot] = validSnapshots(data);

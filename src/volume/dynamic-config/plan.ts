@@ -45,7 +45,7 @@ export function planStartFiles(
   };
 }
 
-/** Like `planStartFiles`, but removes every stored list, whatever its version. */
+/** For a recovery: like `planStartFiles`, but removes all earlier lists, including a pending list, whatever their version. */
 export function planReplacement(
   start: StartList,
   state: DynamicConfigState,
@@ -59,8 +59,9 @@ export function planReplacement(
 
 /**
  * Discards an abandoned pending list. A leader of a later epoch that still has an older list proves that the change was never
- * committed. A server with a pending list follows a leader only if a quorum of that list does too. If only some servers logged
- * an interrupted reconfiguration, such as a move's cut-over, they would otherwise never rejoin.
+ * committed. Keeping the list could stop this server from rejoining, because a server with a pending list follows a leader only
+ * if a quorum of that list does too. That happens if only some servers logged a reconfiguration, such as a move's cut-over.
+ * @param reported the member list of a serving peer. It has a `leaderEpoch` only if that peer is the leader.
  */
 export function withoutAbandonedList(
   state: DynamicConfigState,

@@ -25,10 +25,12 @@ function containsSecret(zooCfg: string): boolean {
   return entries.some((entry) => isSecretEntry(entry) && !(isDynamic && entry[0].endsWith('.superDigest')));
 }
 
+/** Removes the permissions of other users. Returns false if they still have access. */
 function closeDirectory(directory: string): boolean {
   const { mode } = statSync(directory);
-  // Kubernetes makes a volume writable for its fsGroup. A server with another UID depends on that access.
-  const forbidden = mode & 0o020 ? 0o007 : 0o077;
+  // The group keeps its access if Kubernetes has made the volume writable for its fsGroup: a server with another UID needs it.
+  const isGroupWritable = (mode & 0o020) !== 0;
+  const forbidden = isGroupWritable ? 0o007 : 0o077;
   ignoreErrors(() => chmodSync(directory, mode & 0o7777 & ~forbidden));
   return (statSync(directory).mode & forbidden) === 0;
 }

@@ -32,7 +32,7 @@ export function chooseStartList(inputs: StartInputs): StartList {
   const { myServer, configured, outcome } = inputs;
   if (outcome.kind === 'recovered') return listForRecovery(inputs);
   const newest = findNewestList(inputs);
-  // With dynamic membership, the first leader replaces version 0 with a real version.
+  // In kept mode, the server takes its peers' version. With dynamic membership, the first leader replaces version 0.
   if (newest === undefined) return newList(configured.values(), outcome.keptVersion ?? 0n);
   return newest.configuration.servers.has(myServer.id)
     ? newest

@@ -1,7 +1,8 @@
 // Checks whether ZooKeeper can load a volume's snapshots, logs and epoch files. A quick scan only raises a suspicion; a
 // full scan decides. Files that a running server is writing can look corrupt, so the caller must hold the volume lock.
 //
-// A hole is an incomplete record inside a log, with valid records after it. A gap is a range of zxids that no log has.
+// A hole is an incomplete record inside a log, with valid records after it. A gap is a range of zxids that no log has. An
+// unused log has no transaction, as after a crash during a rollover.
 import { closeSync, constants, openSync, readSync, statSync } from 'node:fs';
 import type { Problem } from '../../base/problem.ts';
 import { type DataFile, type DataSet, type Log, openDataSet } from '../../zookeeper/data/files.ts';
@@ -31,7 +32,7 @@ export function diagnose(server: DiagnosedServer): readonly Problem[] {
   const data = open('quick');
   if (!mayHaveHole(server, data) && didLastRunLoadData(server, data)) {
     const replay = replayVolume(data, server.recordLimit);
-    // A leader sends a member whatever follows the end of its last log.
+    // Writes after the apparent end of the last log matter only without other voters. Otherwise, the leader sends them again.
     const mayHideWrites = server.redundancy === 'none' && replay.logs.slice(-1).some(hasDataAfterEnd);
     if (!mayHideWrites && findProblems(server, replay, unusedLogs).length === 0) return [];
   }
@@ -58,7 +59,8 @@ function findProblems(
   const loss =
     checkFirstLog(replay, logAtLastStartup, fix) ?? checkLogsForHole(replay, dataLogDir, redundancy);
   if (loss) return [...loadFailures, loss];
-  // The volume rules report an incomplete replay after a corrupt or missing snapshot, unless only its end is missing.
+  // rules/files.ts already reports logs that cannot make up for a corrupt or missing snapshot. It may accept logs that merely
+  // end before a corrupt snapshot, so those are still checked below.
   const lacksOnlyEnd = volume.hasValidSnapshot && volume.isSnapshotAheadOfLogs;
   const isReported = volume.isReplayComplete === false && !lacksOnlyEnd;
   if (isReported || replay.damage.some(({ stopsServer }) => stopsServer)) return loadFailures;
@@ -73,11 +75,13 @@ function findProblems(
 const mebibyte = 1024 ** 2;
 
 /**
- * A quick scan stops at a blank block, and in the last log no later transaction reveals the gap. The padding is 64 MiB but
- * normally sparse, so the search ends shortly after the records, or after the size that the file has on disk.
+ * True if a log has nonzero bytes after its last valid record. A quick scan takes a zeroed block for the end of the log, and in
+ * the last log no later transaction reveals the loss. ZooKeeper pads a log with 64 MiB of zeros, which normally take no disk
+ * space. The search therefore ends 1 MiB after the records or after the allocated size, whichever is later.
  */
 function hasDataAfterEnd({ path, validBytes }: Log): boolean {
-  const end = Math.max(validBytes, statSync(path).blocks * 512) + mebibyte;
+  const allocatedBytes = statSync(path).blocks * 512;
+  const end = Math.max(validBytes, allocatedBytes) + mebibyte;
   const zeros = Buffer.alloc(mebibyte);
   for (let offset = validBytes; offset < end; offset += mebibyte) {
     const bytes = readAt(path, offset, mebibyte);

@@ -7,6 +7,7 @@ export interface DiagnosedServer extends DataDirs {
   readonly volume: Volume;
   readonly state: VolumeState;
   readonly isStandalone: boolean;
+  /** Whether the other voters are a quorum, a minority, or do not exist. */
   readonly redundancy: Redundancy;
   /** The size in bytes of the largest record that ZooKeeper reads: jute.maxbuffer plus a margin. */
   readonly recordLimit: number;

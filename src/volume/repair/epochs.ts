@@ -17,6 +17,7 @@ export function checkEpochs(dataDir: string, lastZxid: bigint, redundancy: Redun
   const accepted = readEpoch(dataDir, 'acceptedEpoch') ?? dataEpoch;
   const currentPath = epochPath(dataDir, 'currentEpoch');
   const acceptedPath = epochPath(dataDir, 'acceptedEpoch');
+  // `current` is NaN if its file is corrupt.
   const correctEpoch = Math.max(dataEpoch, current || dataEpoch);
 
   if (Number.isNaN(current)) return corruptEpochFile(currentPath, correctEpoch, redundancy);

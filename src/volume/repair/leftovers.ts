@@ -18,12 +18,15 @@ export type Cleanup =
 
 const temporarySuffix = /\.tmp$/;
 
-/** A server acknowledges a snapshot from the leader only after it has renamed the temporary file. */
+/** True for a snapshot from the leader that was never acknowledged, because a server first renames the temporary file. */
 export function isTemporarySnapshot({ kind, name }: DataFile): boolean {
   return kind === 'snapshot' && temporarySuffix.test(name);
 }
 
-/** Invariant: however often a sync is interrupted, at most one temporary snapshot remains, and it is complete. */
+/**
+ * Returns the next cleanup step. Snapshots that were set aside earlier are removed before another is set aside.
+ * Invariant: however often a sync is interrupted, at most one temporary snapshot remains, and it is complete.
+ */
 export function cleanUpTemporarySnapshot(file: DataFile, dirs: DataDirs): Cleanup {
   const earlier = listSetAsideSnapshots(dirs);
   // The extension before the suffix selects the compression.
@@ -56,7 +59,7 @@ export function listSetAsideSnapshots({ dataDir }: DataDirs): readonly string[] 
     .map((name) => `${dataDir}/${name}`);
 }
 
-/** True if a file with a suffix is empty, or if its original is intact and has all of its transactions. */
+/** True if a data file with an extra suffix is empty, or if the original is intact and has all of the copy's transactions. */
 export function isRedundantCopy(copy: DataFile, { dataDir, dataLogDir }: DataDirs): boolean {
   const stats = statSync(copy.path);
   if (!stats.isFile()) return false;

@@ -14,6 +14,7 @@ import { lostWritesFixes } from './redundancy.ts';
 /**
  * For a member, missing transactions are only a warning: its peers probably have them, and after a live copy of every volume, a
  * refusal would stop all members. The exception is a gap in the middle, which no leader would fill.
+ * @param logAtLastStartup the zxid in the name of the log that was the newest at the last startup, or 0
  */
 export function checkLoggedTransactions(
   replay: VolumeReplay,
@@ -27,7 +28,9 @@ export function checkLoggedTransactions(
   const range = gap ?? ranges.at(-1);
   if (!range) return undefined;
   const { reached, missing } = range;
-  const count = counterOf(missing) - (epochOf(missing) === epochOf(reached) ? counterOf(reached) : 0);
+  // The counter restarts in each epoch, so only the transactions in the epoch of `missing` can be counted.
+  const presentInEpoch = epochOf(missing) === epochOf(reached) ? counterOf(reached) : 0;
+  const count = counterOf(missing) - presentInEpoch;
   const subject = `${dataLogDir}/version-2`;
   const message = `${subject} lacks at least ${formatTransactions(count)} after zxid ${zxidText(reached)}: this server had logged up to zxid ${zxidText(missing)}`;
   if (redundancy === 'none' || gap)
@@ -73,14 +76,16 @@ function listFromLastStartup(
   // A log is named after its first transaction.
   const zxids = [logAtLastStartup, before.loggedZxid ?? 0n];
   if (members.servers.size <= 1) return zxids;
-  // After a truncation, a member takes a snapshot before it logs again.
+  // A leader may have truncated a member's log since. The member then takes a snapshot before it logs again, so a missing zxid
+  // counts only if later transactions follow it without a new snapshot.
   const hasNewSnapshot = snapshot !== undefined && statSync(snapshot.path).mtimeMs > Date.parse(time);
   return hasNewSnapshot ? [] : zxids.filter((zxid) => zxid < last.zxid);
 }
 
 /**
- * A member that loses its leader between a truncation and the snapshot continues without that snapshot. Its log then ends
- * without padding, and its tree digest has not changed.
+ * True if transactions follow the range, and a leader's truncation cannot explain it. A member that loses its leader right
+ * after a truncation continues without the usual snapshot. Its log then ends at `reached` without padding, and the replay finds
+ * no mismatch in the tree digest, ZooKeeper's checksum of all znodes.
  */
 function isCertainGap({ reached, missing }: MissingRange, { logs, damage, last }: VolumeReplay): boolean {
   if (missing > last.zxid) return false;
@@ -90,7 +95,10 @@ function isCertainGap({ reached, missing }: MissingRange, { logs, damage, last }
   return !mayBeTruncated || damage.some(({ kind }) => kind === 'digest-mismatch');
 }
 
-/** Returns where the part of the replay that starts at or before this zxid ends. */
+/**
+ * Returns the highest zxid in the snapshot, or in a run of consecutive logged transactions that starts at or before `zxid`. A
+ * result below `zxid` means that this transaction is missing. The snapshot can reach beyond its name (`onlyInSnapshot`).
+ */
 function reachedBefore(zxid: bigint, { snapshot, logs, onlyInSnapshot }: VolumeReplay): bigint {
   const runs = logs.flatMap((log) => log.runs).filter(({ first }) => first.zxid <= zxid);
   return maxZxid(onlyInSnapshot?.last ?? snapshot?.zxid ?? 0n, ...runs.map(({ last }) => last.zxid));

@@ -26,7 +26,10 @@ function isFirstLogMissing(
   return startsInsideEpoch || hadLogInBetween;
 }
 
-/** Reports a missing log between the snapshot and the oldest log. */
+/**
+ * Reports a missing log between the snapshot and the oldest log.
+ * @param logAtLastStartup the zxid in the name of the log that was the newest at the last startup, or 0
+ */
 export function checkFirstLog(
   { snapshot, logs, onlyInSnapshot }: VolumeReplay,
   logAtLastStartup: bigint,
@@ -34,10 +37,9 @@ export function checkFirstLog(
 ): Problem | undefined {
   const [first] = logs;
   if (!snapshot || !first) return undefined;
-  if (
-    !isFirstLogMissing({ ...snapshot, zxid: onlyInSnapshot?.last ?? snapshot.zxid }, logs, logAtLastStartup)
-  )
-    return undefined;
+  // A snapshot can contain transactions after the zxid in its name, and those need no log.
+  const lastInSnapshot = onlyInSnapshot?.last ?? snapshot.zxid;
+  if (!isFirstLogMissing({ ...snapshot, zxid: lastInSnapshot }, logs, logAtLastStartup)) return undefined;
   return {
     id: 'first-transaction-log-missing',
     severity: 'error',
