@@ -243,6 +243,7 @@ async function checkEnsemble(plan: ProbePlan, flags: Flags): Promise<number> {
     probeEnsemble,
     retryOnOtherPort,
   } = await import('./health/ensemble/run.ts');
+  // What the local server's settings say about its ensemble. Undefined on a machine that has no server settings.
   const deployment = flags.all
     ? await (await import('./startup/deployment.ts')).loadDeployment(process.env)
     : undefined;
@@ -250,6 +251,7 @@ async function checkEnsemble(plan: ProbePlan, flags: Flags): Promise<number> {
   const currentTopology = flags.all
     ? await createTopologyReader(process.env, isTlsRequested(flags), deployment)
     : () => membersFromTargets(plan.targets);
+  // If the members cannot be determined, `createTopologyReader` returns problems instead of a function.
   if (typeof currentTopology !== 'function') throw new OperationalError(exitCodes.usage, currentTopology);
   // Reading the settings and the StatefulSet must not use up the time of the queries.
   const start = flags.all ? now() : startTime();

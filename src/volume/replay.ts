@@ -29,11 +29,12 @@ export function findUnusedLogs(data: DataSet): readonly DataFile[] {
   const [snapshot] = validSnapshots(data);
   const isEmpty = (file: DataFile): boolean => data.readLog(file).runs.length === 0;
   const lastUsed = data.logs.findLastIndex((file) => !isEmpty(file));
-  // Removing the first opened log makes ZooKeeper open the previous one.
+  // Removing the first opened log makes ZooKeeper open the previous one, so look back to the nearest log with transactions.
   const [firstOpened] = logsFrom(data.logs, snapshot?.zxid ?? 0n);
-  const first = data.logs.findLastIndex((file) => file.zxid <= (firstOpened?.zxid ?? 0n) && !isEmpty(file));
+  const firstOpenedZxid = firstOpened?.zxid ?? 0n;
+  const firstUsed = data.logs.findLastIndex((file) => file.zxid <= firstOpenedZxid && !isEmpty(file));
   return data.logs.filter(
-    (file, index) => index > first && isUnused(data.readLog(file), { isAtEnd: index > lastUsed }),
+    (file, index) => index > firstUsed && isUnused(data.readLog(file), { isAtEnd: index > lastUsed }),
   );
 }
 
@@ -49,23 +50,23 @@ export function withoutLogs(data: DataSet, removed: readonly DataFile[]): DataSe
 }
 
 /**
- * The zxid in a snapshot's name is usually a few transactions before the end of a log, but the snapshot contains those too. If
- * the end of that log is corrupt, the tree is then still complete.
+ * Like `loadState`, but does not count a transaction as lost if the snapshot has its changes. A snapshot usually contains a few
+ * transactions after the zxid in its name. If a log with a corrupt end lacks only those, the tree is still complete.
  * @param recordLimit see `loadState`
  */
 export function replayVolume(data: DataSet, recordLimit?: number): VolumeReplay {
   const state = loadState(data, recordLimit);
   const { snapshot, logs, completeZxid, damage } = state;
   if (!snapshot || snapshot.statZxid <= completeZxid) return state;
-  const last = findLastContained(snapshot, completeZxid);
-  if (last === completeZxid) return state;
-  const continued = replayFrom({ ...snapshot, zxid: last }, data, recordLimit);
-  // ZooKeeper still opens the logs that the continued replay has skipped.
+  const lastContained = findLastContained(snapshot, completeZxid);
+  if (lastContained === completeZxid) return state;
+  const continued = replayFrom({ ...snapshot, zxid: lastContained }, data, recordLimit);
+  // ZooKeeper still opens the logs that the continued replay has skipped, so their damage still stops the server.
   const failures = damage
     .filter(({ stopsServer }) => stopsServer)
     .filter(({ file }) => !continued.damage.some((other) => other.file.path === file.path))
     .map((failure) => ({ ...failure, losesData: false }));
-  const onlyInSnapshot = { first: completeZxid + 1n, last };
+  const onlyInSnapshot = { first: completeZxid + 1n, last: lastContained };
   return { ...continued, snapshot, logs, damage: [...failures, ...continued.damage], onlyInSnapshot };
 }
 
@@ -73,7 +74,7 @@ export function replayUsedLogs(data: DataSet): VolumeReplay {
   return replayVolume(withoutLogs(data, findUnusedLogs(data)));
 }
 
-/** Follows the zxids after `zxid` for as long as each has left its mark in the stat of a znode. */
+/** Returns the last of the consecutive zxids after `zxid` that each appear in a znode's stat, or `zxid` if there is none. */
 function findLastContained({ path, name }: Snapshot, zxid: bigint): bigint {
   const contained = new Set<bigint>();
   let lacksAcl = false;
@@ -86,7 +87,7 @@ function findLastContained({ path, name }: Snapshot, zxid: bigint): bigint {
   };
   scanFile(path, snapshotScanner(name, visitor));
   let last = zxid;
-  // Only a log can supply an ACL that the snapshot lacks.
+  // Only a log can supply an ACL that the snapshot lacks, so such a snapshot replaces no logged transaction.
   while (!lacksAcl && contained.has(last + 1n)) last += 1n;
   return last;
 }

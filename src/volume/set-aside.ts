@@ -29,7 +29,7 @@ export function isSetAsidePending(directories: DataDirs): boolean {
 }
 
 /** The caller must hold the volume lock. Every step is idempotent. */
-export function setDataAside(program: string, context: SetAsideContext, id: number, reason: string): void {
+export function setDataAside(program: string, context: SetAsideContext, myId: number, reason: string): void {
   const { settings, mode, toolkit, time } = context;
   const { dataDir, dataLogDir } = settings.values;
   const intent = intentPath(settings.values);
@@ -44,7 +44,7 @@ export function setDataAside(program: string, context: SetAsideContext, id: numb
   // The stored member lists and the history go with the data that they describe.
   for (const path of [dynamicConfigDir(dataDir), historyPath(dataDir)]) moveAside(path, stamp);
   // A new history shows that this server once had data. Otherwise it would look new, and could help form an empty ensemble.
-  const history = buildLostHistory({ id, zookeeper: null, toolkit, time }, mode);
+  const history = buildLostHistory({ id: myId, zookeeper: null, toolkit, time }, mode);
   writeFile(historyPath(dataDir), renderHistory(history));
   removeFile(intent);
   logInfo(program, `data set aside in ${listSetAsideCopies(settings.values).join(', ')}: ${reason}`);

@@ -107,12 +107,12 @@ export function cancelRestore(dirs: DataDirs): void {
 /** Applies the pending restore. The caller must hold the volume lock. It is safe to run again after a crash. */
 export function finishRestore(dirs: DataDirs): void {
   const { dataDir, dataLogDir } = dirs;
+  // Complete the undo of an earlier restore first. If it stayed pending, the next startup could discard this restore's data.
   if (isUndoPending(dirs)) undoRestore(dirs);
   const stamp = readStamp(dirs);
-  // The guard record names a log that was written under the toolkit's protection against failed disk writes. A restored
-  // log could have the same name without having had that protection.
+  // The guard record identifies a log only by name, so it could be mistaken for the record of a restored log.
   removeGuardRecord(dataLogDir);
-  // The logs move first. With only the snapshots in place, a server would start without the logged transactions.
+  // `distinctDirs` lists the log directory first. With only the snapshots in place, a server would start without the logs.
   for (const directory of distinctDirs(dirs)) replaceDataDirectory(dirs, directory, stamp);
   replaceHistory(dataDir, stamp);
   // Cancel an unfinished `zk-member resync`, which would otherwise move the restored data away.

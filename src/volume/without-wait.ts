@@ -23,8 +23,9 @@ export function planFilesWithoutWait(
 }
 
 /**
- * Marks an adopted volume: an empty volume at another image's data directory that this server has chosen to use. Without a
- * trace, the next startup would take the data there for that image's, and reject it. Other startups leave a lock file.
+ * Plans a file that claims an adopted volume: an empty volume at another image's data directory that this server has chosen to
+ * use. Without the file, the next startup would mistake the data there for the other image's, and reject it. A startup that
+ * locks the volume needs no such file, because its lock file is the claim.
  */
 export function planClaim({ isLayoutAdopted, values }: Settings): readonly PlannedFile[] {
   return isLayoutAdopted ? [{ path: `${values.dataDir}/zk-bootstrap.adopted`, text: '' }] : [];

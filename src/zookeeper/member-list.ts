@@ -140,7 +140,7 @@ export function withoutClientAddress({ id, text }: ListedServer): ListedServer {
 
 /** Returns the hosts in lower case, except the wildcard that a server may use in its own line. */
 export function listHosts(servers: Servers): readonly string[] {
-  // ZooKeeper reports a member's several addresses in any order.
+  // A line can have several addresses, which ZooKeeper reports in any order, so every address is listed.
   const onePerAddress = [...servers.values()].flatMap(({ id, text }) =>
     text.split('|').map((address) => parseListedServer(id, address)),
   );

@@ -44,6 +44,7 @@ export const reportedMemberList: Parser<readonly Member[]> = {
     // A reply that has passed through a shell or YAML may have spaces in place of its line breaks.
     const membership = text.replace(/^(?:.*\s)?membership:/s, '');
     const result = parseMembers(membership.replace(/(?<!\S)(?:version|group\.\d+|weight\.\d+)=\S*/g, ''));
+    // If the invalid entry is another key of the reply, such as `clientPort=2181`, explain which lines are expected.
     if (result.ok || !/^(?!server\.)\w+=/.test(result.part ?? '')) return result;
     return {
       ...result,

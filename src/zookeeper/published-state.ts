@@ -30,7 +30,7 @@ export interface PublishedState {
 }
 
 const pathPrefix = '/zk-bootstrap/voters/';
-/** The path segment that encodes `keepsForeignMembers`. */
+/** Peers read this segment as `keepsForeignMembers`. This release keeps such members, so every dynamic server publishes it. */
 const movableSegment = 'movable';
 
 /**

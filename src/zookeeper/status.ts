@@ -89,7 +89,8 @@ export function readHoldReason(reply: string): string | undefined {
 
 /**
  * A server that is waiting in startup replies to this command with `notServing`, followed by its reasons. The reply to srvr
- * cannot carry them, because health checks search it for words such as "leader". ZooKeeper's own reply is short and harmless.
+ * cannot carry them, because health checks search it for words such as "leader". If ZooKeeper is already running, it answers
+ * this command itself, with a short reply and no side effect.
  */
 export const waitReasonCommand = 'dirs';
 

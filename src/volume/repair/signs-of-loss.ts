@@ -48,15 +48,18 @@ function findSignAtEnd(replay: VolumeReplay, server: DiagnosedServer): Sign | un
   for (const [index, log] of logs.entries()) {
     const end = log.runs.at(-1)?.last.zxid ?? 0n;
     const isContinued = logs[index + 1]?.zxid === end + 1n;
-    // A server without peers takes a snapshot at startup, which replaces the earlier logs.
-    const isReplaced = log.zxid <= logAtLastStartup && end <= (snapshot?.zxid ?? 0n);
-    const description = isContinued || isReplaced ? undefined : describeEnd(log, end);
+    // A server without peers takes a snapshot at startup, so it no longer needs the logs that existed then.
+    const isCoveredBySnapshot = log.zxid <= logAtLastStartup && end <= (snapshot?.zxid ?? 0n);
+    const description = isContinued || isCoveredBySnapshot ? undefined : describeEnd(log, end);
     if (description) return [log.path, description];
   }
   return findSignOfDeletedLog(replay, server);
 }
 
-/** ZooKeeper pads a log with zeros. Its own truncation removes them, and so can a large record or a copy. */
+/**
+ * Describes a suspicious end of a log. ZooKeeper pads a log with zeros, so a log without padding may have been cut short. That
+ * is no proof: ZooKeeper's own truncation also removes the padding, and so can a large record or a copy.
+ */
 function describeEnd(
   { path, skipped, validBytes, partialRecordBytes }: Log,
   end: bigint,
@@ -65,7 +68,8 @@ function describeEnd(
   if (skipped.length > 0)
     return `has a blank block ${after}, so ZooKeeper drops the ${formatTransactions(skipped.length)} that follow it`;
   const recordPrefixBytes = 12;
-  const isPadded = statSync(path).size > validBytes + recordPrefixBytes + partialRecordBytes;
+  const partialRecordEnd = validBytes + recordPrefixBytes + partialRecordBytes;
+  const isPadded = statSync(path).size > partialRecordEnd;
   return isPadded ? undefined : `ends without its padding ${after}, as if it was cut short`;
 }
 
@@ -77,9 +81,11 @@ function findSignOfDeletedLog(
   const log = logs.at(-1);
   if (!snapshot || !log || !history || volume.fingerprint.loggedZxid !== undefined) return undefined;
   const { before, time } = history.started;
-  // A running server takes a snapshot when it closes a log. It may also have stopped before its next write.
-  const isNearEnd = last.zxid - snapshot.zxid < snapshot.zxid - log.zxid;
-  if (isNearEnd && log.zxid > (before.newestLog ?? 0n))
+  // A running server takes a snapshot when it closes a log, so a snapshot near the end of the last log suggests that another
+  // log followed. The harmless explanation is that the server stopped before its next write.
+  const isSnapshotNearEndOfLog = last.zxid - snapshot.zxid < snapshot.zxid - log.zxid;
+  const isLogNewSinceStartup = log.zxid > (before.newestLog ?? 0n);
+  if (isSnapshotNearEndOfLog && isLogNewSinceStartup)
     return [log.path, `was closed for ${snapshot.name}, but no later log exists`];
   const directory = `${dataLogDir}/version-2`;
   if (statSync(directory).mtimeMs > Date.parse(time) && wasFileDeleted(dataLogDir))

@@ -22,14 +22,20 @@ export function listUnusedLogs({ dataDir, dataLogDir }: DataDirs, volume: Volume
   return findUnusedLogs(openDataSet(dataDir, dataLogDir, 'quick')).filter((log) => !wasEmptied(log, volume));
 }
 
-/** Startup sets aside a last log with at most a header. So if the server has served with this log, it was longer then. */
+/**
+ * True if the log was the newest at the last startup, the server has served since, and the log now has at most a header. That
+ * startup would have set such a short log aside, so the log must have been emptied afterward.
+ */
 function wasEmptied(log: DataFile, volume: Volume): boolean {
   const { history } = resolveVolumeState(volume);
   if (history?.started.before.newestLog !== log.zxid) return false;
   return hasServedSinceStart(history, volume.fingerprint) && statSync(log.path).size <= logHeaderBytes;
 }
 
-/** Returns the zxid that names the newest log of the last startup, or 0. An earlier release may have recorded an unused log. */
+/**
+ * Returns the zxid in the name of the log that was the newest at the last startup. Returns 0 if there was no log, or if the
+ * history names an unused log, which an earlier release may have recorded.
+ */
 export function findLogAtLastStartup(history: History | undefined, unusedLogs: readonly DataFile[]): bigint {
   const recorded = history?.started.before.newestLog ?? 0n;
   return unusedLogs.some(({ zxid }) => zxid === recorded) ? 0n : recorded;
@@ -57,7 +63,7 @@ export function setUnusedLogAside(
   };
 }
 
-/** Returns the history as if the log had never existed. Moving the log changes its directory's time, so that is dropped. */
+/** Returns the history as if the log had never existed. The directory's recorded time is dropped, as the move changes it. */
 function forgetLog(history: History, log: DataFile, previous: DataFile | undefined): History {
   const { started } = history;
   const newestLog =

@@ -101,6 +101,8 @@ export function checkTornSnapshot(input: VolumeRuleInput): Problem | undefined {
 }
 
 /**
+ * True if this server never acknowledged the writes that only its corrupt snapshots had.
+ *
  * A follower applies commits without waiting for its own log, so a crash can tear a snapshot that is ahead of the log. The
  * follower has not acknowledged the transactions in between, and its leader sends them again.
  *

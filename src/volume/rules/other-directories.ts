@@ -59,6 +59,7 @@ export function listSearchRoots(
 function findMissingPart(volume: Volume): 'data' | 'snapshots' | 'transaction logs' | undefined {
   // A volume that is being resynced, or has joined before, gets its data from the peers.
   if (!hasData(volume)) return parseHistory(volume.history)?.origin === 'joined' ? undefined : 'data';
+  // Only the toolkit writes a history, so the server has already started with these directories.
   if (volume.history !== undefined) return undefined;
   if (!volume.hasTransactionLogs) return 'transaction logs';
   return volume.hasValidSnapshot || volume.isReplayComplete ? undefined : 'snapshots';
@@ -84,6 +85,7 @@ export function checkOtherDirectories(
   const { dataDir, ensembleState } = settings.values;
   const missing = findMissingPart(volume);
   if (missing === undefined) return [];
+  // Data that is known to belong to another server is not this server's missing data.
   const withData = found.filter(({ ownerIds }) => ownerIds?.some((id) => id === myId) ?? true);
   if (missing !== 'data') return checkOtherHalf(missing, withData, settings);
   if (ensembleState === 'new') return [];

@@ -33,8 +33,8 @@ export function checkOtherEnsemble(input: VolumeRuleInput): Problem | undefined 
   const disjoint = mustCompareMembers(input.state) ? findUnconfirmedChange(input) : undefined;
   if (!disjoint) return undefined;
   const { settings, state, stored, ensemble } = input;
-  // A server without a vote must not get the usual advice. Confirming the change would make its volume a second ensemble,
-  // alongside the voters that it followed.
+  // A server had no vote if its stored list omits it, or if it follows the servers in ZK_JOIN_SERVERS. It must not get the
+  // usual advice: confirming the change would make its volume a second ensemble, alongside the voters that it followed.
   const hadNoVote =
     stored?.has(ensemble.myId) === false || findSourceServers(settings, state, stored).length > 0;
   const { before, current } = disjoint;
@@ -68,7 +68,8 @@ function findUnconfirmedChange({ state, ensemble, stored }: VolumeRuleInput): Di
  */
 export function isUnlistedInPlace(stored: Servers, state: VolumeState, ensemble: Ensemble): boolean {
   const lastHost = state.history?.started.host;
-  // A recovery records the new host name before it replaces the stored list.
+  // With data, `proposedIdentity` means an accepted recovery. A recovery records the new host name before it replaces the
+  // stored list, so a matching name proves nothing.
   if (lastHost === undefined || state.proposedIdentity) return false;
   return !stored.has(ensemble.myId) && lastHost === advertisedHost(ensemble);
 }

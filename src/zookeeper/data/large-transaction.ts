@@ -50,6 +50,7 @@ export function* parseLargeTransaction(input: Input, record: RecordOptions): Par
   } catch (error) {
     if (!(error instanceof FormatError)) throw error;
   }
+  // The checksum covers the whole transaction, so skip what was not decoded, and wait until those bytes have arrived.
   input.at += record.length - input.offset;
   yield* input.fill(0);
   return { transaction, checksum: input.checksum() };
@@ -132,8 +133,9 @@ function* condenseOperation(
   if (fields.includes('data')) kept.push({ buffer: yield* parseData(input, isNeeded) });
   const size = fields.includes('data') ? { dataBytes: input.offset - dataStart } : {};
   const acl: AclEntry[] = [];
-  if (fields.includes('acl'))
-    yield* parseAcl(input, (entry) => isNeeded && acl.push(entry), isNeeded ? end : undefined);
+  // No ID is longer than `end`, so this limit keeps the IDs of a needed ACL whole.
+  const maxIdBytes = isNeeded ? end : undefined;
+  if (fields.includes('acl')) yield* parseAcl(input, (entry) => isNeeded && acl.push(entry), maxIdBytes);
   const packet = encodePacket(fields.includes('acl') ? [...kept, ...aclFields(acl)] : kept);
   // A packet starts with its length.
   return { bytes: Buffer.concat([packet.subarray(4), yield* takeTail(input, end)]), size };

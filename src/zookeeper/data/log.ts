@@ -68,9 +68,9 @@ export interface LogScan {
 }
 
 /**
- * `full` validates every record and the space after the last one. `quick` validates only reconfigurations and the first
- * record of each run, which is enough to trust `runs` and `config`, and searches the space after the last record only if there
- * is none.
+ * - `full` validates every record, and searches the rest of the file for records after a hole.
+ * - `quick` validates only reconfigurations and the first record of each run, which is enough to trust `runs` and `config`. It
+ *   searches the rest of the file only if the log has no readable record.
  */
 export type Depth = 'quick' | 'full';
 
@@ -102,7 +102,7 @@ export function logScanner(
   return scannerOf((input) => new LogParser(input, depth, visit, detail).parse());
 }
 
-/** A log that closes the sessions. The records list no paths, so the server looks up each session's ephemeral znodes. */
+/** Renders a log that closes the sessions. The records list no paths, so the server looks up each session's ephemeral znodes. */
 export function renderClosingLog(sessions: readonly bigint[], firstZxid: bigint, timeMs: number): Buffer {
   const records = sessions.map((id, index) => renderCloseSession(id, firstZxid + BigInt(index), timeMs));
   return Buffer.concat([fileHeader, ...records]);
@@ -199,8 +199,8 @@ class LogParser {
   }
 
   /**
-   * Streams a record through the parser. If its length field is corrupt, the same bytes hold the records that follow, and
-   * they cannot be read again. They therefore also pass through the search for skipped records.
+   * Parses a record that is too large to buffer, as a stream. Its length field may be corrupt, in which case the supposed
+   * body really holds later records. A stream cannot be read twice, so the search for skipped records receives the body too.
    */
   *#parseLargeRecord(length: number): Parser<LogFault | 'added' | 'incomplete'> {
     const input = this.#input;
@@ -211,18 +211,23 @@ class LogParser {
     const body = scannerOf((bytes) => parseLargeTransaction(bytes, record));
     const prefix = input.take(prefixBytes);
     search?.write(prefix);
-    // The end of the record stays in the buffer, because `isInBlankSector` needs it.
-    yield* input.pipe(length + 1 - sectorBytes, search ? [body, search] : [body]);
-    const isPresent = yield* input.fill(endOffset - input.offset);
-    if (!isPresent || input.bytes[input.at + sectorBytes - 1] !== endOfRecord) {
+    // The record's tail, which ends with the byte `endOfRecord`, stays in the buffer, because `isInBlankSector` needs it.
+    const tailBytes = sectorBytes;
+    const bytesBeforeTail = recordSize(length) - prefixBytes - tailBytes;
+    yield* input.pipe(bytesBeforeTail, search ? [body, search] : [body]);
+    const hasTail = yield* input.fill(endOffset - input.offset);
+    const hasEndOfRecord = hasTail && input.bytes[input.at + tailBytes - 1] === endOfRecord;
+    if (!hasEndOfRecord) {
       if (length > maxPartialRecordBytes) return 'bad-length';
       this.#sizes.partialRecordBytes = length;
-      this.#endsInsideRecord = !isPresent;
-      this.#endsAtBlankSector = yield* isInBlankSector(input, endOffset - input.offset - 1);
+      this.#endsInsideRecord = !hasTail;
+      const distanceToLastByte = endOffset - input.offset - 1;
+      this.#endsAtBlankSector = yield* isInBlankSector(input, distanceToLastByte);
       this.#startedSearch = search;
       return 'incomplete';
     }
-    body.write(input.take(sectorBytes).subarray(0, -1));
+    const restOfTransaction = input.take(tailBytes).subarray(0, -1);
+    body.write(restOfTransaction);
     const { transaction, checksum } = body.end();
     if (BigInt(checksum) !== storedChecksum) return 'crc';
     if (!transaction) return 'bad-record';
@@ -247,7 +252,8 @@ class LogParser {
     let transaction: Transaction;
     try {
       const start = at + prefixBytes;
-      transaction = parseTransaction(bytes, start, start + length, this.#detail.needsContent, offset - at);
+      const bufferOffset = offset - at; // The position of `bytes` in the file.
+      transaction = parseTransaction(bytes, start, start + length, this.#detail.needsContent, bufferOffset);
     } catch (error) {
       if (error instanceof FormatError) return 'bad-record';
       throw error;
