@@ -162,7 +162,8 @@ function chooseResyncOrReport(
   ];
   if (request) return { kind: 'resync-on-request', problems, request };
   const isCorrupt = dataProblems.length > 0 && dataProblems.every(isCorruption);
-  // An error is reported along with the reason against a resync. A warning needs no such reason.
+  // After an error, the resync is tried even if the other voters are too few, so that the report says why it was rejected.
+  // After only warnings, the server can start anyway, so the resync is tried only if the other voters can form a quorum.
   const triesResync = settings.values.autoResync && (hasErrors || findRedundancy(server) === 'quorum');
   if (isCorrupt && triesResync) return { kind: 'resync-corrupt-data', problems };
   const hasFoundMoreThanValidation = problems.length > errors.length;

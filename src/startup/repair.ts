@@ -1,5 +1,5 @@
-// Performs the repair that choose-repair.ts has chosen, as the first stage of startup. Each call performs one repair, after
-// which the pipeline reads the volume again.
+// Startup stage: performs the repair that choose-repair.ts has chosen. Each call performs one repair, after which the
+// pipeline reads the volume again.
 
 import { removeFile } from '../base/files.ts';
 import { logInfo, logProblems } from '../base/log.ts';

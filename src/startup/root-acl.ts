@@ -32,6 +32,6 @@ export function rejectUnprotectedBootstrap({ rootAclVariable, settings }: Server
 export function rejectUnprotectedEmptyStart(server: Server, prerequisite: Prerequisite): void {
   const { mode, volumeState, settings } = server;
   const consultsPeers = mode !== 'static' || prerequisite === 'consult-peers';
-  const hasData = volumeState.content === 'data' || settings.values.restoreFrom !== undefined;
-  if (!consultsPeers && !hasData) rejectUnprotectedBootstrap(server);
+  const startsWithData = volumeState.content === 'data' || settings.values.restoreFrom !== undefined;
+  if (!consultsPeers && !startsWithData) rejectUnprotectedBootstrap(server);
 }

@@ -39,13 +39,14 @@ export function createRecordCheck(
     forbiddenReads = result.kind === 'inaccessible' && result.isForbidden ? forbiddenReads + 1 : 0;
     const pod = { name, podName: host.name, namespace: readNamespace() };
     const retriesForbidden = forbiddenReads <= maxForbiddenReads;
+    // `seen` is this volume's note that the record was set. It forbids a bootstrap even if the ConfigMap is lost later.
     const reading = interpretRecord({ ...pod, seen: readSeenRecord(values), retriesForbidden }, result);
     if (reading.seen) writeSeenRecord(values, reading.seen);
     else removeSeenRecord(values);
 
     const { mayHaveServed, problem } = reading;
-    const isNews = problem?.fix !== lastProblem?.fix;
-    if (problem && (isNews || nowMs() - lastLogMs >= logIntervalMs)) {
+    const hasFixChanged = problem?.fix !== lastProblem?.fix;
+    if (problem && (hasFixChanged || nowMs() - lastLogMs >= logIntervalMs)) {
       print(problemEntry(program, problem));
       lastLogMs = nowMs();
     }
@@ -55,8 +56,8 @@ export function createRecordCheck(
 }
 
 /**
- * A dynamic server that cannot read its StatefulSet never reaches the record check. Returns the error that the check would
- * report, so that the operator still learns the ways out.
+ * A dynamic server that cannot read its StatefulSet never reaches the record check. If its volume has seen the record before,
+ * this returns the error that the check would report, so that the operator still sees the fix.
  */
 export function explainSeenRecord(
   { settings: { values }, host }: Server,

@@ -23,6 +23,7 @@ export class StartupProcess {
   readonly flags: readonly string[] | undefined;
   readonly #shouldLock: boolean;
   readonly #loggedMessages = new Set<string>();
+  /** True once zk-restore has been run to apply a pending restore, which is attempted only once. */
   hasRunRestore = false;
   hasAcquiredVolume = false;
   hasWrittenConfiguration = false;

@@ -99,6 +99,7 @@ function collectMemberSources(
   desired: DesiredMembers | undefined,
 ): MemberSources {
   const { ensemble, settings, volumeState } = server;
+  // During a move, the stored list may have only the other deployment's addresses, although this server has kept its own.
   const isInPlace = storedList !== undefined && isUnlistedInPlace(storedList.servers, volumeState, ensemble);
   const hasNewAddresses = !isInPlace && findDisjointAddresses(lastServed?.servers, ensemble) !== undefined;
   return {
@@ -119,6 +120,7 @@ function findForeignIds(
   sources: MemberSources,
 ): readonly number[] | undefined {
   const ids = toIds(selectForeignMembers(server, sources));
+  // Without a stored list, any foreign members come from ZK_JOIN_SERVERS, and are assumed to hold all the votes.
   const voters = storedList ? toQuorumConfig(storedList, server.ensemble.myId).voters : [];
   return ids.length > 0 && voters.every((id) => ids.includes(id)) ? ids : undefined;
 }
@@ -175,7 +177,7 @@ function classifyContent(server: MemberServer, desired: DesiredMembers | undefin
   return acceptsDataLoss(server) ? 'empty' : content;
 }
 
-/** In an ensemble of several servers, `new` is ignored, because the peers may still have the data that this volume lost. */
+/** ZK_ENSEMBLE_STATE=new applies only to a single server, because peers may still have the data that this volume lost. */
 function acceptsDataLoss({ settings, ensemble }: MemberServer): boolean {
   return settings.values.ensembleState === 'new' && ensemble.members.length === 1;
 }
@@ -259,6 +261,7 @@ function explainWait(
   peers: readonly Member[],
 ): readonly Problem[] {
   if (self.foreignIds) return [];
+  // `classifyContent` reports an empty volume as lost if ZK_ENSEMBLE_STATE=existing takes precedence over ZK_RESTORE_FROM.
   const isRestoreWithheld =
     self.isRestoreFromSet && volumeState.content === 'empty' && self.content === 'lost';
   if (isRestoreWithheld && self.knowsDesiredMembers) return [restoreFromWithheld(settings)];

@@ -102,12 +102,13 @@ function buildStartingServer(
   watch: DesiredMembersWatch,
 ): StartingServer {
   const input = buildSurveyInput(server, watch.initial);
-  const startsOver = isStartOverRequested(server.settings);
+  // `zk-member record --start-over` allows a bootstrap despite the served record.
+  const overridesRecord = isStartOverRequested(server.settings);
   const recordErrors =
-    input.self.content === 'empty' && !startsOver ? explainSeenRecord(server, watch.initial) : [];
+    input.self.content === 'empty' && !overridesRecord ? explainSeenRecord(server, watch.initial) : [];
   return {
     ...input,
-    self: startsOver ? allowStartOver(input.self) : input.self,
+    self: overridesRecord ? allowStartOver(input.self) : input.self,
     notes: [...input.notes, ...recordErrors],
     program,
     address: listenAddress(server),
@@ -124,7 +125,7 @@ function buildStartingServer(
     verifyVolume() {
       const current = verifyVolume(server);
       const hasRestoreExpired = isRestoreOverdue(current) && !input.self.isRestoreOverdue;
-      const hasStartOverChanged = isStartOverRequested(server.settings) !== startsOver;
+      const hasStartOverChanged = isStartOverRequested(server.settings) !== overridesRecord;
       if (hasNewRequest(server, current) || hasStartOverChanged || hasRestoreExpired || watch.hasChanged())
         throw new InputChangedError();
     },

@@ -42,7 +42,7 @@ export async function writeOutcome(
   writeFiles(program, changedFiles);
   updateVolume(program, plan, outcome);
   logProblems(program, protectSecrets(server.settings.values.dataDir));
-  // The volume's note that it has seen the served record, and `zk-member record --start-over`, applied only to the ended wait.
+  // Both files concern the served record, and apply only to the wait for a bootstrap, which is now over.
   removeSeenRecord(server.settings.values);
   removeStartOverRequest(server.settings);
   if (server.mode !== 'static') prepareStoredMemberList(program, server);

@@ -27,7 +27,7 @@ import type { LocalState } from './state.ts';
  * Returns the decision of the first rule that applies. Each group of rules may assume that the earlier groups have passed:
  *
  * 1. Settle what this volume holds. An expired restore, a recovery that the server ran through, or a peer's restore changes
- *    its data or identity, which every later rule compares. These rules also need the peers that the others ignore.
+ *    its data or identity, which every later rule compares. These rules see all peers, including ignored ones.
  * 2. Fail on data that can never be combined. One reply proves that, so the server need not wait for more.
  * 3. Wait for every peer's first reply, so that a fast reply cannot start the server before a slow reply forbids it.
  * 4. Keep away from other ensembles. This precedes 5, so that the server never adopts another ensemble's mode.

@@ -25,6 +25,7 @@ function hasContinued({ identity, zxid = 0n }: ReportedData, self: WaitingPeer):
   // Without an identity, compare epochs: a server that continues standalone keeps the epoch of its last write. Prefer the
   // epoch of this volume's last write too, because an election without writes raises only the epoch file.
   const localEpoch = self.lastWrite ? epochOf(self.lastWrite.zxid) : (self.epoch ?? 0);
+  // An ensemble's first epoch is 1, so a peer in epoch 0 has never been a member.
   return epochOf(zxid) >= Math.max(localEpoch, 1);
 }
 

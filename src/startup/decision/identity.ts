@@ -29,9 +29,12 @@ import { hasWrites, type LocalState } from './state.ts';
  * With its old identity, a later restore or recovery would not recognize it as a member.
  */
 export function adoptJoinedEnsemble(self: LocalState, peers: PeerStates): Decision | undefined {
-  // The identity is recorded in the volume history, which `startedMs` comes from.
-  const hasHistory = self.startedMs !== undefined;
-  if (!hasWrites(self) || !hasHistory || self.holdsRestoredBackup || self.proposedIdentity) return undefined;
+  // A volume without writes inherits its peers' identity anyway when it starts (outcome.ts).
+  if (!hasWrites(self)) return undefined;
+  // The identity can be recorded only in an existing volume history. `startedMs` is set if there is one.
+  if (self.startedMs === undefined) return undefined;
+  const createsOwnEnsemble = self.holdsRestoredBackup || self.proposedIdentity !== undefined;
+  if (createsOwnEnsemble) return undefined;
   const identity = findJoinedSuccessor(self, listKnownIdentities(self, peers));
   return identity && { kind: 'adopt-identity', identity };
 }
@@ -53,7 +56,7 @@ function rejectIfForeignVolume(
 ): Decision | undefined {
   const { serverId: id, identity } = serving;
   if (isSameEnsemble(self, serving) || hasInheritedAllWrites(identity, self)) return undefined;
-  if (hasMissedRestoreOfSource(self, serving)) return { kind: 'set-aside', id };
+  if (hasMissedRestoreWhileAttached(self, serving)) return { kind: 'set-aside', id };
   const peer = peers.get(id);
   // The serving ensemble may have replaced this volume's, or may be an unrelated deployment. If this volume has no ensemble
   // ID, only the addresses can tell: an ensemble that lists none of our hosts is unrelated.
@@ -65,14 +68,14 @@ function rejectIfForeignVolume(
 }
 
 /**
- * True if this server is attached to a source, the ensemble in ZK_JOIN_SERVERS that it copies without a vote, and a restore
- * there has named this volume's ensemble in `--replace-ensemble`. Such a restore waits only for the source's members, which
- * set their data aside (restore.ts). This server then does the same.
+ * True if this server is attached, and the ensemble that it copies has been replaced with a backup. A restore makes the
+ * members set their data aside (restore.ts), but does not wait for attached servers. This server must now do the same.
  */
-function hasMissedRestoreOfSource(self: LocalState, { identity }: ServingEnsemble): boolean {
-  // With a pending list, a cut-over may have made this volume more than a copy.
-  const isOnlyCopying = self.hasSource && self.foreignIds && !self.pendingList && !self.isRecoverySource;
-  if (!isOnlyCopying) return false;
+function hasMissedRestoreWhileAttached(self: LocalState, { identity }: ServingEnsemble): boolean {
+  const isAttached = self.hasSource && self.foreignIds !== undefined;
+  // The volume may be more than a copy if a pending list has given it a vote, or if an operator has chosen it for a recovery.
+  if (!isAttached || self.pendingList || self.isRecoverySource) return false;
+  // Only a recovery sets `forkZxid`. A restore records the ensemble in `--replace-ensemble` as its ancestor.
   const isRestore = identity?.forkZxid === undefined;
   return isRestore && descendsFrom(identity, self.identity);
 }

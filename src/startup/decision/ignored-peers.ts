@@ -14,6 +14,7 @@ import { hasSourceRetired } from './without-vote.ts';
 
 export function hideIgnoredPeers(self: LocalState, peers: PeerStates): PeerStates {
   const hide = (id: number, state: PeerState): PeerState => {
+    // After a move has transferred the votes to this deployment, the old deployment's servers are no longer members.
     if (self.foreignIds?.includes(id) && hasSourceRetired(self, peers))
       return { kind: 'absent', cause: 'source-retired', reason: 'was retired by a cut-over' };
     if (state.kind === 'serving' && isOtherDeployment(self, state))
@@ -52,19 +53,17 @@ export function listsOnlyOtherHosts(self: LocalState, { configuration }: Serving
   );
 }
 
-/**
- * True if the peer has the data of an unrelated standalone server, and that server has not replaced this ensemble. Running
- * members show that it has not, and so does a standalone volume without client data.
- */
+/** True if the peer has an unrelated standalone server's data, and there is evidence that it did not replace this ensemble. */
 function isStranger(self: LocalState, state: PeerState, peers: PeerStates): boolean {
   if (self.content !== 'data' || wasStandalone(self) || self.isRecoverySource) return false;
   const standalone = findStandaloneData(state);
   if (!standalone || !isUnrelated(standalone, self)) return false;
   if (state.kind === 'waiting' && isInSuccessor(state.peer, self)) return false;
   const states = [...peers.values()];
+  // If the peer looks like a later installation with client data, only a serving member is enough evidence.
   if (supersedes(standalone, self)) return states.some(({ kind }) => kind === 'serving');
   const isEnsembleStillInUse = states.some(runsZooKeeper);
-  // A running server is not harmless just because it is unused: clients can write to it at any time.
+  // A lack of client data is evidence only while the peer is waiting, because clients can write to it once it runs.
   return isEnsembleStillInUse || (state.kind === 'waiting' && standalone.isUnused === true);
 }
 

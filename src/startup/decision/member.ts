@@ -16,6 +16,7 @@ import { decideWithoutVote } from './without-vote.ts';
 
 export function decideAsMember(self: LocalState, peers: PeerStates): Decision {
   if (self.membershipMode === 'static') return decideWithConfiguredList(self, peers);
+  // `foreignIds` is defined only if another deployment has all the votes.
   if (self.foreignIds) return decideWithoutVote(self, peers, self.foreignIds);
   return decideWithServingPeers(self, peers) ?? decideByMemberStatus(self, peers);
 }

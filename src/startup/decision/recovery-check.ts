@@ -57,8 +57,8 @@ function findLastingBlocker(blockers: readonly Blocker[]): Rejection | undefined
  * With static membership, a recovery needs an election, and assumes that every running peer votes in it. It may never
  * finish if one of them cannot vote.
  *
- * Suppose that server 2 of three started with an empty volume. ZooKeeper gives it no vote until it has synced with a leader,
- * and it does not report whether it has. But if servers 1 and 2 are both running and there is still no leader, it has not.
+ * Suppose that server 2 of three started with an empty volume. It has no vote until it has synced with a leader, and no query
+ * shows whether it has synced. But if servers 1 and 2 are both running and elect no leader, server 2 must lack its vote.
  */
 function findPeerThatCannotVote(self: LocalState, peers: PeerStates): Rejection | undefined {
   if (self.membershipMode !== 'static') return undefined;

@@ -51,7 +51,7 @@ function findReplacedMembers(source: WaitingPeer, peers: PeerStates): readonly W
   );
 }
 
-/** Keeps a member from starting while a peer is replacing its ensemble, because it could revive that ensemble. */
+/** Keeps a member from reviving its ensemble while a peer replaces that ensemble with a backup: it waits, then takes step 3. */
 export function yieldToRestore(self: LocalState, peers: PeerStates): Decision | undefined {
   for (const [id, state] of peers) {
     if (state.kind !== 'waiting' || !isReplacedBy(self, state.peer)) continue;

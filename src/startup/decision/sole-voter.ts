@@ -39,6 +39,6 @@ function mustYieldTo(self: LocalState, state: PeerState): boolean {
   if (!isSoleVoter || isOverriddenByOperator || state.kind !== 'waiting') return false;
   const { peer } = state;
   const listsThisServer = peer.lastServedList?.voters.includes(self.id) === true;
-  // Only a later ensemble counts, or a volume that was retained from an earlier installation could keep this server down.
+  // The peer's ensemble must be the later one. Otherwise, a volume from an earlier installation could keep this server down.
   return listsThisServer && !isSameEnsemble(self, peer) && isLater(peer.identity, self.identity);
 }

@@ -59,7 +59,7 @@ interface RecoveryProgress {
   readonly holdsRestoredBackup?: boolean | undefined;
   /** `--replace-ensemble`: the ID of the ensemble that the restored backup replaces. */
   readonly replacedEnsembleId?: string | undefined;
-  /** The last epoch of that ensemble that the accepted restore discards; see restore.ts. */
+  /** The accepted restore discards the replaced ensemble's writes up to and including this epoch; see restore.ts. */
   readonly replacedEpoch?: number | undefined;
 }
 
@@ -97,14 +97,15 @@ export interface LocalState extends WaitingPeer, KnownPeers {
 }
 
 interface KnownPeers {
+  /** Every peer that this server queries, including pods that may not exist. */
   readonly queriedIds: readonly number[];
   /** The servers that must reply before a new ensemble starts. The other queried peers may not exist. */
   readonly requiredIds: readonly number[];
   /** False while the Kubernetes API server does not report the number of replicas. */
   readonly knowsDesiredMembers: boolean;
-  /** Set if all voters belong to another deployment: the IDs of its servers. See without-vote.ts. */
+  /** The IDs of the foreign members. Defined only if they hold all the votes, as during a move; see without-vote.ts. */
   readonly foreignIds?: readonly number[] | undefined;
-  /** True while ZK_JOIN_SERVERS applies to this volume. */
+  /** True while ZK_JOIN_SERVERS applies to this volume. It names the source of a move, which is not a recovery source. */
   readonly hasSource?: boolean | undefined;
   /** The hosts of all known members. */
   readonly hosts: readonly string[];

@@ -1,6 +1,6 @@
-// Decides when a server starts whose voters all belong to another deployment, as during a move (docs/moving.md). The
-// server is either attached to the source, the ensemble in ZK_JOIN_SERVERS, or a cut-over has passed its deployment's votes
-// to the other deployment.
+// Decides when a server starts if all voters belong to another deployment. A move (docs/moving.md) copies an ensemble from an
+// old deployment, the source, to a new one. A reconfiguration, the cut-over, then transfers the votes. So this file applies
+// to the new servers before the cut-over, while they are attached through ZK_JOIN_SERVERS, and to the old servers after it.
 //
 // Invariant: such a server starts only with a member list that it has received from the ensemble, and never with the list
 // in its settings. Its deployment therefore has no quorum until a reconfiguration gives it one.
@@ -61,8 +61,8 @@ function byNewestList({ configuration: a }: JoinablePeer, { configuration: b }: 
 }
 
 /**
- * True if this server has no data, and a peer shows that their deployment has taken over the votes. Whatever serves under
- * the source's names may then be another ensemble.
+ * True if this server has no data, and a peer in its own deployment is a voter, which shows that the cut-over has happened.
+ * A server that replies at the source's addresses may then belong to another ensemble.
  */
 export function hasSourceRetired({ content, foreignIds = [] }: LocalState, peers: PeerStates): boolean {
   const isVoter = (id: number, state: PeerState): boolean | undefined =>

@@ -47,6 +47,6 @@ export function queryMember(
     (states) => states.toSorted((a, b) => rank(b) - rank(a))[0] ?? noReply,
   );
   if (!isIntactMember(self)) return best;
-  const mayVote = (state: PeerState) => rank(state) >= repliesByRank.indexOf('data');
-  return Promise.race(queries.map((query) => query.then((state) => (mayVote(state) ? state : best))));
+  const showsData = (state: PeerState) => rank(state) >= repliesByRank.indexOf('data');
+  return Promise.race(queries.map((query) => query.then((state) => (showsData(state) ? state : best))));
 }

@@ -29,7 +29,7 @@ export interface StartingServer extends FinishingServer {
   readonly checkServedRecord?: RecordCheck | undefined;
 }
 
-/** Reads the served record, and logs the problem that it returns. */
+/** Reads the served record. The check logs `problem` itself, and returns it so that probes can show it too. */
 export type RecordCheck = () => Promise<{
   readonly allowsBootstrap: boolean;
   readonly problem: Problem | undefined;

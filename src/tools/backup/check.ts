@@ -30,8 +30,9 @@ export function loadCompleteState(subject: string, data: DataSet): DataState {
   // so also check the logs as if there were no snapshot files.
   const logsOnlyDamage = state.snapshot ? [] : loadState({ ...data, snapshots: [] }).damage;
   const damage = [...state.damage, ...logsOnlyDamage];
-  // Only logged transactions have a time.
+  // `last` has a time only if it is a transaction from a log.
   const hasLoadedData = state.snapshot !== undefined || state.last.timeMs !== undefined;
+  // If nothing could be loaded, any damage is reported as the cause.
   const fatalDamage = hasLoadedData ? damage.find(({ losesData }) => losesData) : damage[0];
   if (fatalDamage) {
     const causes = damage.filter((finding) => finding === fatalDamage || finding.kind === 'corrupt-snapshot');
@@ -67,7 +68,9 @@ export function findDataWarnings(subject: string, state: DataState, maxBuffer: n
  */
 export function findTruncatedLogs(logs: readonly Log[], snapshotZxid = 0n): readonly Log[] {
   return logs.filter((log, index) => {
+    // A log with a fault, such as a bad checksum, is reported as damage instead.
     if (!log.endsInsideRecord || log.fault) return false;
+    // `log.zxid` is the log's first transaction, so a log without a complete record ends just before it.
     const reachedZxid = maxZxid(snapshotZxid, log.runs.at(-1)?.last.zxid ?? log.zxid - 1n);
     const next = logs[index + 1];
     return next === undefined || next.zxid > reachedZxid + 1n;

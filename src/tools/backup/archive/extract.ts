@@ -22,6 +22,7 @@ export async function extractFile(path: string, chunks: AsyncIterable<Buffer>): 
         );
       size += chunk.length;
     }
+    // If the last chunks were skipped as zeros, this extends the file to its full size.
     attemptWrite(path, () => ftruncateSync(file, size));
   } finally {
     closeSync(file);
