@@ -73,8 +73,8 @@ function checkOverwrittenVariables({ jvmEnvironment, userScripts }: ConfigContex
 
 /**
  * The zkEnv.sh of a Linux package, such as Debian's, sources one fixed java.env and no other script. If the user wrote that
- * file, the only way left for the generated flags is the variable SERVER_JVMFLAGS. The toolkit uses that way only with a
- * user-supplied zoo.cfg, and it works only if java.env does not overwrite the variable.
+ * file, the generated flags can reach the JVM only through the variable SERVER_JVMFLAGS. The toolkit sets that variable only
+ * with a user-supplied zoo.cfg, and the flags are lost if java.env overwrites it.
  */
 function checkLinuxPackageStart({
   settings,

@@ -62,7 +62,10 @@ export function renderZooCfg(entries: readonly ConfigEntry[]): string {
   return `# ${generatedHeader}\n${text}`;
 }
 
-/** Returns the file's text and mode. Only the owner may read a zoo.cfg that contains a secret. */
+/**
+ * Returns the file's text and mode. Only the owner may read a zoo.cfg that contains a secret. On a file system without chmod,
+ * writing such a file fails, unless `mayBeExposed` is set.
+ */
 export function zooCfgFile(entries: readonly ConfigEntry[]): {
   readonly text: string;
   readonly mode?: number;
@@ -71,11 +74,10 @@ export function zooCfgFile(entries: readonly ConfigEntry[]): {
   const text = renderZooCfg(entries);
   const secretKeys = entries.filter(isSecretEntry).map(([key]) => key);
   if (secretKeys.length === 0) return { text };
-  // The superuser digest that dynamic membership generates may be exposed on a volume without chmod. It is the digest of a
-  // random 256-bit password, which cannot be recovered from it.
   const values = new Map(entries);
   const isDynamic = values.has('dynamicConfigFile') && values.get('reconfigEnabled') === 'true';
-  // Any other name, such as token.ttl, only suggests a secret, which is no reason to fail on a share without chmod.
+  // Only passwords and superuser digests must stay private. Any other key, such as token.ttl, only suggests a secret. The digest
+  // that dynamic membership generates is exempt too, because its random 256-bit password cannot be recovered from it.
   const certainSecret = isDynamic ? /password$/i : /(?:password|superdigest)$/i;
   const mayBeExposed = !secretKeys.some((key) => certainSecret.test(key));
   return { text, mode: 0o600, ...(mayBeExposed && { mayBeExposed }) };

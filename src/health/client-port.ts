@@ -23,9 +23,9 @@ export function findClientPort(
   // During a move between deployments, this server may have no server line. Its port is then only in the `zkBootstrap.client`
   // entries that the toolkit adds to zoo.cfg.
   const hint = configuration.get(`${clientHintKey}.${localId}`) ?? configuration.get(clientHintKey);
-  const localPort = parseLineClientPort(
-    configuration.get(`server.${localId}`) ?? (localId && hint && `;${hint}`),
-  );
+  // Such an entry has the format of the part of a server line after the semicolon.
+  const hintAsLine = localId && hint && `;${hint}`;
+  const localPort = parseLineClientPort(configuration.get(`server.${localId}`) ?? hintAsLine);
   if (localPort) return localPort;
   const [first, ...others] = [...configuration]
     .filter(([key]) => key.startsWith('server.'))

@@ -50,7 +50,9 @@ function readRecord(path: string): StartRecord | undefined {
 
 /**
  * Ends the grace period if the server has answered, and otherwise passes the check for up to `limitSeconds`.
- * @param record read before the query, so that the last answer of the waiting zk-entrypoint does not end the period
+ *
+ * The caller reads the record before it queries the server, and a record that was written since then is kept. Otherwise, the
+ * last answer of a waiting zk-entrypoint could end the period that has just begun.
  */
 export function applyStartupGrace(
   result: CheckResult,

@@ -40,6 +40,10 @@ interface ForeignConfiguration {
   readonly zooCfg: CustomConfigFile | undefined;
 }
 
+/**
+ * Resolves the settings twice. The translation depends on the machine, meaning its hostname and data directory, and finding
+ * that directory needs the settings. A "layout" is a data directory with its transaction log directory.
+ */
 export function readSettings(
   flags: ReadonlyMap<string, readonly string[]>,
   environment: NodeJS.ProcessEnv,
@@ -49,14 +53,16 @@ export function readSettings(
   const storage = createStorageReader();
 
   const foreign = findForeignConfiguration(sources, host, storage);
-  // The directories are translated settings too, but they do not depend on the machine.
+  // The first pass can find the directories, because their translation does not depend on the machine.
   const withoutMachine = translate(foreign.image, foreign.zooCfg, unknownMachine);
   const preliminary = resolveSettings({ ...sources, translated: withoutMachine });
+  // A volume at another image's data directory either replaces the default (`isAdopted`), or is only suggested in a fix.
   const other = usesDefaultDataDir(preliminary, foreign) ? findVolume(preliminary, storage) : undefined;
   const adopted = other?.isAdopted ? other.layout : undefined;
   const machine = inspectMachine(foreign, preliminary, adopted ?? preliminary.values, host, storage);
   const translation = withDefaultLayout(translate(foreign.image, foreign.zooCfg, machine), adopted);
   const resolved = resolveSettings({ ...sources, translated: translation });
+  // If no setting defines the members, their number comes from k8szk's list of pods, or else may default to one.
   const settings = withSingleServer(
     withPodList(resolved, environment, resolveHostname(host, resolved)),
     host,

@@ -9,9 +9,9 @@ import type { MembershipMode } from '../zookeeper/membership-mode.ts';
 export interface ModeChoices {
   /** The mode before the peers have been queried. */
   readonly initial: MembershipMode;
-  /** The mode to switch to if the peers use a member list without a version. */
+  /** The mode to switch to if the peers' member list has no version, as with static membership. */
   readonly withUnversionedPeers?: MembershipMode;
-  /** The mode to switch to if the peers use a versioned member list. */
+  /** The mode to switch to if the peers' member list has a version, as in the modes `dynamic` and `kept`. */
   readonly withVersionedPeers?: MembershipMode;
 }
 

@@ -22,6 +22,7 @@ async function checkServedRecord(name: string): Promise<Problem | undefined> {
   return result.kind === 'inaccessible' ? recordNotWritten(name, result.why) : undefined;
 }
 
+/** Warns if ZK_JOIN_SERVERS is set, but the volume has data and its stored list includes none of those servers. */
 export function checkJoinServers({ settings, volumeState, dynamicConfig }: Server): Problem | undefined {
   const source = findSourceServers(settings, volumeState, dynamicConfig.storedList?.servers);
   if (settings.values.joinServers === undefined || source.length > 0) return undefined;

@@ -23,6 +23,7 @@ export function readConfFiles(
       const isMounted = isMountPoint(path, mounts);
       const author = findAuthor(text, { isMounted, environment });
       if (author === 'user') actAs(serverAccount, () => assertReadable(path));
+      // A file that is not writable can still be replaced, unless it is a mount point or its directory is not writable either.
       const isReadOnly = author === 'toolkit' && !canWrite(path) && (isMounted || !canWrite(confDir));
       return { path, text, author, ...(isReadOnly && { isReadOnly }) };
     } catch (error) {

@@ -20,7 +20,7 @@ export function readCustomConfig(confDir: string, image: ImageVariables): Custom
   const file = tryReadText(join(confDir, 'zoo.cfg'));
   // With dynamic membership, the generated zoo.cfg is on the volume, and startup creates a link to it here.
   if (!('text' in file) || isLinkToVolume(file.path)) return undefined;
-  // As in `findAuthor`, an edit counts only if the file is mounted.
+  // An edited copy of a generated file is the user's only if it is mounted. `findAuthor` in config/conf-files.ts explains why.
   const isMountedEditedCopy = isEdited(file.text) && isMountPoint(file.path);
   if (isGenerated(file.text) && !isMountedEditedCopy) return undefined;
   const entries = parseEntries(file.text);

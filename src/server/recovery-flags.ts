@@ -28,6 +28,7 @@ export function recoveryFlags(
   // Every server with data gets the flags, in any membership mode. The recovery source is not the only possible leader: with
   // static membership, any of these servers can win the election.
   const mayLead = volumeState.content === 'data';
+  // `newestLog` is the zxid in the newest transaction log's name, and `identity.epoch` is where the recovered ensemble began.
   const hasWriteSinceRecovery = epochOf(volume.fingerprint.newestLog ?? 0n) >= identity.epoch;
   return mayLead && !hasWriteSinceRecovery ? snapshotSyncFlags : [];
 }

@@ -75,10 +75,12 @@ export function findKeptVersion(
 
 /** True if the volume has everything that the server needs to rejoin its ensemble. */
 function isRestart({ volumeState, dynamicConfig }: MemberServer): boolean {
+  // `hasStoredList` says only that the volume should have a list. The file itself can be missing.
   if (volumeState.hasStoredList) return dynamicConfig.storedList !== undefined;
   return volumeState.content === 'data' && !volumeState.isRecoverySource;
 }
 
+/** False for a pod beyond ZK_REPLICAS (`isJoining`) and for a server that attaches to ZK_JOIN_SERVERS. */
 function mayBootstrap({ ensemble, settings }: MemberServer): boolean {
   return !ensemble.isJoining && settings.values.joinServers === undefined;
 }
@@ -137,9 +139,9 @@ function chooseList(
   outcome: StartupOutcome,
 ): StartList {
   const myServer = localServerLine(ensemble, settings);
-  // In `kept` mode, a server cannot adopt its peers' list, and restarts its election forever if any line differs, even in the
-  // client address. Peers report no list during an election. A volume from another image therefore takes those addresses from
-  // the copy of /zookeeper/config in its own data.
+  // In `kept` mode, a server cannot adopt its peers' list, and restarts its election forever if any line differs from theirs,
+  // even in the client address. A volume from another image has no stored list, and peers report no list during an election.
+  // The client addresses therefore come from the copy of /zookeeper/config in the volume's own data (`membersInData`).
   const listInData = parseMemberList(mode === 'kept' ? (volume.membersInData ?? []) : []);
   const configured = withClientAddressesOf(configuredServers(ensemble, settings), listInData.servers);
   return chooseStartList({ myServer, storedList, configured, outcome });

@@ -107,7 +107,10 @@ export function isLeaving(settings: WithValues): boolean {
 
 const startOverPath = (settings: WithValues) => `${runtimeDirectory(settings)}/start-over`;
 
-/** Stores `zk-member record --start-over`. The request is not on the volume, so a forgotten one expires with the pod. */
+/**
+ * Stores `zk-member record --start-over`, which lets this empty server bootstrap despite the served record. The request is not
+ * on the volume, so a forgotten one expires with the pod.
+ */
 export function requestStartOver(settings: WithValues): void {
   makeDirectory(runtimeDirectory(settings), undefined);
   writeFile(startOverPath(settings), 'start-over\n', { isDurable: false });

@@ -36,8 +36,8 @@ export function writeServedRecord(name: string, ensembleId: string): Promise<Con
 }
 
 /**
- * Invariant: once a volume has seen the record, only a deliberate change clears it. That is the removal of the entry from the
- * same ConfigMap, or an empty entry in any ConfigMap. A reinstallation creates neither.
+ * Invariant: once a volume has seen the record, only an operator can clear it, by removing the entry from the same ConfigMap
+ * or by setting the entry to an empty string. A reinstallation does neither: it creates a new ConfigMap, with another `uid`.
  */
 export function interpretRecord(reader: RecordReader, result: ConfigMapResult): RecordReading {
   const { name, seen } = reader;

@@ -55,13 +55,14 @@ export function inheritStartupVariables(settings: Settings, environment: NodeJS.
   const stored = ignoreErrors(() => Object.entries(JSON.parse(readText(variablesPath(settings))))) ?? [];
   // Accept only the known names. The server's user can write the file, and this command may run as root.
   const variables = new Map(stored.filter(([name]) => listSharedVariables().includes(name)));
-  // If the command has its own member list or any conflicting value, mixing in the server's would describe neither.
+  // If the command has its own member list or a conflicting value, a mix of both sets of variables would describe no server.
   const hasOtherList = listSettings.some((name) => {
     const origin = settings.origins[name];
     return origin?.source === 'variable' && !variables.has(origin.displayName);
   });
   const differing = [...variables].filter(([name, value]) => environment[name] !== value);
-  if (hasOtherList || differing.some(([name]) => environment[name])) return false;
+  const hasConflict = differing.some(([name]) => environment[name]);
+  if (hasOtherList || hasConflict) return false;
   for (const [name, value] of differing) environment[name] = String(value);
   return differing.length > 0;
 }

@@ -36,8 +36,9 @@ export function writeFiles(
   { logUnchanged = true } = {},
 ): void {
   for (const { path, text, isRemoved, isDisposable, mode, mayBeExposed } of files) {
+    // A disposable file is one that every startup rewrites, so it need not survive a power failure. Its checksum lets a later
+    // startup detect an edit.
     const content = isDisposable && !isReadOnlyWithText(path, text) ? withChecksum(text) : text;
-    // A file that every startup rewrites need not survive a power failure.
     const result = isRemoved
       ? removeFile(path)
       : writeFile(path, content, { isDurable: !isDisposable, mode, mayBeExposed });

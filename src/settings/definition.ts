@@ -28,7 +28,7 @@ export interface SettingDefinition<T = unknown> {
   readonly isSecret?: true;
   /**
    * Joins two values, if the operator sets both this setting and its equivalent in another ZooKeeper image (such as a ZOO_*
-   * variable). The other image's value comes first. Without a separator, it is ignored.
+   * variable). The other image's value comes first. Without a separator, that value is ignored.
    */
   readonly separator?: string;
   /** Where the value goes in the generated files. Absent if the setting has no entry of its own in them. */

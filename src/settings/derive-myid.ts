@@ -77,6 +77,7 @@ function checkConfiguredId(
       fix: `correct ${subject}, or add this server to ${list}`,
     };
   }
+  // The hostname contradicts the configured ID only if it identifies exactly one member.
   const [nameMatch, secondNameMatch] = members.filter(({ host }) => isNameOf(host, fullName));
   if (!nameMatch || secondNameMatch || nameMatch.id === myId) return undefined;
   return {

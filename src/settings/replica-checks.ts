@@ -39,7 +39,10 @@ function requireReplicaCount(settings: Settings): Problem | undefined {
   };
 }
 
-/** A member setting turns off the detection of another image, which would have selected these directories. */
+/**
+ * Extends the fix if the data or volume is in another image's directories (`unusedLayout`). Setting the members turns off the
+ * detection of that image, so the operator must set the directories too.
+ */
 function suggestUnusedLayout(settings: Settings): string {
   const { unusedLayout, origins } = settings;
   if (unusedLayout === undefined) return '';

@@ -149,7 +149,7 @@ export function suggestSetting(settings: Settings, name: SettingName, text: stri
   return formatAssignment(variableFor(settings, name), text);
 }
 
-/** Like `variableFor`, for a fix whose value only the ZK_ variable and its flag accept. */
+/** Like `variableFor`, but never returns another image's name. Use it if only the ZK_ variable or its flag accepts the value. */
 export function nativeName({ origins }: Settings, name: SettingName): string {
   const origin = origins[name];
   return origin?.source === 'flag' ? origin.displayName : settingsTable[name].env;

@@ -43,6 +43,7 @@ export async function mustListenOnAllAddresses(program: string, server: MemberSe
   if (location === 'loopback') {
     // A host such as localhost is deliberate, as behind a tunnel.
     if (isLoopback(host)) return false;
+    // Loopback is also usable if no member is on another machine.
     const locations = await Promise.all(ensemble.members.map((member) => locateHost(member.host)));
     if (!locations.includes('remote')) return false;
   }

@@ -12,7 +12,7 @@ export interface LocalDeployment {
    * with dynamic membership, has finished.
    */
   readConfiguration(): Promise<ReadonlyMap<string, string>>;
-  /** This deployment's `server.N` entries, which the member list lacks while another deployment has all votes in a move. */
+  /** The `server.N` entries of this deployment's servers while they are attached, and so not in the member list. */
   readonly attachedEntries: ReadonlyMap<string, string>;
   /** Set if clients use TLS. Queries the plaintext port and then the TLS port, as a starting server does. */
   readonly queryEitherPort: ((host: string, word: string, timeoutMs: number) => Promise<Reply>) | undefined;
@@ -21,7 +21,8 @@ export interface LocalDeployment {
 
 /**
  * With TLS, a waiting server answers only on its plaintext port, and a running server may answer only on its TLS port.
- * Returns the other port's answer if the first port gave none. A failure of the TLS port is never hidden by a healthy reply.
+ * Returns the other port's answer if the first port gave none. If the TLS port failed, only a "not serving" answer is used, so
+ * that a healthy plaintext port cannot hide the failure.
  */
 export async function retryOnOtherPort(
   deployment: Pick<LocalDeployment, 'queryEitherPort'> | undefined,

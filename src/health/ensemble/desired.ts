@@ -7,11 +7,14 @@ import type { EnsembleMember } from './members.ts';
 export interface DesiredState {
   /** The desired role by server ID. */
   readonly roles: ReadonlyMap<number, Role>;
-  /** True for a pod of the local StatefulSet, even beyond its replica count. During a move, other members run elsewhere. */
+  /** True for a member in the configured list, or else in the local StatefulSet, even beyond its replica count. */
   isOwn(member: EnsembleMember): boolean;
 }
 
-/** Adds a note if the members are not the desired members. With --strict, that also fails the check. */
+/**
+ * Adds a note if the members are not the desired members. With --strict, that also fails the check. The comparison is skipped
+ * while another deployment has all votes, as during a move.
+ */
 export function compareWithDesired(
   { isHealthy, text }: Conclusion,
   members: readonly EnsembleMember[],
@@ -19,8 +22,8 @@ export function compareWithDesired(
   isStrict: boolean,
 ): Conclusion {
   if (desired === undefined) return { isHealthy, text };
-  if (!members.some((member) => member.role === 'participant' && desired.isOwn(member)))
-    return { isHealthy, text: `${text}; this deployment has no vote` };
+  const hasOwnVoter = members.some((member) => member.role === 'participant' && desired.isOwn(member));
+  if (!hasOwnVoter) return { isHealthy, text: `${text}; this deployment has no vote` };
   const difference = findDifference(members, desired);
   if (difference === undefined) return { isHealthy, text };
   return { isHealthy: isHealthy && !isStrict, text: `${text}; ${difference}: zk-member status` };

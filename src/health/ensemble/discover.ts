@@ -47,6 +47,10 @@ export async function createTopologyReader(
 
 type Configuration = ReadonlyMap<string, string>;
 
+/**
+ * Adds `server.N` entries for this deployment's attached servers, which the member list lacks during a move, so that they are
+ * queried too. An entry in the configuration takes precedence, because a server may have become a member since zk-ok started.
+ */
 function withAttached(configuration: Configuration, attachedEntries: Configuration): Configuration {
   return new Map([...configuration, ...[...attachedEntries].filter(([key]) => !configuration.has(key))]);
 }
@@ -79,7 +83,10 @@ export function readTopology(
   }
 }
 
-/** Returns undefined unless the server uses dynamic membership and can read its StatefulSet. */
+/**
+ * Returns the desired members: those in ZK_SERVERS or ZOO_SERVERS if either is set, and otherwise the StatefulSet's replicas.
+ * In both cases, returns undefined unless the server uses dynamic membership and can read its StatefulSet.
+ */
 export async function queryDesiredState(environment: NodeJS.ProcessEnv): Promise<DesiredState | undefined> {
   // A pod of a StatefulSet is named STATEFULSET-ORDINAL.
   const podPattern = /^([^.]+)-(\d+)(?:\.|$)/;
@@ -91,17 +98,18 @@ export async function queryDesiredState(environment: NodeJS.ProcessEnv): Promise
   if (size.kind !== 'replicas') return undefined;
 
   const listed = new Map(readListedMembers(environment).map(({ id, role }) => [id, role]));
-  if (listed.size > 0) return { roles: listed, isOwn: ({ id = -1 }) => listed.has(id) };
-  // The local server's ID and ordinal reveal ZK_ID_OFFSET.
+  if (listed.size > 0) return { roles: listed, isOwn: ({ id }) => id !== undefined && listed.has(id) };
+  // A server ID is the pod's ordinal plus ZK_ID_OFFSET, so the local server reveals that offset.
   const idOffset = Number(readLocalId(configuration)) - Number(ordinal);
   const voterCount = size.count - Number(configuration.get(observersHintKey) ?? 0);
   const roles = Array.from({ length: size.count }, (_, index): [number, Role] => [
     idOffset + size.firstOrdinal + index,
     index < voterCount ? 'participant' : 'observer',
   ]);
+  const podNameOf = (id: number) => `${statefulSet}-${id - idOffset}`;
   return {
     roles: new Map(roles),
-    isOwn: ({ id = -1, name }) => name?.split('.')[0] === `${statefulSet}-${id - idOffset}`,
+    isOwn: ({ id, name }) => id !== undefined && name?.split('.')[0] === podNameOf(id),
   };
 }
 

@@ -98,7 +98,8 @@ function buildTopology(
   const groups = readGroups(configuration);
   const members = servers.map((server): EnsembleMember => {
     const { id, host, role, endpoint } = server;
-    const { address = id === local.id ? local.address : host, port, isTls } = endpoint;
+    const defaultAddress = id === local.id ? local.address : host;
+    const { address = defaultAddress, port, isTls } = endpoint;
     const assumedPort = findAssumedPort(server, servers, local.id);
     return {
       id,
