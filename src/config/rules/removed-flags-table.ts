@@ -35,12 +35,12 @@ export const removedXxNames: Readonly<Record<number, string>> = {
     FLSCoalescePolicy FLSLargestBlockCoalesceProximity FailOverToOldVerifier FastTLABRefill
     FieldsAllocationStyle ForceNUMA G1PretouchAuxiliaryMemory G1RSetScanBlockSize
     GCLockerInvokesConcurrent GCTaskTimeStampEntries InitialBootClassLoaderMetaspaceSize
-    InsertMemBarAfterArraycopy LIRFillDelaySlots MaxPermSize MethodDialectWidth MonitorBound
+    InsertMemBarAfterArraycopy LIRFillDelaySlots MaxPermSize MethodProfileWidth MonitorBound
     MonitorInUseLists MustCallLoadClassInternal NativeMonitorFlags NativeMonitorSpinLimit
     NativeMonitorTimeout NeedsDeoptSuspend OldPLABWeight ParGCDesiredObjsFromOverflowList
     ParGCTrimOverflow ParGCUseLocalOverflow PermSize PrintAOT PrintJNIResolving PrintSafepointStatistics
     PrintSafepointStatisticsCount PrintSafepointStatisticsTimeout PrintSharedSpaces PrintVMQWaitTime
-    DialectIntervals DialectIntervalsTicks DialectVM DialectrPrintByteCodeStatistics DialectrRecordPC
+    ProfileIntervals ProfileIntervalsTicks ProfileVM ProfilerPrintByteCodeStatistics ProfilerRecordPC
     ResizeOldPLAB SafepointSpinBeforeYield SharedMiscCodeSize SharedMiscDataSize SharedReadOnlySize
     SharedReadWriteSize ShenandoahRefProcFrequency ShenandoahSoftMaxHeapSize SurvivorAlignmentInBytes
     SyncFlags SyncKnobs SyncVerbose ThreadLocalHandshakes Tier3AOTBackEdgeThreshold

@@ -24,6 +24,7 @@ describe('findRemovedFlags', () => {
     ['-XX:+PrintGCDateStamps', { 8: false, 11: true, 25: true }],
     ['-XX:+PrintGCDetails', { 8: false, 11: false, 25: false }],
     ['-XX:MaxPermSize=128m', { 8: false, 11: false, 17: true }],
+    ['-XX:+ProfileVM', { 11: false, 17: true }],
     ['-XX:+UseBiasedLocking', { 17: false, 21: true }],
     ['-XX:MaxRAMFraction=1', { 21: false, 25: true }],
     ['-XX:MaxRAMPercentage=60', { 25: false }],
