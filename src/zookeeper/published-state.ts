@@ -54,7 +54,7 @@ export function publishedPath(state: PublishedState): string | undefined {
 
 /** Shortens the entry in a text to `/zk-bootstrap/voters/IDS`. The other segments can differ on every startup. */
 export function withOnlyPublishedVoters(text: string): string {
-  return text.replace(new RegExp(`(${pathPrefix}[\\d,]+)[\\w/,=+]*`), '$1');
+  return text.replace(new RegExp(`(${pathPrefix}[\\d,]+)[\\w/,=+-]*`), '$1');
 }
 
 /** Parses the entry in an `envi` reply. Returns undefined if another tool started the server. */

@@ -1,6 +1,10 @@
 // Tests the startup state that a server publishes as a fake class path entry, which its peers read with `envi`.
 import { expect, it } from 'vitest';
-import { parsePublishedState, publishedPath } from '../../../src/zookeeper/published-state.ts';
+import {
+  parsePublishedState,
+  publishedPath,
+  withOnlyPublishedVoters,
+} from '../../../src/zookeeper/published-state.ts';
 import { recoveredIdentity } from '../../support/fixtures/peer-states.ts';
 
 // `changed` means that the server started with data, and with a different member list than it last served with.
@@ -30,4 +34,11 @@ it.each([
 it('publishes the voters in a form that the previous release can read', () => {
   expect(/\/zk-bootstrap\/voters\/([\d,]+)/.exec(publishedPath(withIdentity) ?? '')?.[1]).toBe('1,2,3');
   expect(publishedPath({ voters: [1, 2, 3], startedAs: undefined })).toBe('/zk-bootstrap/voters/1,2,3');
+});
+
+it('shortens an entry whose data was restored from a volume ID, which has hyphens', () => {
+  const identity = { ...recoveredIdentity, restoredFrom: ['0b6f3c1e-52a7-4d09-9c3e-7f1a2b4c5d6e'] };
+  expect(withOnlyPublishedVoters(`CLASSPATH="${publishedPath({ ...withIdentity, identity })}:/conf"`)).toBe(
+    'CLASSPATH="/zk-bootstrap/voters/1,2,3:/conf"',
+  );
 });
