@@ -16,12 +16,11 @@ export const portSettings = {
   clientPortAddress: {
     env: 'ZK_CLIENT_PORT_ADDRESS',
     description:
-      'Bind address for the client port, or for the TLS client port if ZK_TLS_DIR is set; all addresses when unset',
+      'Bind address for the client port, or for the TLS client port if clients must use TLS; all addresses when unset',
     parser: address,
     example: '127.0.0.1',
     writtenTo: zooCfg('clientPortAddress'),
-    // The address goes after the semicolon of the server line. If ZK_TLS_DIR is set, it goes to zoo.cfg instead.
-    dynamicLocation: 'server.N, address behind the semicolon; with ZK_TLS_DIR in zoo.cfg',
+    dynamicLocation: 'server.N, address behind the semicolon; in zoo.cfg if clients must use TLS',
   },
   secureClientPort: {
     env: 'ZK_SECURE_CLIENT_PORT',
