@@ -156,7 +156,8 @@ function groupDynamicFiles({ server, isRemote }: PreviewedMember): readonly File
   // A remote member's volume cannot be read, so show only the files that do not depend on its content.
   const isZooCfgOrMemberList = ({ path }: PlannedFile) => path.includes(`/${dynamicConfigDirName}/`);
   const files = isRemote ? plan.volumeFiles.filter(isZooCfgOrMemberList) : plan.volumeFiles;
-  const when = "on the volume, when every member's volume is empty; else the other servers tell the members";
+  const when =
+    "on the volume, when every member's volume is empty; otherwise the peers supply the member list";
   return [{ when, files }];
 }
 

@@ -44,7 +44,7 @@ export function checkNotBootstrapped(
       id: 'volume-not-bootstrapped',
       severity: 'warning',
       subject,
-      message: `${subject} hold no data, and zk-gen-config does not query the peers; if all servers start this way, they never form a quorum`,
+      message: `there is no data in ${subject}, and zk-gen-config does not query the peers; if all servers start this way, they never form a quorum`,
       fix: 'run zk-gen-config --wait or zkGenConfig.sh, or start the server with zk-entrypoint',
     },
   ];

@@ -69,7 +69,7 @@ function wrongConfigFile(name: string, text: string, generatedName: string): Pro
     id: 'variable-misleads-server',
     severity: 'error',
     subject: name,
-    message: `${name} is ${quote(text)}, but the generated file is ${quote(generatedName)}; zkServer.sh would read that file instead of the one that is written`,
+    message: `${name} is ${quote(text)}, but the generated file is ${quote(generatedName)}; zkServer.sh would read the wrong file`,
     fix: `unset ${name}`,
   };
 }

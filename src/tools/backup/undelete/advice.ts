@@ -24,7 +24,8 @@ export function adviseOnIncidents(
   return [
     `the logs do not show which incident was an accident; choose one, and preview it with ${anyIncident}`,
     ...listed.map(
-      (group) => `a candidate, because its session then wrote nothing there: ${formatSelection(group)}`,
+      (group) =>
+        `a candidate, because its session wrote nothing in that subtree afterward: ${formatSelection(group)}`,
     ),
     ...(candidates.length > listed.length
       ? [
