@@ -5,7 +5,7 @@ import { exitOnSignals, runCommand } from './base/exit.ts';
 import { logProblems, setLogFormat } from './base/log.ts';
 import { invalidValue, wholeNumber } from './base/parsers.ts';
 import { exitCodes, OperationalError, type Problem } from './base/problem.ts';
-import { commitAndFinish } from './base/signals.ts';
+import { beginUninterruptibleWork } from './base/signals.ts';
 import { writeStdout } from './base/streams.ts';
 import { closestMatch } from './base/suggest.ts';
 import { flagsNotPassed } from './compat/custom-config/index.ts';
@@ -153,7 +153,7 @@ async function generateWithoutWait(server: Server): Promise<void> {
   const { volume, settings } = server;
   const startup = new StartupProcess(name, { shouldLock: false });
   const validated = validate(startup, server);
-  await commitAndFinish('the configuration');
+  await beginUninterruptibleWork('the configuration');
   const acquired = acquireVolume(startup, validated);
   const { prerequisite } = configure(startup, acquired).plan;
   rejectUnprotectedEmptyStart(server, prerequisite);

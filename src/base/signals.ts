@@ -48,16 +48,16 @@ export function isTerminationSignal(signal: string | null): boolean {
  * signal has arrived. Later signals do not stop the command.
  * @param work completes the sentence "finishing …"
  */
-export async function commitAndFinish(work: string): Promise<void> {
+export async function beginUninterruptibleWork(work: string): Promise<void> {
   await stopIfSignaled();
   phase = { kind: 'finishing', work };
 }
 
 /**
- * Like `commitAndFinish`, for work that can take long and is safe to interrupt. Later signals stop the command.
+ * Like `beginUninterruptibleWork`, for work that can take long and is safe to interrupt. Later signals stop the command.
  * @param describeState tells the operator what has been done so far, and how to continue
  */
-export async function commitResumably(describeState: () => string): Promise<void> {
+export async function beginResumableWork(describeState: () => string): Promise<void> {
   await stopIfSignaled();
   phase = { kind: 'resumable', describeState };
   if (postponedSignal) onSignal(postponedSignal);

@@ -4,7 +4,7 @@ import { accessSync, constants } from 'node:fs';
 import { ignoreErrors, readText, removeFile, type WriteOutcome, writeFile } from '../base/files.ts';
 import { logDetail, logInfo, logProblems } from '../base/log.ts';
 import { exitCodes } from '../base/problem.ts';
-import { commitAndFinish } from '../base/signals.ts';
+import { beginUninterruptibleWork } from '../base/signals.ts';
 import { withChecksum } from '../config/conf-files.ts';
 import { makeStoreDirectory, renderStores, renewStores, writeStore } from '../tls/stores.ts';
 import { validateCertificates } from '../tls/validate.ts';
@@ -70,7 +70,7 @@ export async function renewCertificates(program: string, server: Server): Promis
   const current = reloadCertificates(server);
   const errors = selectErrors(validateCertificates(current));
   logProblems(program, errors);
-  await commitAndFinish('the renewal');
+  await beginUninterruptibleWork('the renewal');
   const isInstalled = await renewStores(
     program,
     server.settings.values.confDir,

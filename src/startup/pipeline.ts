@@ -4,7 +4,7 @@
 // A pass that changes the volume or the membership mode ends early. The pipeline then reloads the server and starts over,
 // so that no stage acts on stale state. A restart after a crash takes the same path.
 
-import { commitResumably } from '../base/signals.ts';
+import { beginResumableWork } from '../base/signals.ts';
 import { reloadServer } from '../server/load.ts';
 import type { Server } from '../server/server.ts';
 import { type Acquired, acquireVolume } from './acquire-volume.ts';
@@ -51,7 +51,7 @@ export async function prepareServer(
   const pipeline = { startup, hold, load, startedAt: initialServer.time };
   let server = initialServer;
   for (;;) {
-    await commitResumably(() => 'startup is incomplete, and continues when the command runs again');
+    await beginResumableWork(() => 'startup is incomplete, and continues when the command runs again');
     const result = await runPass(pipeline, server).catch(async (error: unknown) => {
       await hold.waitOrRethrow(error, server);
       return startOver(reloadServer(server));

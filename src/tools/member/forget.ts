@@ -6,7 +6,7 @@
 // committed, and could form a second ensemble.
 
 import { exitCodes, OperationalError } from '../../base/problem.ts';
-import { commitAndFinish } from '../../base/signals.ts';
+import { beginUninterruptibleWork } from '../../base/signals.ts';
 import { forgetRejected } from '../../server/membership-problems.ts';
 import { dynamicConfigDir } from '../../volume/dynamic-config/directory.ts';
 import { readDynamicConfig, writeMembers } from '../../volume/dynamic-config/files.ts';
@@ -47,7 +47,7 @@ export const forget = defineSubcommand({
     // A server that is serving has a quorum, and will finish the change without help.
     if (await queryLocalServing(local))
       throw rejection('belongs to a serving server, which completes the change', 'none needed');
-    await commitAndFinish('the update of the member list');
+    await beginUninterruptibleWork('the update of the member list');
     // The change is still in the transaction log. Store the old members under the change's version, or the next
     // startup would find a newer member list in the log and treat the change as pending again.
     writeMembers(pending.version, storedServers, dataDir);

@@ -1,5 +1,5 @@
 // Changes the member list in a superuser session. The client library has no reconfig request.
-import { commitResumably } from '../../base/signals.ts';
+import { beginResumableWork } from '../../base/signals.ts';
 import { Connection } from '../../zookeeper/connection.ts';
 import { formatListedServer, type Servers } from '../../zookeeper/member-list.ts';
 
@@ -37,7 +37,7 @@ export async function openSession({ host, port, password, timeoutMs }: SessionOp
     },
     async reconfigure({ servers, from }) {
       const members = Array.from(servers.values(), formatListedServer).join(',');
-      await commitResumably(
+      await beginResumableWork(
         () => 'the members may have changed; run the command again to complete and confirm the change',
       );
       // The two nulls are the joining and leaving servers of the incremental form.

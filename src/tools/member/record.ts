@@ -5,7 +5,7 @@
 import { logProblems } from '../../base/log.ts';
 import { deadlineAfter, poll } from '../../base/poll.ts';
 import { exitCodes, OperationalError } from '../../base/problem.ts';
-import { commitAndFinish, commitResumably } from '../../base/signals.ts';
+import { beginUninterruptibleWork, beginResumableWork } from '../../base/signals.ts';
 import { requestStartOver } from '../../server/runtime-files.ts';
 import { recordNotWritten, startOverRefused, writeServedRecord } from '../../server/served-record.ts';
 import type { MemberServer, Server } from '../../server/server.ts';
@@ -58,7 +58,7 @@ async function startOver(server: MemberServer): Promise<number> {
       startOverRefused(server.settings.values.dataDir, content),
     );
   becomeServerUser(server);
-  await commitAndFinish('the request');
+  await beginUninterruptibleWork('the request');
   requestStartOver(server.settings);
   log('this server agrees to start over; an empty ensemble starts once every server has agreed');
   return exitCodes.done;
@@ -80,7 +80,7 @@ export async function recordOnceServing(
   let hasWarned = false;
   const write = async (): Promise<'written' | 'given-up' | undefined> => {
     if (isCancelled()) return 'given-up';
-    await commitResumably(
+    await beginResumableWork(
       () => `the ConfigMap ${name} may have been updated; run the command again to confirm that`,
     );
     const result = await writeServedRecord(name, ensembleId);

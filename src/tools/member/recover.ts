@@ -8,7 +8,7 @@ import { removeFile, writeFile } from '../../base/files.ts';
 import { formatColumns } from '../../base/format.ts';
 import { invalidValue } from '../../base/parsers.ts';
 import { exitCodes, OperationalError } from '../../base/problem.ts';
-import { commitAndFinish } from '../../base/signals.ts';
+import { beginUninterruptibleWork } from '../../base/signals.ts';
 import { writeStdout } from '../../base/streams.ts';
 import { recoveryRejected } from '../../server/membership-problems.ts';
 import type { Server } from '../../server/server.ts';
@@ -73,7 +73,7 @@ export const recover = defineSubcommand({
     if (rejection) throw rejectionError(server, explainRejection(rejection, otherMembers));
 
     const request = buildRecoveryRequest(self, peers, overrides, lastSyncToken(server.volume.fingerprint));
-    await commitAndFinish('the request');
+    await beginUninterruptibleWork('the request');
     writeFile(markerPath(server.settings.values.dataLogDir), renderRequest(request));
     log(`recovery requested; ${restartAdvice(server)}`);
     if (request.expiry) log(`a startup after ${expiry.deadline} ignores --lost and --discard-newer`);
@@ -157,7 +157,7 @@ async function withdrawRequest(server: Server, self: LocalState): Promise<number
       reason: 'has already started a new ensemble',
       fix: "let startup finish; or, to discard this volume's writes, run zk-member resync",
     });
-  await commitAndFinish('the withdrawal');
+  await beginUninterruptibleWork('the withdrawal');
   removeFile(markerPath(server.settings.values.dataLogDir));
   log('recovery request withdrawn');
   return exitCodes.done;

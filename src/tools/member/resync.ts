@@ -9,7 +9,7 @@
 // --ensemble skips the comparison of the data. --force skips every check, so a forced request expires instead.
 
 import { exitCodes, OperationalError } from '../../base/problem.ts';
-import { commitAndFinish } from '../../base/signals.ts';
+import { beginUninterruptibleWork } from '../../base/signals.ts';
 import type { Server } from '../../server/server.ts';
 import { checkNewResyncRequest } from '../../startup/resync.ts';
 import { createExpiry, lifetimeOption } from '../../volume/expiry.ts';
@@ -54,7 +54,7 @@ export const resync = defineSubcommand({
     const problem = request.force ? undefined : await checkNewResyncRequest(server, request, network);
     if (problem) throw new OperationalError(exitCodes.configuration, problem);
     becomeServerUser(server);
-    await commitAndFinish('the request');
+    await beginUninterruptibleWork('the request');
     writeResyncRequest(values, request);
     log(`resync requested; ${restartAdvice(server)}`);
     if (expiry)
@@ -67,7 +67,7 @@ async function withdrawRequest(server: Server): Promise<number> {
   const { values } = server.settings;
   becomeServerUser(server);
   const isRequested = readResyncRequest(values) !== undefined;
-  await commitAndFinish('the withdrawal');
+  await beginUninterruptibleWork('the withdrawal');
   if (isRequested) removeResyncRequest(values);
   log(isRequested ? 'resync request withdrawn' : 'no resync is requested');
   return exitCodes.done;

@@ -5,7 +5,7 @@ import { reportError } from '../../../base/exit.ts';
 import { attemptWrite } from '../../../base/files.ts';
 import { logInfo, logProblems } from '../../../base/log.ts';
 import { exitCodes, OperationalError } from '../../../base/problem.ts';
-import { commitResumably } from '../../../base/signals.ts';
+import { beginResumableWork } from '../../../base/signals.ts';
 import { parseOption, type RawOptions } from '../../../settings/cli/option-values.ts';
 import type { Description } from '../archive/description.ts';
 import { storedSource } from '../archive/source.ts';
@@ -65,7 +65,7 @@ export async function saveArchive(archive: Archive, output: Output): Promise<voi
       return write(chunk);
     });
   if (output.kind === 'stdout') {
-    await commitResumably(() => 'discard the archive on standard output, and run the command again');
+    await beginResumableWork(() => 'discard the archive on standard output, and run the command again');
     await writeAndCount(writeToStdout);
     return logInfo(name, `backup: ${formatSummary(description.manifest, bytes)}`);
   }
@@ -74,7 +74,7 @@ export async function saveArchive(archive: Archive, output: Output): Promise<voi
     output.kind === 'file' ? output.file : await addBackup(output.store, description, writeAndCount);
   logInfo(name, `${backup.location}: ${formatSummary(description.manifest, bytes)}`);
   if (output.kind !== 'destination' || output.keep === undefined) return;
-  await commitResumably(
+  await beginResumableWork(
     () => `${backup.location} is stored but not verified, and no older backup was removed`,
   );
   // Older backups are deleted only after the new one has been read back intact.
@@ -111,7 +111,7 @@ async function rotate(latest: StoredBackup, description: Description, keep: numb
   const entries = await describeBackups(await listBackups(latest.store));
   const { expired, warnings } = planRotation({ name: latest.name, description }, entries, keep);
   logProblems(name, warnings);
-  await commitResumably(
+  await beginResumableWork(
     () => `${latest.location} is stored and verified; the next run with --keep completes the rotation`,
   );
   await mapInBatches(expired, maxStoreRequests, remove);

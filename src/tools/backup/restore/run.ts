@@ -7,7 +7,7 @@ import { makeDirectory } from '../../../base/directories.ts';
 import { type Lock, lockFile } from '../../../base/lock.ts';
 import { logInfo, logProblems } from '../../../base/log.ts';
 import { exitCodes, OperationalError } from '../../../base/problem.ts';
-import { commitAndFinish } from '../../../base/signals.ts';
+import { beginUninterruptibleWork } from '../../../base/signals.ts';
 import { parseOptionValues, type RawOptions } from '../../../settings/cli/option-values.ts';
 import type { Settings } from '../../../settings/resolve.ts';
 import { requestExpired } from '../../../volume/expiry.ts';
@@ -140,7 +140,7 @@ async function cancel(destination: RestoreDestination): Promise<void> {
   if (replacedEnsembleId && !isRestorePending(dirs))
     throw rejection(restoreApplied(dirs.dataDir, replacedEnsembleId, isAcceptedByStartup));
   const result = isRestorePending(dirs) ? 'canceled the pending restore' : 'no restore is pending';
-  await commitAndFinish('the cancellation');
+  await beginUninterruptibleWork('the cancellation');
   cancelRestore(dirs);
   logInfo(name, `${dirs.dataDir}: ${result}`);
 }
@@ -160,7 +160,7 @@ async function applyPendingRestore(dirs: DataDirs, heldLock?: Lock): Promise<voi
   const { dataDir } = dirs;
   const lock = heldLock ?? lockFile(lockPath(dataDir));
   const expiryReason = findRestoreExpiryReason(dirs);
-  await commitAndFinish('the restore');
+  await beginUninterruptibleWork('the restore');
   if (expiryReason !== undefined) {
     cancelRestore(dirs);
     logProblems(name, [requestExpired(dataDir, 'restore', expiryReason)]);

@@ -4,7 +4,7 @@
 import { closeSync, fsyncSync, ftruncateSync, mkdirSync, openSync, renameSync, rmSync } from 'node:fs';
 import { attemptWrite, syncDirectory, writeFile } from '../../../base/files.ts';
 import { logInfo } from '../../../base/log.ts';
-import { commitAndFinish, deferCleanup } from '../../../base/signals.ts';
+import { beginUninterruptibleWork, deferCleanup } from '../../../base/signals.ts';
 import type { Ensemble } from '../../../settings/members.ts';
 import type { Settings } from '../../../settings/resolve.ts';
 import type { PeerStates } from '../../../startup/decision/peer-state.ts';
@@ -61,7 +61,7 @@ export async function stageRestore(
   const sessions = findOpenSessions(state);
   trimExtractedFiles(backup.data, state, staging);
   startEpoch(chooseEpochAbove(backup, dirs, approval.peers), sessions, staging);
-  await commitAndFinish('the restore');
+  await beginUninterruptibleWork('the restore');
   markPending(dirs, buildHistory(backup, dirs, ensemble), approval);
   return { backup, state };
 }

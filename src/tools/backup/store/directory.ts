@@ -15,7 +15,7 @@ import {
 import { dirname, join } from 'node:path';
 import { attemptWrite, ignoreErrors, removeFile, syncDirectory } from '../../../base/files.ts';
 import { errorCode } from '../../../base/problem.ts';
-import { commitAndFinish, deferCleanup } from '../../../base/signals.ts';
+import { beginUninterruptibleWork, deferCleanup } from '../../../base/signals.ts';
 import { readAll } from '../archive/byte-stream.ts';
 import { attemptRead, unreadable } from '../problems.ts';
 import { writeAll } from '../write-all.ts';
@@ -82,7 +82,7 @@ async function writeAtomically<Result>(
   try {
     await produce((chunk) => writeAll(path, file, chunk));
     attemptWrite(path, () => fsyncSync(file));
-    await commitAndFinish('the backup');
+    await beginUninterruptibleWork('the backup');
     return attemptWrite(path, () => {
       const result = publish(temporaryPath);
       syncDirectory(directory);

@@ -32,7 +32,7 @@ interface UploadId {
 }
 
 /** The functions of base/signals.ts. They are passed in, because this bundle would get its own copy of that module's state. */
-export type SignalControl = Pick<typeof signals, 'cleanUpRemotelyOnStop' | 'commitAndFinish'>;
+export type SignalControl = Pick<typeof signals, 'cleanUpRemotelyOnStop' | 'beginUninterruptibleWork'>;
 
 export class Upload {
   readonly #connection: Connection;
@@ -101,7 +101,7 @@ export class Upload {
         const { ETag } = await send(() => client.send(uploadPartCommand({ ...this.#id, PartNumber }, Body)));
         parts[PartNumber - 1] = { PartNumber, ETag };
       });
-      await this.#signals.commitAndFinish('the upload');
+      await this.#signals.beginUninterruptibleWork('the upload');
       await this.#complete(parts, this.#mayReplace ? undefined : '*');
       this.#abortOnStop[Symbol.dispose]();
     } catch (error) {

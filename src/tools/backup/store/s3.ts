@@ -1,7 +1,7 @@
 // Implements a store under a prefix of an S3 bucket, and translates the SDK's errors into problems.
 
 import { OperationalError } from '../../../base/problem.ts';
-import { cleanUpRemotelyOnStop, commitAndFinish } from '../../../base/signals.ts';
+import { cleanUpRemotelyOnStop, beginUninterruptibleWork } from '../../../base/signals.ts';
 import { logNote, startProgress } from '../diagnostics.ts';
 import { storeFailure } from './problems.ts';
 import type { Bucket, Chunk } from './s3-client.ts';
@@ -9,7 +9,7 @@ import { normalizeVariables, readS3Options } from './s3-environment.ts';
 import { asSdkError } from './s3-retry.ts';
 import type { Store } from './store.ts';
 
-const signals = { cleanUpRemotelyOnStop, commitAndFinish };
+const signals = { cleanUpRemotelyOnStop, beginUninterruptibleWork };
 
 /**
  * @param segments the parts of the prefix between its slashes

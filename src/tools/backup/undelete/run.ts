@@ -2,7 +2,7 @@
 // in transactions that are rolled back, and with --apply writes them. Other clients can change the tree meanwhile.
 
 import { exitCodes, OperationalError, type Problem } from '../../../base/problem.ts';
-import { commitResumably } from '../../../base/signals.ts';
+import { beginResumableWork } from '../../../base/signals.ts';
 import { addressText } from '../../../zookeeper/address.ts';
 import type { SessionServer } from '../../../zookeeper/client.ts';
 import { Connection, type Credentials, RequestError } from '../../../zookeeper/connection.ts';
@@ -190,7 +190,7 @@ async function rehearseAndApply(
     mayWrite,
   });
   if (failures.length > 0 || !options.apply) return { versions, failures };
-  await commitResumably(
+  await beginResumableWork(
     () => `at least ${progress.restored.size} znodes are restored; run the command again to restore the rest`,
   );
   const failure = await applyWrites(undelete, plan, versions);
