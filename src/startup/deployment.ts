@@ -31,8 +31,8 @@ export async function loadDeployment(environment: NodeJS.ProcessEnv): Promise<Lo
   if (server === undefined || !hasEnsemble(server)) return undefined;
   const { host, settings, ensemble } = server;
   const { members, replicas } = settings.origins;
-  const setsMembers = [members, replicas].some((origin) => origin && origin.source !== 'default');
-  if (!setsMembers) return undefined;
+  const hasMemberSetting = [members, replicas].some((origin) => origin && origin.source !== 'default');
+  if (!hasMemberSetting) return undefined;
 
   const { clientPort, secureClientPort, tlsDir } = settings.values;
   const currentList = findCurrentMembers(server);

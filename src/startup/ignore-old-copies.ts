@@ -8,7 +8,7 @@ import { findVolumeErrors, hasConfigurationErrors } from '../server/validate.ts'
 import { hasData } from '../volume/volume.ts';
 import { surveyMembers } from './survey.ts';
 
-/** Returns the server without its other directories, or undefined if there are none to ignore. */
+/** Returns the server with `otherDirectoriesWithData` cleared, or undefined if no data can safely be ignored. */
 export async function ignoreOldCopies(program: string, server: Server): Promise<Server | undefined> {
   if (!hasEnsemble(server) || server.isStandalone || hasData(server.volume)) return undefined;
   const paths = findVolumeErrors(server).flatMap(({ id, subject }) =>

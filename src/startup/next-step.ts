@@ -25,8 +25,8 @@ export type NextStep =
   | {
       readonly kind: 'wait-for-peers';
       /**
-       * True to write the current voters into the recovery request first. A request applies only to the voters that it
-       * names, but one that was created by hand names none, and would still apply after the member list has changed.
+       * True to write the current voters into the recovery request first, so that a later change of the voters cancels it.
+       * A request that an operator created by hand has no voters yet.
        */
       readonly addsVotersToRequest: boolean;
     };
@@ -43,14 +43,16 @@ export interface StartupProgress {
 /** @param rules the decision rules; tests pass deliberately broken rules to verify that the simulation finds the data loss */
 export function chooseNextStep(progress: StartupProgress, rules = { decide, buildOutcome }): NextStep {
   const { server, prerequisite, self, peers } = progress;
-  // Only static membership can rule out that a server has peers.
-  const needsPeers = server.mode !== 'static' || prerequisite === 'consult-peers';
-  // An empty standalone server has no peers, but enters the wait anyway, because that is where the served record is read.
-  const needsRecord = self.mayHaveServed && self.content === 'empty' && self.queriedIds.length === 0;
+  const mayHaveUnlistedPeers = server.mode !== 'static';
+  const needsPeers = mayHaveUnlistedPeers || prerequisite === 'consult-peers';
+  // The `wait-for-peers` step also reads the served record, so even an empty server without peers may need that step.
+  const hasNoPeers = self.queriedIds.length === 0;
+  const needsRecord = self.mayHaveServed && self.content === 'empty' && hasNoPeers;
   if (!needsPeers && !needsRecord) return decideWithoutPeers(progress);
 
-  // ZK_JOIN_SERVERS names an existing ensemble. Note that on the volume, so that removing the setting cannot cause a bootstrap.
-  if (self.foreignIds && self.content === 'empty') return { kind: 'forbid-bootstrap' };
+  // Record on the volume that the ensemble exists. Otherwise, removing ZK_JOIN_SERVERS later could cause a bootstrap.
+  const attachesToExistingEnsemble = self.foreignIds !== undefined && self.content === 'empty';
+  if (attachesToExistingEnsemble) return { kind: 'forbid-bootstrap' };
 
   const waitForPeers: NextStep = { kind: 'wait-for-peers', addsVotersToRequest: self.isRecoverySource };
   const isRestart = self.content === 'data' && !self.isRecoverySource;

@@ -128,7 +128,7 @@ async function resyncOnRequest(
   const objection = await checkRequestedResync(server, request);
   if (objection) {
     throwErrorsOrLog(startup, problems, objection);
-    // The volume has no errors, and the ensemble may need this server's vote, so the server starts with its data.
+    // Nothing was thrown, so the volume has no errors. The server starts with its data, because the ensemble may need its vote.
     removeResyncRequest(server.settings.values);
     logInfo(startup.program, `dropping the resync request: ${objection.message}`);
     return false;

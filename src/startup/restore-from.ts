@@ -44,7 +44,8 @@ export async function restoreBackup(
     failure = restoreFromFailed(settings, stagingError);
     logProblems(program, [failure]);
     // The pause grows with the duration of the attempt, so that a large, corrupt backup is not downloaded constantly.
-    const delayMs = Math.min(minRetryDelayMs + 3 * (performance.now() - startMs), maxRetryDelayMs);
+    const attemptMs = performance.now() - startMs;
+    const delayMs = Math.min(minRetryDelayMs + 3 * attemptMs, maxRetryDelayMs);
     // An operator can end the pause by running zk-restore with another backup.
     await poll(() => isRestorePending(values), { deadlineMs: deadlineAfter(delayMs), intervalMs: 500 });
   } finally {

@@ -15,12 +15,13 @@ import { toQuorumConfig, without } from '../zookeeper/quorum.ts';
 export interface MemberSources {
   /** Undefined if the volume has no stored list. */
   readonly stored: readonly Member[] | undefined;
-  /** Undefined until the server has to wait for its peers. Most restarts need no wait, and never look these members up. */
+  /** Looked up only once the server has to wait for its peers. Undefined during the single survey of an ordinary restart. */
   readonly desired: DesiredMembers | undefined;
   /** The servers in ZK_JOIN_SERVERS, for as long as that setting applies. */
   readonly source: readonly Member[];
   readonly holdsRestoredBackup: boolean;
   readonly wasSoleVoter: boolean;
+  /** True if none of the addresses that the server last served with is still configured, as on a copied volume. */
   readonly hasNewAddresses: boolean;
 }
 

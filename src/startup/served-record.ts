@@ -14,12 +14,12 @@ import type { RecordCheck } from './peers/wait.ts';
 const readIntervalMs = 2_000;
 const logIntervalMs = 10_000;
 /**
- * For this many reads, about a minute, a 403 may come from an API server that has just restarted. Reads are counted instead of
- * time, because they pause while the server waits for something else.
+ * An API server that has just restarted can return 403, so that status is treated as temporary for about a minute. The limit
+ * counts reads instead of time, because the reads pause while this server waits for something else.
  */
 const maxForbiddenReads = 30;
 
-/** Returns the wait's access to the record. The wait checks it after every reply from a peer, so the reads are rate-limited. */
+/** Returns a function that reads the record. It is rate-limited, because the wait calls it after every reply from a peer. */
 export function createRecordCheck(
   program: string,
   { settings: { values }, host }: Server,

@@ -50,7 +50,7 @@ export class StartupProcess {
       if (this.#shouldLock) this.#lockVolume(server);
     }
     if (this.flags) writeStartupFlags(server.settings, this.flags);
-    // Later commands need no variables if the user supplied zoo.cfg, because they read the members from that file.
+    // Later commands derive the members from these variables. With a user-supplied zoo.cfg, they read that file instead.
     if (this.flags && !server.customConfig) writeStartupVariables(server.settings, process.env);
   }
 

@@ -102,11 +102,11 @@ function collectMemberSources(
   // During a move, the stored list may have only the other deployment's addresses, although this server has kept its own.
   const isInPlace = storedList !== undefined && isUnlistedInPlace(storedList.servers, volumeState, ensemble);
   const hasNewAddresses = !isInPlace && findDisjointAddresses(lastServed?.servers, ensemble) !== undefined;
+  const isCopiedOrRenamed = storedList !== undefined && hasNewAddresses;
   return {
     stored: storedList && toMembers([...storedList.servers.values(), ...(pending?.servers.values() ?? [])]),
     desired,
-    source:
-      storedList && hasNewAddresses ? [] : findSourceServers(settings, volumeState, storedList?.servers),
+    source: isCopiedOrRenamed ? [] : findSourceServers(settings, volumeState, storedList?.servers),
     holdsRestoredBackup: holdsRestoredBackup(server),
     wasSoleVoter: lastServed !== undefined && toQuorumConfig(lastServed, ensemble.myId).voters.length === 1,
     hasNewAddresses,
@@ -137,8 +137,8 @@ function describeVolume(server: MemberServer) {
     modes: server.modes,
     hasStoredList: state.hasStoredList,
     hasOnlyInitialSnapshot: state.hasOnlyInitialSnapshot,
-    // An empty server can start just to vote, so that a peer with data is elected. Its history then says `joined`. If it has
-    // still logged no write, this startup is treated as a continuation of that vote.
+    // An empty server that starts in order to vote for a peer records the origin `joined`. That vote lasts until the server
+    // logs its first write.
     isVotingForPeer: state.hasOnlyInitialSnapshot && history?.origin === 'joined',
     identity: state.identity,
     proposedIdentity: state.proposedIdentity,
@@ -154,8 +154,8 @@ function describeVolume(server: MemberServer) {
     // The empty servers that may vote in the recovery's election: [] if none is chosen yet, undefined without a request.
     authorizedVoters: request && (request.authorizedVoters ?? []),
     replacedEnsembleId: request?.replaces,
-    // A restore that replaces an ensemble discards a peer's data only up to this epoch. To peers, undefined means no limit,
-    // so such a restore reports 0 if its request has no epoch.
+    // A restore discards the replaced ensemble's data up to this epoch. The default is 0, because peers read undefined as
+    // no limit.
     replacedEpoch: request?.replaces === undefined ? undefined : (request.replacedEpoch ?? 0),
   } satisfies Partial<LocalState>;
 }
@@ -164,7 +164,7 @@ function holdsRestoredBackup({ volumeState: { isRecoverySource, history } }: Ser
   return isRecoverySource && history !== undefined && isJustRestored(history);
 }
 
-/** The files on the volume decide between `empty` and `lost`, unless ZK_ENSEMBLE_STATE overrides them. */
+/** ZK_ENSEMBLE_STATE can reclassify a volume without data as `empty` or `lost`, unless ZK_JOIN_SERVERS is set. */
 function classifyContent(server: MemberServer, desired: DesiredMembers | undefined): LocalState['content'] {
   const {
     volumeState: { content },
@@ -208,9 +208,10 @@ function findMemberStatus(
   pending: QuorumConfig | undefined,
 ): LocalState['memberStatus'] {
   if (storedList === undefined) {
-    // A pod that was added after the initial members must get the list from a peer, as must a server that lost its list.
+    // `isJoining` marks a pod that was added after the bootstrap.
     const isAttaching = findSourceServers(settings, volumeState, undefined).length > 0;
-    const needsListFromPeer = isJoining || isAttaching || volumeState.hasStoredList;
+    const hasLostStoredList = volumeState.hasStoredList;
+    const needsListFromPeer = isJoining || isAttaching || hasLostStoredList;
     return needsListFromPeer ? 'needs-list-from-peer' : 'in-configured-list';
   }
   if (storedList.voters.includes(myId) || pending?.voters.includes(myId)) return 'in-stored-list';
@@ -268,7 +269,7 @@ function explainWait(
   const isSoleMember = self.requiredIds.every((id) => id === self.id);
   const hasLostOnlyCopy = isSoleMember && self.content === 'lost';
   const needsMemberList = self.memberStatus === 'needs-list-from-peer' && !self.isRecoverySource;
-  // This note's fix also covers the loss of the only copy: it says to restore a backup if there are no other servers.
+  // `waitingForMembers` also suits `hasLostOnlyCopy`: without other servers, its fix is to restore a backup.
   if (!self.knowsDesiredMembers || hasLostOnlyCopy || needsMemberList)
     return [waitingForMembers(desired, peers)];
   if (desired.kind !== 'members' || self.content !== 'empty') return [];

@@ -19,10 +19,10 @@ export async function rejectTakenId(server: MemberServer, { configuration }: Sta
   for (const { id, host, electionPort } of ensemble.members) {
     const holder = listed.find((member) => member.id === id);
     if (!holder || (isSameHost(holder.host, host) && holder.electionPort === electionPort)) continue;
-    // Another address has this ID. If the server is attaching to another deployment's ensemble, that is a conflict for any
-    // configured member. Otherwise, only this server's ID is checked. The address may be an alias of this host, so it is a
-    // conflict only if a server is running there.
-    if (isAttaching || (id === ensemble.myId && (await isRunning(server, holder))))
+    // The ID is listed at another address. While attaching to another deployment, that is always a conflict. Otherwise, the
+    // address may be an alias of this host, so the conflict requires a server that runs there under this server's ID.
+    const isConflict = isAttaching || (id === ensemble.myId && (await isRunning(server, holder)));
+    if (isConflict)
       throw new OperationalError(exitCodes.configuration, {
         id: 'member-id-taken',
         severity: 'error',

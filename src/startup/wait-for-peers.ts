@@ -53,7 +53,7 @@ export async function waitForPeers(
   // An intact member must not depend on the API server, which may be down too after a power failure.
   const watch = isIntactMember(self) ? noWatch : await watchDesiredMembers(server);
   try {
-    // Record the configured voters in the recovery request. Every rewrite of the request adds them, so no fields are passed.
+    // Rewriting the recovery request adds the configured voters to it.
     if (addsVotersToRequest) writeProgress(program, server, { kind: 'requested' });
     await freeClientPort();
     const checkServedRecord = createRecordCheck(program, server, io);
@@ -121,7 +121,7 @@ function buildStartingServer(
       writeProgress(program, server, { kind: 'prepared', preparedVoters, proposedIdentity });
       return proposedIdentity;
     },
-    // The wait calls this for every query. That makes it the place to end the wait if any other input has changed too.
+    // The wait calls this for every query, so it also checks the other inputs, and ends the wait if one has changed.
     verifyVolume() {
       const current = verifyVolume(server);
       const hasRestoreExpired = isRestoreOverdue(current) && !input.self.isRestoreOverdue;

@@ -59,8 +59,8 @@ function updateVolume(program: string, { volumeFiles, removedFiles }: Plan, outc
 }
 
 /**
- * If ZooKeeper stores the member list, zoo.cfg is on the volume. zkCli.sh expects it in the configuration directory, and
- * zk-member needs the password of ZooKeeper's superuser in order to change the list.
+ * With a stored member list, zoo.cfg is on the volume. This links it into the configuration directory, where zkCli.sh expects
+ * it. It also writes the superuser's password, which zk-member needs in order to change the list.
  */
 function prepareStoredMemberList(program: string, { settings, superUser }: MemberServer): void {
   const { dataDir, confDir } = settings.values;
@@ -68,7 +68,7 @@ function prepareStoredMemberList(program: string, { settings, superUser }: Membe
   try {
     ensureSymlink(zooCfgPath(dataDir), link);
   } catch (error) {
-    // The server itself is passed the real path.
+    // Startup can continue, because ZooKeeper is passed the path on the volume.
     const advice = `run zk-ok --all and zkServer.sh with ZK_CONF_DIR and ZOOCFGDIR set to ${dirname(zooCfgPath(dataDir))}`;
     logInfo(program, `${link}: cannot be linked to the volume (${errorCode(error)}); ${advice}`);
   }

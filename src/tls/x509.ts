@@ -90,12 +90,13 @@ export function matchesKey(x509: X509Certificate, key: KeyObject): boolean {
 }
 
 /**
- * False for a self-signed certificate whose signature does not verify. Node may parse such a corrupt certificate, but
- * Java cannot load it. Other certificates pass, because verifying them would need their issuer's key.
+ * Verifies the signature of a self-signed certificate, because Node may parse a corrupt one that Java cannot load. Other
+ * certificates always pass, because verifying them would need their issuer's key.
  */
 export function isIntact({ x509 }: ParsedCertificate): boolean {
   try {
-    return !x509.checkIssued(x509) || x509.verify(x509.publicKey);
+    const isSelfSigned = x509.checkIssued(x509);
+    return !isSelfSigned || x509.verify(x509.publicKey);
   } catch {
     return false;
   }

@@ -19,8 +19,8 @@ export function buildRecoveryRequest(
   { lost, discardsNewer, expiry }: RecoveryFlags,
   lastSync: string | undefined,
 ): RecoveryRequest {
-  // Only the flags that can discard writes expire. They stop expiring once startup has accepted the request, which it does by
-  // proposing the new ensemble's identity. Peers may have acted on that, so the recovery must then finish.
+  // The deadline applies to the flags that can discard writes, until startup accepts the request. An accepted recovery must
+  // finish, because peers may have acted on it.
   const mayDiscardWrites = discardsNewer || Boolean(lost?.length);
   const isAccepted = self.proposedIdentity !== undefined;
   const isLost = (id: number) => lost?.includes(id) && peers.get(id)?.kind === 'absent';

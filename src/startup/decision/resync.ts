@@ -76,8 +76,8 @@ function whyWritesMayBeLost(self: LocalState, quorum: ServingQuorum): string | u
   // Equal ensemble IDs are no proof: a copied volume has the original's ID, and ensembles that an earlier toolkit release
   // created have no ID. Compare the addresses too.
   const sharesHost = listHosts(memberList.servers).some((host) => self.hosts.includes(host));
-  if (wasStandalone(self) || self.hasNewAddresses || !sharesHost)
-    return 'this volume last served with other members';
+  const servedWithOtherMembers = wasStandalone(self) || self.hasNewAddresses || !sharesHost;
+  if (servedWithOtherMembers) return 'this volume last served with other members';
   const localZxid = self.lastWrite?.zxid ?? 0n;
   if (localZxid <= leaderZxid) return undefined;
   return `this volume has newer transactions than the leader (zxid ${zxidText(localZxid)})`;

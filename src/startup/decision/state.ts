@@ -84,7 +84,7 @@ export interface LocalState extends WaitingPeer, KnownPeers {
   readonly isVotingForPeer?: boolean | undefined;
   /** True if ZK_RESTORE_FROM names a backup to restore instead of bootstrapping. */
   readonly isRestoreFromSet?: boolean | undefined;
-  /** True if a served record is configured, until it has been read and allows a bootstrap. */
+  /** True if a served record is configured. Becomes false once the record has been read and allows a bootstrap. */
   readonly mayHaveServed?: boolean | undefined;
   /** True if the data is a restored backup, and the deadline of that restore has passed. */
   readonly isRestoreOverdue?: boolean | undefined;
@@ -105,7 +105,7 @@ interface KnownPeers {
   readonly knowsDesiredMembers: boolean;
   /** The IDs of the foreign members. Defined only if they hold all the votes, as during a move; see without-vote.ts. */
   readonly foreignIds?: readonly number[] | undefined;
-  /** True while ZK_JOIN_SERVERS applies to this volume. It names the source of a move, which is not a recovery source. */
+  /** True while ZK_JOIN_SERVERS, which names the source ensemble of a move, applies to this volume. */
   readonly hasSource?: boolean | undefined;
   /** The hosts of all known members. */
   readonly hosts: readonly string[];

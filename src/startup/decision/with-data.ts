@@ -28,8 +28,8 @@ export function decideWithData(self: WaitingPeer, peers: PeerStates): Decision {
   );
   if (!hasQuorum(oldList, presentIds)) return waitForVoters(without(oldList.voters, presentIds));
 
-  // Empty voters start only while they see this server waiting with its data. If it started before enough of them had, the
-  // election would never get their votes.
+  // An empty voter starts only while it sees this server waiting with data. This server therefore keeps waiting until the
+  // new list has a quorum of votes.
   const votingIds = newList.voters.filter((id) => id === self.id || willVote(peers.get(id)));
   if (!hasQuorum(newList, votingIds)) return waitForVoters(without(newList.voters, votingIds));
 

@@ -36,7 +36,7 @@ function findPeersThatNeedVotes(self: WaitingPeer, peers: PeerStates): readonly 
 /** Dynamic membership needs no empty voters: it adds members after they have synced. */
 function awaitsStaticElection(peer: WaitingPeer): boolean {
   if (!peer.isRecoverySource) return !peer.hasStoredList;
-  // The earliest toolkit releases report no mode, and have no step in which they accept a recovery.
+  // A recovery source must accept its request first, except in the earliest toolkit releases, which report no mode.
   if (peer.membershipMode === undefined) return true;
   return peer.membershipMode === 'static' && hasAcceptedRecovery(peer);
 }
@@ -68,11 +68,11 @@ function mayVoteAsAddedServer(self: WaitingPeer, peer: WaitingPeer, peers: PeerS
   });
   if (!hasQuorum(oldList, presentIds)) return false;
 
-  // Assume that every peer votes unless it is known to be empty. Two empty servers that cannot reach each other then each
-  // count the other's vote, so together they still satisfy condition 2.
-  const possibleVoterIds = configuredPeerIds(self).filter(
-    (id) => peers.get(id)?.kind !== 'waiting' || isWaitingWithData(peers.get(id)),
-  );
+  // Assume that every peer votes unless it is known to be empty. If two empty servers cannot reach each other, each one
+  // counts the other's vote, so together they still satisfy condition 2.
+  const isKnownToBeEmpty = (id: number): boolean =>
+    peers.get(id)?.kind === 'waiting' && !isWaitingWithData(peers.get(id));
+  const possibleVoterIds = configuredPeerIds(self).filter((id) => !isKnownToBeEmpty(id));
   return emptyVotersAllowed(oldList, self.configuredList, possibleVoterIds).includes(self.id);
 }
 

@@ -26,10 +26,12 @@ export function decideWithoutVote(
 ): Decision {
   const [newest] = listJoinablePeers(self, peers, foreignIds).sort(byNewestList);
   if (newest) return { kind: 'join', ...newest };
-  // An interrupted cut-over needs a quorum of both sides, and a running peer may need the newer list from this volume.
+  // An interrupted cut-over needs a quorum of both deployments, so it may need this server's vote.
+  const isVoterInPendingList = self.pendingList?.voters.includes(self.id) === true;
+  if (isVoterInPendingList) return { kind: 'start' };
+  // This volume's member list may be newer than a running peer's, and the peer receives it only if this server starts.
   const hasList = self.memberStatus !== 'needs-list-from-peer';
-  const mayBeVoter = self.pendingList?.voters.includes(self.id) === true;
-  if (mayBeVoter || (hasList && [...peers.values()].some(runsZooKeeper))) return { kind: 'start' };
+  if (hasList && [...peers.values()].some(runsZooKeeper)) return { kind: 'start' };
   return { kind: 'wait', waitingFor: foreignIds.map((id) => describeForeignServer(self, id, peers.get(id))) };
 }
 
@@ -47,7 +49,8 @@ function listJoinablePeers(
 ): JoinablePeer[] {
   return [...peers].flatMap(([id, state]) => {
     if (state.kind !== 'serving' || !state.configuration || findListDefect(self, state)) return [];
-    // Without reconfiguration on the source, all lists have version 0, and each attached peer has added itself to its copy.
+    // If the source has never been reconfigured, every list has version 0. An attached peer's list is then a private copy,
+    // to which that peer has added itself.
     const isPrivateCopy = state.configuration.version === 0n && !foreignIds.includes(id);
     if (isPrivateCopy) return [];
     const leaderEpoch = state.mode === 'leader' ? epochOf(state.zxid ?? 0n) : 0;

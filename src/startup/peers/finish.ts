@@ -88,8 +88,8 @@ async function reject(decision: RejectDecision, server: FinishingServer, exchang
   switch (decision.kind) {
     case 'superseded': {
       const error = server.recordSuperseded(decision.id);
-      // Suppose that an ensemble was scaled down to server 1, and servers 2 and 3 now return with obsolete data. Server 1
-      // must fail too, but stays up until it hears that they cannot form a quorum any more (`rejectOncePeersAreSuperseded`).
+      // The peer that superseded this volume needs the announcement. It keeps waiting until so many obsolete volumes are
+      // marked that the rest cannot form a quorum (`rejectOncePeersAreSuperseded`).
       exchange.announce({ supersededByPeer: decision.id });
       await exchange.waitUntilInformed([decision.id]);
       return error;

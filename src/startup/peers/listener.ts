@@ -149,7 +149,7 @@ function createTlsServer(credentials: PeerCredentials, onConnection: (socket: TL
     requestCert: true,
     rejectUnauthorized: true,
     handshakeTimeout: timeoutMs,
-    // createServer drops allowPartialTrustChain, so the context must come from this callback. See helloServerName.
+    // createServer ignores allowPartialTrustChain, which trusts an intermediate CA. A context from this callback keeps it.
     SNICallback: (_name, done) => done(null, context),
   };
   return tls.createServer(options, onConnection);

@@ -97,7 +97,7 @@ function hasOnlyBuiltInZnodes(status: ServerStatus | undefined): boolean {
   return status?.counters.znodes === (status?.version?.startsWith('3.4.') ? 4 : 5);
 }
 
-/** A standalone server with another server ID is not this member, so its identity proves nothing about this ensemble. */
+/** Returns the identity only if the server lists the expected ID as its voter. Otherwise, it is an unrelated server. */
 async function queryStandaloneIdentity(send: Send, id: number): Promise<EnsembleIdentity | undefined> {
   const envi = await send('envi');
   const published = envi.kind === 'answer' ? parsePublishedState(envi.text) : undefined;
@@ -121,10 +121,10 @@ async function addMemberList(
   const configuration = parseConfReply(conf);
   if (configuration)
     return { ...peer, configuration, reportedVoters: { voters: toQuorumConfig(configuration, id).voters } };
-  // `conf` returns no members if the command is not allowed, or if the server has lost its quorum since `srvr`. In a
-  // non-static mode, this toolkit always allows `conf`. That leaves only the lost quorum.
+  // `conf` returned no members. Either the command is not allowed, or the server has lost its quorum since `srvr`.
   const { identity, membershipMode } = peer;
-  if (membershipMode && membershipMode !== 'static')
+  const alwaysAllowsConf = membershipMode !== undefined && membershipMode !== 'static';
+  if (alwaysAllowsConf)
     return { kind: 'running-without-quorum', reportedVoters: undefined, identity, membershipMode };
   const mntr = await send('mntr');
   return mntr.kind === 'answer' ? { ...peer, reportedVoters: parseVoterCount(mntr.text) } : incomplete;

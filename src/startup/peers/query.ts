@@ -89,8 +89,7 @@ export async function queryPeer(
 function mayHaveMissedPeer(result: PortResult, { electionPort, fallback }: PeerAddress): boolean {
   const sharesHost = fallback?.sharesHost === true;
   switch (result.kind) {
-    // Server 1 replied instead of server 2, which may still run on that host with another client port. But if server 1 has
-    // server 2's election port, server 2 cannot be running there: two processes cannot listen on one port.
+    // Another server replied. The peer may run on the same host, unless that server also occupies the peer's election port.
     case 'other-server':
       return result.electionPort !== electionPort;
     case 'unanswered':
@@ -122,7 +121,7 @@ async function findOnQuorumPort(
   return isHostDown ? undefined : findOnElectionPort(query);
 }
 
-/** Every running member listens on its election port, and only the leader listens on its quorum port. */
+/** Returns undefined if the peer is not running. Every running member listens on its election port. */
 async function findOnElectionPort(query: Query): Promise<PeerState | undefined> {
   const { id, port, electionPort, fallback, helloCommand } = query;
   const isRunning = () => query.isListening(electionPort, electionProbeMs);
@@ -132,20 +131,21 @@ async function findOnElectionPort(query: Query): Promise<PeerState | undefined> 
     const retried = await queryClientPort(query.sendTo(port), id, helloCommand);
     if (retried.kind !== 'absent' && retried.kind !== 'other-server' && retried.kind !== 'unanswered')
       return retried;
-    // A server that has stopped since the first probe does not answer either.
+    // The retry may have failed because the peer has stopped since the first probe.
     if (!(await isRunning())) return undefined;
     if (retried.kind === 'unanswered') return unidentified(retried.reason);
   }
   if (!fallback) return unidentified('no reply on its client port');
-  return (await query.isListening(fallback.serverPort, quorumProbeMs))
+  // Only the leader listens on its quorum port.
+  const isLeader = await query.isListening(fallback.serverPort, quorumProbeMs);
+  return isLeader
     ? { kind: 'serving', mode: 'leader', reportedVoters: undefined }
     : { kind: 'running-without-quorum', reportedVoters: undefined };
 }
 
 /**
  * Prepares the connections to one host. A proxy keeps a connection open until it finds that its backend is unreachable, which
- * can take seconds. So that this is not mistaken for a listening server, `isListening` waits longer than the slowest close so
- * far.
+ * can take seconds. To tell that from a listening server, `isListening` waits longer than the slowest close so far.
  */
 function preparePorts(
   host: string,

@@ -29,8 +29,8 @@ export function withTls(io: PeerIo, { hello, commands }: SecurePorts): PeerIo {
         );
         if (!commands) return reply;
         if (reply.kind === 'refused') return network.sendCommand({ ...request, ...commands });
-        // Behind a proxy, an unreachable port closes the connection instead of refusing it, so retry then too. A hello is not
-        // retried, because a running ZooKeeper closes the connection on a hello on every port.
+        // A proxy closes the connection if the port behind it is unreachable, so a closed connection is retried too. A hello
+        // is the exception, because ZooKeeper responds to a hello by closing the connection, on either port.
         if (reply.kind !== 'closed' || isHello) return reply;
         const secureReply = await network.sendCommand({ ...request, ...commands });
         return secureReply.kind === 'answer' || secureReply.kind === 'tls-failed' ? secureReply : reply;

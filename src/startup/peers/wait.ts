@@ -79,7 +79,7 @@ export async function waitToStart(
   }
 }
 
-/** Peers that the survey did not reach count as absent from the start, or the server would wait for their timeouts twice. */
+/** The wait initially treats these peers as absent. Otherwise, the server would wait for their timeouts a second time. */
 function findPeersMissedBySurvey(
   { otherMembers }: StartingServer,
   survey: PeerStates | undefined,

@@ -29,7 +29,8 @@ export class ByteStream {
     let remaining = count;
     const next = async (): Promise<IteratorResult<Buffer>> => {
       if (remaining === 0 || (await this.peek(1)).length === 0) {
-        if (remaining > 0 && Number.isFinite(remaining)) throw new CorruptArchiveError('it is truncated');
+        const expectsMoreBytes = remaining > 0 && Number.isFinite(remaining);
+        if (expectsMoreBytes) throw new CorruptArchiveError('it is truncated');
         return { done: true, value: undefined };
       }
       const value = this.#buffered.subarray(0, remaining);

@@ -27,8 +27,8 @@ type Parsing = 'while-reading' | 'on-demand';
 
 export class DataFileCollector {
   /**
-   * The times for `zk-backup verify`, by zxid. A snapshot that ends at zxid 0x15 can be restored to 0x15 or later, but only a
-   * log knows the time of 0x15. `addSnapshot` therefore adds the zxid without a time, and `addLog` fills the time in.
+   * Maps each snapshot's earliest restorable zxid to the time of that transaction, for `zk-backup verify`. Only the logs have
+   * times, so `addSnapshot` adds the zxid, and `addLog` fills in the time.
    */
   readonly restorePointTimesMs = new Map<bigint, number | undefined>();
   readonly contents = new ContentCounter();

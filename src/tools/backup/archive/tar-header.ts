@@ -86,6 +86,7 @@ export function parseHeader(block: Buffer): Header | undefined {
   const text = (field: Field): string => parseString(fieldBytes(block, field));
   if (Number.parseInt(text(fields.checksum), 8) !== checksumOf(block))
     throw new CorruptArchiveError('it is not a tar archive, or a tar header is corrupt');
+  // Only the ustar format has a path prefix. GNU tar stores other fields at that offset.
   const prefix = text(fields.magic) === 'ustar' ? text(fields.pathPrefix) : '';
   return {
     path: prefix === '' ? text(fields.name) : `${prefix}/${text(fields.name)}`,
