@@ -111,7 +111,7 @@ export interface WriteOptions {
   readonly isDurable?: boolean;
   /** Defaults to the mode of the existing file, or to 0644. */
   readonly mode?: number | undefined;
-  /** True if a private `mode` is only a precaution. Otherwise, the write fails unless the file can be made private. */
+  /** Lets the write succeed on a file system that cannot apply a private `mode`. By default, such a write fails. */
   readonly mayBeExposed?: boolean | undefined;
 }
 
@@ -184,7 +184,7 @@ function replaceAtomically(
   if (isDurable) syncDirectory(directory);
 }
 
-/** Some file systems, such as SMB shares, fix the mode and reject chmod. That is fatal only if it would expose a secret. */
+/** Some file systems, such as SMB shares, reject chmod. That is an error only if it leaves a secret exposed. */
 function setMode(file: string | number, mode: number, isSecret: boolean): void {
   const isPath = typeof file === 'string';
   try {

@@ -19,6 +19,7 @@ export function formatColumns(rows: readonly (readonly string[])[], indent = '')
 const units = ['bytes', 'KiB', 'MiB', 'GiB', 'TiB'];
 
 export function formatSize(bytes: number): string {
+  // Each unit is 2^10 times the previous one.
   const power = Math.min(Math.floor(Math.log2(Math.max(bytes, 1)) / 10), units.length - 1);
   return `${(bytes / 1024 ** power).toFixed(power === 0 ? 0 : 1)} ${units[power]}`;
 }

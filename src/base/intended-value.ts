@@ -35,7 +35,7 @@ export function findIntendedValue(
   return spellings.find((spelling) => spelling && parser.parse(spelling).ok);
 }
 
-/** Returns the number without digit grouping or an exponent, and converted from its own unit to `unit` or to a JVM size. */
+/** Returns plain spellings of a number: 1,000 and 1e3 become 1000, 2s becomes 2000 if `unit` is ms, and 2GiB becomes 2g. */
 function spellNumber(text: string, unit: string): readonly string[] {
   if (/^0x[\da-f]{1,12}$/i.test(text)) return [String(Number(text))];
   const ungrouped = /^\d{1,3}(?:[,_ ]\d{3})+$/.test(text) ? text.replace(/\D/g, '') : text;

@@ -48,7 +48,7 @@ function flock(descriptor: number): SpawnSyncReturns<string> {
       stdio: [descriptor, 'ignore', 'pipe', descriptor],
       encoding: 'utf8',
     });
-    // Ctrl-C also reaches the child. A command that finishes anyway must not conclude that the file system has no locks.
+    // Ctrl-C kills the child, but this process may continue. Retry, or the failure would look like a file system without locks.
     return isTerminationSignal(result.signal) ? run(command, ...args) : result;
   };
   const result = run('flock', '-n', '-E', String(busyExitCode), '3');

@@ -194,7 +194,7 @@ export const backupLocation = matching(
 export const directory = matching(
   'an absolute path of letters, digits and the characters / , . _ - + @ %',
   /^\/[\w.\-+@%,/]*$/,
-  // Removing trailing slashes leaves nothing of the root directory, which is thus rejected.
+  // The root directory becomes an empty string, and is rejected.
   ([text]) => text.replace(/\/+$/, '') || undefined,
 );
 
@@ -263,15 +263,14 @@ function heapSize(count: string, unit = ''): HeapSize {
 }
 
 /**
- * Parses jute.maxbuffer. A number below the minimum was probably meant as MiB. The maximum stays below 1G, at which the limit
- * plus ZooKeeper's margin overflows a Java int.
+ * Parses jute.maxbuffer. The minimum rejects a small number that was probably meant as MiB. The maximum is below 1G because
+ * ZooKeeper adds a margin to the value, and at 1G the sum overflows a Java int.
  */
 export const bufferSize = matching(
   'a size from 64K to 512M, such as 4M, 4194304 or 0x400000',
   /^(?:([1-9][0-9]{0,14})(?:([km])i?)?|0x[0-9a-f]{1,8})$/i,
-  ([text, count = text, unit]) => {
-    // A hexadecimal size has no capture groups, so the whole text is its count.
-    const { bytes } = heapSize(count, unit);
+  ([text, decimalCount, unit]) => {
+    const bytes = decimalCount === undefined ? Number(text) : heapSize(decimalCount, unit).bytes;
     return bytes >= 64 * 1024 && bytes <= 512 * 1024 ** 2 ? bytes : undefined;
   },
 );

@@ -97,7 +97,7 @@ function redactUrls(text: string): string {
     .replace(/(:\/\/[^\s?]{0,2000}\?)[^\s"'=]*=[^\s"']*/g, '$1[hidden]');
 }
 
-/** Hides the rest of a flag after a secret's name, which can also be an option of an agent. Keeps a closing quote. */
+/** Hides everything after `SECRET_KEY=` in a flag, except a closing quote. The key can be a property or a Java agent's option. */
 function redactFlag(flag: string): string {
   return flag.replace(new RegExp(`(?<![\\w./-])(${secretKey}=).+?("?)$`, 'i'), '$1[hidden]$2');
 }
@@ -113,7 +113,7 @@ export function hasSecret(text: string): boolean {
   return redact(text) !== text;
 }
 
-/** Like `redact`, but for a sentence, in which the name of a secret can be followed by prose. */
+/** Redacts only URLs and JVM flags. In a sentence, `redact` would mistake the prose after `password:` for a secret. */
 export function redactSentence(text: string): string {
   return redactUrls(text).replace(new RegExp(jvmFlag, 'gi'), redactFlag);
 }
@@ -130,9 +130,12 @@ export function redactProblem({ id, severity, subject, message, fix }: Problem):
 }
 
 /**
- * Returns the invalid part of an input for a message, or `[hidden]` if the part lies within a secret's value. Without the key
- * before it, `redact` would not recognize such a part. A part that includes its key is returned, and is redacted when quoted.
+ * Returns the invalid part of an input for a message, or `[hidden]` if the part is a fragment of a secret's value. `redact`
+ * recognizes a secret by its key, so it would miss such a fragment.
  */
 export function visiblePart(input: string, part = input): string {
-  return hasSecret(part) || !hasSecret(input) || redact(input).includes(part) ? part : '[hidden]';
+  // This part includes the secret's key, so `quote` redacts it later.
+  if (hasSecret(part)) return part;
+  const isSecretFragment = hasSecret(input) && !redact(input).includes(part);
+  return isSecretFragment ? '[hidden]' : part;
 }

@@ -60,6 +60,7 @@ export async function beginUninterruptibleWork(work: string): Promise<void> {
 export async function beginResumableWork(describeState: () => string): Promise<void> {
   await stopIfSignaled();
   phase = { kind: 'resumable', describeState };
+  // A postponed signal takes effect now. The second `stopIfSignaled` then blocks until the process exits.
   if (postponedSignal) onSignal(postponedSignal);
   await stopIfSignaled();
 }
@@ -67,14 +68,14 @@ export async function beginResumableWork(describeState: () => string): Promise<v
 /** Handles the queued signals, and does not return if one of them stops the command. */
 export async function stopIfSignaled(): Promise<void> {
   if (!command) return;
-  // Node handles signals in the event loop's poll phase, which the current turn may already have passed.
+  // Node handles signals in the event loop's poll phase. The current turn may be past that phase, so wait for two turns.
   await nextTurn();
   await nextTurn();
   // Wait forever: `stop` exits the process after the cleanups.
   if (phase.kind === 'stopping') await new Promise(() => {});
 }
 
-/** Call this when the command has succeeded. A queued signal is then too late for work that was committed. */
+/** Call this when the command has succeeded. From then on, a signal stops only a command that has committed nothing. */
 export async function completeCommand(): Promise<void> {
   if (phase.kind === 'resumable') phase = { kind: 'finishing', work: 'the command' };
   await stopIfSignaled();

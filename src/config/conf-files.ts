@@ -63,8 +63,8 @@ const headerPattern = /^(?:#|\/\/|<!--) (?:Written|Made) by zk-gen-config/;
 
 export function findAuthor(text: string, { isMounted, environment }: Circumstances): Author {
   if (headerPattern.test(text)) {
-    // The header survives when the user copies a generated file, edits it and mounts it. An edited file that is not mounted
-    // still belongs to the toolkit, because a startup script may apply the same edit each time the file is regenerated.
+    // A generated file becomes the user's if the user has copied, edited and mounted it. An edit alone is not enough, because
+    // a startup script may apply the same edit each time the file is regenerated.
     const hasEdits = checksumPattern.test(text) ? isEdited(text) : hasAddedFlags(text, environment);
     return isMounted && hasEdits ? 'user' : 'toolkit';
   }
@@ -77,9 +77,9 @@ export function findAuthor(text: string, { isMounted, environment }: Circumstanc
 }
 
 /**
- * Recognizes the edits that matter most in a file from a release without checksums: another assignment of the JVM flags,
- * or an authentication property that no variable accounts for. A mount alone is not evidence, because those releases also
- * wrote to mounted files.
+ * Detects edits in a file from an earlier release, which wrote no checksum, and also wrote to mounted files. It looks for the
+ * two edits that matter most: a second assignment of the JVM flags, and an authentication property that appears in no
+ * environment variable.
  */
 function hasAddedFlags(text: string, environment: Environment): boolean {
   // Ignore the assignment that the toolkit itself generated.

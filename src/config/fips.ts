@@ -10,9 +10,10 @@ import { findPropertyValue } from './jvm/flags.ts';
 
 export function shouldDisableFips(context: ConfigContext): boolean {
   const { settings, version } = context;
+  if (!isFipsByDefault(version)) return false;
   // The generated zoo.cfg entry must not repeat the operator's entry, or override a JVM flag that requests the mode.
   const hasZooCfgEntry = new Map(settings.values.extraConfig).has('fips-mode');
-  if (!isFipsByDefault(version) || hasZooCfgEntry || isFipsRequested(context)) return false;
+  if (hasZooCfgEntry || isFipsRequested(context)) return false;
   return wantsQuorumHostnameCheck(context) || (rejectsPasswordsInFips(version) && wantsPasswords(context));
 }
 
@@ -26,8 +27,8 @@ function wantsQuorumHostnameCheck({ settings: { values }, version }: ConfigConte
 
 function wantsPasswords(context: ConfigContext): boolean {
   if (hasPasswordSettings(context.settings.values)) return true;
-  // Leaving FIPS mode turns on hostname verification, which could break TLS that the operator has configured directly.
-  // The toolkit takes that risk for its own password settings, above, but not for a user-supplied JAAS file.
+  // Passwords in a user-supplied JAAS file count only without custom TLS. Turning off FIPS mode turns on hostname
+  // verification, which could break that TLS configuration.
   return findPasswordModule(context) !== undefined && !hasCustomTls(context);
 }
 

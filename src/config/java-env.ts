@@ -37,8 +37,8 @@ export function renderJavaEnv(launch: JvmLaunch, earlierScripts: readonly Script
 }
 
 /**
- * Sources the user's scripts first, so that they cannot discard the generated values. To make zkServer.sh read this file,
- * ZOOCFGDIR was pointed at another directory. The file points ZOOCFGDIR and ZOOCFG back, so that zoo.cfg is found.
+ * Sources the user's scripts before it adds the JVM flags, so that the scripts cannot discard them. zkServer.sh finds this
+ * file because ZOOCFGDIR points at its directory. The file resets ZOOCFGDIR and ZOOCFG to `confDir`, where zoo.cfg is.
  */
 export function renderCombinedJavaEnv(
   launch: JvmLaunch,
@@ -97,8 +97,10 @@ function launchCommands(launch: JvmLaunch): readonly string[] {
 
 /**
  * Makes zkServer.sh load the server guard. zkServer.sh has no variable for the main class, so JAVA_HOME is pointed at a
- * wrapper, guard/bin/java, which inserts the guard's main class and runs the real Java from GUARDED_JAVA_HOME. JAVA_HOME is
- * left alone for other commands, such as zkCli.sh, and if the wrapper is missing, as when an init container wrote this file.
+ * wrapper, guard/bin/java, which inserts the guard's main class and runs the real Java from GUARDED_JAVA_HOME.
+ *
+ * The test skips other commands, such as zkCli.sh, and a JAVA_HOME that already points at the wrapper. It also checks that
+ * the wrapper exists, because an init container may have written this file.
  */
 function guardCommands(directory: string): readonly string[] {
   const home = escapeForShell(directory);

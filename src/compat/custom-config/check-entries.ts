@@ -87,7 +87,7 @@ function autocreateEnabled(path: string): Problem {
 }
 
 interface ValueErrors {
-  /** The last error of each setting. It takes the place of the setting's value, which is then not parsed and reported again. */
+  /** The last error of each setting. The error replaces the setting's value, so that the value is not reported twice. */
   readonly errorBySetting: ReadonlyMap<SettingName, Problem>;
   /** The earlier errors of a setting that has several lines, such as the members. */
   readonly otherErrors: readonly Problem[];
@@ -102,9 +102,9 @@ export function checkValues({ path, entries }: EffectiveZooCfg): ValueErrors {
     return error ? [[setting, error] as const] : [];
   });
   const errorBySetting = new Map(errors);
-  const otherErrors = errors.flatMap(([setting, error]) =>
-    errorBySetting.get(setting) === error ? [] : [error],
-  );
+  const otherErrors = errors
+    .filter(([setting, error]) => error !== errorBySetting.get(setting))
+    .map(([, error]) => error);
   return { errorBySetting, otherErrors };
 }
 

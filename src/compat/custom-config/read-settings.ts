@@ -66,8 +66,8 @@ function collectLines(
 }
 
 /**
- * True if the entry can become a setting. Three kinds of entries cannot:
- * - An entry with unusual characters. Keys without a dedicated setting go into ZK_EXTRA_CONFIG, which would reject it.
+ * True for every entry except these:
+ * - An entry with unusual characters, which the parser of ZK_EXTRA_CONFIG would reject.
  * - db.autocreate, which is passed as a JVM flag.
  * - `version`, which ZooKeeper writes to number a dynamic configuration.
  */
@@ -97,13 +97,13 @@ function withZooKeeperDefaults(origins: Origins): Origins {
 }
 
 /**
- * Makes messages point at the file. `linesToSettings` assumes that lines come from variables: it marks each value as a
- * `variable`, and names each default after its ZK_ variable.
+ * Corrects an origin so that messages point at the file. `linesToSettings` assumes that lines come from variables, so it
+ * names each default after its ZK_ variable, and gives every other value the source `variable`.
  */
 function attributeToFile(name: SettingName, origin: Origin, path: string): Origin {
   if (origin.source === 'default')
     return { ...origin, displayName: displayNamesInFile(path)[name] ?? origin.displayName };
-  // `entryDisplayName` names a line "KEY in PATH" or "PATH". The other origins are variables and the myid file.
+  // A line of the file is named "KEY in PATH" or "PATH". Any other name is a real variable or the myid file.
   const isLineOfFile = origin.displayName.endsWith(path);
   return isLineOfFile ? { ...origin, source: 'file' } : origin;
 }

@@ -55,9 +55,8 @@ function pairLists(users: ConfiguredVariable, passwords: ConfiguredVariable): Or
   const names = splitList(users);
   const secrets = splitList(passwords);
   const problem =
-    checkList(users, 'usernames without colons,', (name) => username.parse(name).ok) ??
-    // Reject quotes and backslashes. The image wrote them to the JAAS file unescaped, so the real password was different.
-    checkList(passwords, 'passwords without', (text) => password.parse(text).ok && !/["\\]/.test(text));
+    checkList(users, 'one line of usernames without colons, quotes, backslashes or ${', isUsername) ??
+    checkList(passwords, 'one line of passwords without quotes, backslashes or ${', isPassword);
   if (problem) return problem;
   if (names.length !== secrets.length) return lengthsDiffer(users, passwords);
 
@@ -67,24 +66,30 @@ function pairLists(users: ConfiguredVariable, passwords: ConfiguredVariable): Or
   return variableOrigin(`${users.displayName} and ${passwords.displayName}`, text, bitnami.title);
 }
 
+function isUsername(text: string): boolean {
+  return username.parse(text).ok;
+}
+
+/** Rejects quotes and backslashes. The image wrote them to the JAAS file unescaped, so the real password was different. */
+function isPassword(text: string): boolean {
+  return password.parse(text).ok && !/["\\]/.test(text);
+}
+
 function splitList({ text }: ConfiguredVariable): readonly string[] {
   return text.split(/[;, \t]+/).filter((item) => item !== '');
 }
 
-/**
- * Reports an empty list or an invalid item. `isValid` also rejects line breaks, because the image reads only the first line.
- * @param description completes "one line of … quotes, backslashes or ${"
- */
+/** Reports an empty list or an invalid item. `isValid` must reject line breaks, because the image reads only the first line. */
 function checkList(
   list: ConfiguredVariable,
-  description: string,
+  expected: string,
   isValid: (item: string) => boolean,
 ): Problem | undefined {
   const items = splitList(list);
   if (items.length > 0 && items.every(isValid)) return undefined;
   return invalidValue(
     list.displayName,
-    `one line of ${description} quotes, backslashes or \${`,
+    expected,
     '[hidden]',
     `separate the items with commas, or ${nativeFix}`,
   );

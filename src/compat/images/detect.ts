@@ -110,15 +110,16 @@ function chooseImage(
   const confirmed = candidates.find(({ dialect }) => layouts[dialect.name] === detected?.layout);
   if (confirmed && !losesMemberList(confirmed, candidates)) return confirmed;
 
-  // The layout can overrule variables that change nothing. Data in /bitnami beats ZOO_MY_ID=1, the default, but not =2.
+  // The layout overrules variables that change nothing. With data in /bitnami, Bitnami is chosen despite the official
+  // image's ZOO_MY_ID=1, because 1 is the default ID.
   const imageByLayout = findImageByLayout(detected);
   if (imageByLayout && losesNothing(imageByLayout, candidates, sources)) return imageByLayout;
 
   const [onlyCandidate, ...others] = candidates;
   if (onlyCandidate && others.length === 0) return onlyCandidate;
 
-  // The layout did not decide. With ZOO_MY_ID=2 and a stray ALLOW_ANONYMOUS_LOGIN=yes, choosing `official` loses nothing.
-  // Only the official image and zk-bootstrap's drop-in replacement make that guess. Elsewhere, the operator must choose.
+  // Several candidates remain. Guess one that loses nothing, such as `official` for ZOO_MY_ID=2 and a stray
+  // ALLOW_ANONYMOUS_LOGIN=yes. Guessing is allowed only in a container that has the official image's directory variables.
   const lossless = candidates.find((candidate) => losesNothing(candidate, candidates, sources));
   if (lossless && hasOfficialDirectories(sources.environment)) return lossless;
   return { ...noImage, problem: ambiguousVariables(candidates) };
@@ -150,8 +151,8 @@ function isSafeToIgnore(
   other: Dialect,
   chosen: Dialect,
 ): boolean {
-  // The official and Bitnami images both read ZOO_SERVERS, each in its own syntax. The list is kept if it is not in the
-  // syntax of `other`, as when a stray variable makes Bitnami a candidate, but the list starts with server.1=.
+  // The official and Bitnami images both read ZOO_SERVERS, each in its own syntax. The member list survives if `chosen`
+  // reads the same variable, unless the list is written in the syntax of `other`.
   if (name === other.membersVariable) {
     const isWrittenForOther = other.isIdentifiedBy(name, text);
     return name === chosen.membersVariable && !isWrittenForOther;
@@ -199,9 +200,8 @@ function findOrdinal(host: Host): number | undefined {
 }
 
 /**
- * True if the official image's defaults can be assumed although nothing identifies that image. The risk is that this server
- * ran before on zk-bootstrap's defaults, in /var/lib/zookeeper, and would leave its data behind by switching to /data. Three
- * cases are free of that risk.
+ * True if it is safe to apply the official image's defaults without evidence for that image. A server that has run on
+ * zk-bootstrap's defaults would switch from /var/lib/zookeeper to /data, and leave its data behind. Three cases are safe.
  */
 function canAssumeOfficialImage(
   detected: DetectedLayout | undefined,
@@ -212,9 +212,10 @@ function canAssumeOfficialImage(
   const hasDataLogDir = isSetNatively('dataLogDir', sources);
   // 1. There is no data, volume or configured directory to leave behind.
   if (!detected && !hasDataDir && !hasDataLogDir) return true;
-  // 2. It cannot have run on those defaults: they reject a pod that has neither a StatefulSet ordinal nor ZK_REPLICAS.
+  // 2. The server never ran on zk-bootstrap's defaults, which reject a pod without a StatefulSet ordinal or ZK_REPLICAS.
   if (host.isPod && findOrdinal(host) === undefined) return true;
-  // 3. ZK_ settings pin both directories. Assuming the image is then useful only to apply a variable such as ZOO_TICK_TIME.
+  // 3. ZK_ settings pin both directories, so the data cannot move. The image then matters only if a variable such as
+  //    ZOO_TICK_TIME needs translating.
   const hasZooCfgVariable = readConfiguredVariables(official, sources).some(
     ({ definition }) => definition.treatedAs === 'zoo.cfg value',
   );

@@ -48,8 +48,8 @@ export function findOtherImagesVariables(activeDialect: Dialect, sources: Settin
 }
 
 /**
- * Lists the active image's variables that zk-bootstrap never applies. A security switch or a file name can also cause an
- * error, depending on its value. The variables of client authentication reach this function only if they have no effect.
+ * Lists the active image's variables that zk-bootstrap never applies. That includes any client authentication variable in
+ * `variables`, because `readVariables` has already removed those that take effect.
  */
 export function findUntranslatedVariables(variables: readonly ConfiguredVariable[]): readonly string[] {
   const untranslated: readonly VariableDefinition['treatedAs'][] = [

@@ -47,7 +47,7 @@ function findHeapSize(flags: readonly JvmFlag[], imageTitle: string): Origin | u
   return isValid ? variableOrigin(`-Xmx in ${flag.from}`, size, imageTitle) : undefined;
 }
 
-/** The setting generates both -Xmx and -Xms, so only an -Xms of a different size must be kept. */
+/** The `heapSize` setting generates both flags, so it replaces every -Xmx, and an -Xms of the same size. */
 function isReplacedByHeapSize(flag: string, size: string): boolean {
   return (
     isMaxHeapFlag(flag) || (isInitialHeapFlag(flag) && sizeOf(flag).toLowerCase() === size.toLowerCase())
@@ -69,7 +69,7 @@ export function buildServerEnvironment(
   return { ...changes, ...dropOverriddenHeapFlags(variables) };
 }
 
-/** Bitnami's scripts let ZOO_HEAP_SIZE override the heap flags in JVMFLAGS, unless JVMFLAGS has both -Xmx and -Xms. */
+/** In Bitnami's scripts, ZOO_HEAP_SIZE overrides a lone -Xmx or -Xms in JVMFLAGS. If JVMFLAGS has both, they apply instead. */
 function dropOverriddenHeapFlags(variables: readonly ConfiguredVariable[]): Readonly<Record<string, string>> {
   const flags = variables.find(({ name }) => name === 'JVMFLAGS')?.text.split(/\s+/) ?? [];
   const hasHeapVariable = variables.some(({ name }) => name === 'ZOO_HEAP_SIZE');

@@ -34,7 +34,7 @@ export function withPodList(
   const { env, parser } = settingsTable.replicas;
   const pods = text.split(/[;\s]+/).filter(Boolean);
   const count = String(pods.length);
-  // k8szk numbers the servers by position, which equals the numbering by ordinal only for a complete list in order.
+  // k8szk derives server IDs from list positions, and zk-bootstrap from ordinals. They agree only for a complete list in order.
   if (parser.parse(count).ok && pods.every((pod, index) => pod === `${base}-${index}`))
     return {
       ...settings,

@@ -91,8 +91,10 @@ function suggestSettingVariable(variable: string | undefined, text: string): str
 }
 
 /**
- * Suggests a replacement for an unknown ZOO_ or ZOOKEEPER_ variable: the closest known name, if the active dialect reads it.
- * If that name is an unsupported security switch or belongs to another dialect, suggests an equivalent variable that works.
+ * Suggests a replacement for an unknown ZOO_ or ZOOKEEPER_ variable, based on the closest name in any dialect:
+ * - For a security switch, which is unsupported, it suggests the ZK_ security settings.
+ * - For a name that the active dialect reads, it suggests that name.
+ * - For another dialect's name, it suggests a variable that configures the same setting.
  */
 function suggestForImageVariable(
   name: string,
@@ -117,7 +119,7 @@ function suggestForImageVariable(
     .map(({ dialect, definition }) => findTargetSetting(dialect, closest, definition))
     .find((target) => target !== 'extraConfig');
   if (setting === undefined) return undefined;
-  // ZK_MY_ID and ZK_SERVERS would turn off all variables of the active dialect.
+  // Suggest the image's own variable here, because setting ZK_MY_ID or ZK_SERVERS disables the detection of the image.
   if (active && (setting === 'myId' || setting === 'members'))
     return `use ${mapSettingsToVariables(active)[setting]} instead, with a value in the ${active.title} image's format`;
   return suggestSettingVariable(`${settingsTable[setting].env}${fileSuffix}`, text);

@@ -34,9 +34,10 @@ function checkSecondCopy(
     .join(' and ');
   if (chosenCopy === undefined || otherCopies === '') return undefined;
   const fix = `set ${directorySettings} to the directories with the current data, or unmount the other volume`;
-  // There is no detected layout if the operator's own settings, such as ZK_REPLICAS, determined the directories.
-  // A detected layout is only a guess, unless zk-bootstrap has already run a server on it (`isManaged`).
-  const isChoiceCertain = detectedLayout === undefined || inspect(chosen.dataDir).isManaged;
+  // The operator's own settings, such as ZK_REPLICAS, skip the layout detection.
+  const isChosenBySettings = detectedLayout === undefined;
+  // A detected layout is a guess until zk-bootstrap has run a server on it (`isManaged`).
+  const isChoiceCertain = isChosenBySettings || inspect(chosen.dataDir).isManaged;
   return isChoiceCertain
     ? {
         id: 'unused-data-directory',

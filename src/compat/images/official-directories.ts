@@ -18,9 +18,9 @@ export function hasOfficialDirectories(environment: Environment): boolean {
 }
 
 /**
- * The drop-in image can also run with Bitnami's variables, which include the same four names. The inherited
- * ZOO_DATA_LOG_DIR=/datalog would then move the transaction logs out of /bitnami. Inherited values are therefore removed.
- * That changes nothing for the official image's variables, whose Dockerfile values are treated as unset anyway.
+ * Removes the inherited values for the sake of the Bitnami dialect, which has the same four variables. With that dialect,
+ * an inherited ZOO_DATA_LOG_DIR=/datalog would move the transaction logs out of /bitnami. The official dialect is
+ * unaffected, because it already treats its Dockerfile values as unset.
  */
 export function withoutInheritedDirectories(environment: Environment, inspect: Storage): Environment {
   if (!hasOfficialDirectories(environment)) return environment;

@@ -42,10 +42,7 @@ function isVolume({ mount }: Directory): boolean {
   return mount.kind === 'explicit' && mount.scratch !== 'tmpfs';
 }
 
-/**
- * True if the layout overlaps with ZK_RESTORE_FROM, which must never be written to: its data files are within that path, or
- * the path is on its volume. The second case excludes a claimed volume, because a server may keep a backup on its own volume.
- */
+/** True if the layout overlaps with the backup in ZK_RESTORE_FROM, which must never be written to. */
 function holdsBackup(
   { dataDir, dataLogDir }: Layout,
   restoreFrom: string | undefined,
@@ -54,8 +51,10 @@ function holdsBackup(
   if (restoreFrom === undefined) return false;
   return [dataDir, dataLogDir].some((directory) => {
     const { mount } = inspect(directory);
-    if (isWithin(`${directory}/version-2`, restoreFrom)) return true;
-    return mount.kind !== 'none' && isWithin(restoreFrom, mount.path) && !inspect(dataDir).isClaimed;
+    const areDataFilesInBackup = isWithin(`${directory}/version-2`, restoreFrom);
+    const isBackupOnVolume = mount.kind !== 'none' && isWithin(restoreFrom, mount.path);
+    // A server may keep a backup on its own volume, so a volume that it has claimed stays usable.
+    return areDataFilesInBackup || (isBackupOnVolume && !inspect(dataDir).isClaimed);
   });
 }
 

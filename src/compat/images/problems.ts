@@ -26,10 +26,11 @@ export function checkUnsupportedVariables(
     const file = files.get(name);
     const text = (file && 'text' in file ? file.text : environment[name])?.trim() ?? '';
     for (const { dialect, definition } of findInAllDialects(name)) {
-      if (definition.treatedAs === 'security switch' && !definition.isOff(text))
-        return definition.isMetByClientAuth && hasClientAuth
-          ? []
-          : [securityNotSupported(name, text, definition, dialect)];
+      if (definition.treatedAs === 'security switch' && !definition.isOff(text)) {
+        // A switch such as ALLOW_ANONYMOUS_LOGIN=no demands only client authentication.
+        const isSatisfied = definition.isMetByClientAuth && hasClientAuth;
+        return isSatisfied ? [] : [securityNotSupported(name, text, definition, dialect)];
+      }
       const namesConfigFile = definition.treatedAs === 'config file name' && dialect === activeDialect;
       if (namesConfigFile && text !== definition.generatedName)
         return [wrongConfigFile(name, text, definition.generatedName)];

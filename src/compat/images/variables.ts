@@ -31,6 +31,7 @@ export function findDefinition(
 /** Returns NAME if the variable is a NAME_FILE that the image supports. */
 export function stripFileSuffix(dialect: Dialect, name: string): string | undefined {
   const base = name.replace(/_FILE$/, '');
+  // A name such as ZOO_TLS_CLIENT_KEYSTORE_FILE is a variable in its own right.
   const isFileForm =
     dialect.supportsFileVariables && base !== name && !Object.hasOwn(dialect.variables, name);
   return isFileForm && Object.hasOwn(dialect.variables, base) ? base : undefined;

@@ -42,7 +42,7 @@ export function deriveClientPorts(
   return origins;
 }
 
-/** Returns the port and address in this server's line, else the first line's port if no other line has a different one. */
+/** Returns the port and address in this server's line. Falls back to the first line's port, if all listed ports agree. */
 function findClientAddress(
   localMember: ConfigLine | undefined,
   members: readonly ConfigLine[],

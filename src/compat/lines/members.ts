@@ -44,8 +44,8 @@ export function identifyServer(
 }
 
 /**
- * zk-bootstrap needs a valid server.N line even for a standalone server, but ZooKeeper then ignores the line's address. The
- * user's line may thus be missing or wrong without harm, so a placeholder is used unless standalone mode is disabled.
+ * Builds the server.N line that zk-bootstrap needs even for a single server. A standalone ZooKeeper ignores the address, so
+ * the user's line may be missing or wrong, and a placeholder replaces it. With standalone mode disabled, the address is kept.
  */
 function asSingleServer(list: MemberList, id: ServerId, hostName = 'localhost'): Membership {
   const [localLine] = list.members;

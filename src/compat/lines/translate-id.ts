@@ -7,9 +7,9 @@ import type { DataDirectory } from '../machine.ts';
 import { withImage } from '../origins.ts';
 
 export interface ServerId {
-  /** The first of ZK_MY_ID, the image's variable and the myid file; undefined if that is invalid, or none is set. */
+  /** The effective ID: from ZK_MY_ID, else the image's variable, else the myid file. Undefined if it is missing or invalid. */
   readonly value: number | undefined;
-  /** The first of the image's variable and the myid file. It omits ZK_MY_ID, which `resolveSettings` applies itself. */
+  /** The ID from the image's variable, else from the myid file. `resolveSettings` applies ZK_MY_ID over it later. */
   readonly translated: Origin | undefined;
   readonly problems: readonly Problem[];
 }
@@ -24,7 +24,7 @@ export function translateServerId(
   const file = parseMyIdFile(dataDir, imageTitle);
   const translated = variable ?? file;
   const native = findNativeOrigin('myId', sources);
-  // ZK_MY_ID overrides the image's variable, so a mismatch of that variable is harmless. volume/rules checks ZK_MY_ID.
+  // ZK_MY_ID overrides the image's variable, which then need not match the myid file. volume/rules checks ZK_MY_ID itself.
   if (native && !isProblem(native)) return { value: parseId(native.text), translated, problems: [] };
   return { value: parseId(translated?.text), translated, problems: checkSameId(variable, file, imageTitle) };
 }

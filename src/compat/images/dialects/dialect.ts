@@ -39,7 +39,7 @@ export interface Dialect {
 /** Describes variables that become zoo.cfg lines because of their prefix, such as Bitnami's ZOO_CFG_. */
 interface LinePrefix {
   readonly prefix: string;
-  /** The entry in `variables` whose line the image writes directly after the prefixed lines. */
+  /** The image writes the prefixed lines directly before this variable's line. */
   readonly writtenBefore: string;
   /** Converts the rest of the variable's name to the zoo.cfg key. */
   toKey(suffix: string): string;

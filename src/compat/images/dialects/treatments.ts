@@ -77,7 +77,7 @@ export function zooCfgLines(
   return { treatedAs: 'zoo.cfg lines', parse, example };
 }
 
-/** A variable that turns on authentication or encryption, unless its value satisfies `isOff`, as `offValue` does. */
+/** A variable that turns on authentication or encryption. `isOff` recognizes the values that leave it off. */
 export function securitySwitch(
   effect: string,
   offValue: string,
