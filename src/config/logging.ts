@@ -88,7 +88,7 @@ function findExistingFileToUse(library: LoggingLibrary, context: ConfigContext):
   );
 }
 
-/** Next to a user-supplied zoo.cfg, a stock file stays in use unless that would ignore the operator's log settings. */
+/** A stock file stays in use only next to a user-supplied zoo.cfg. Setting the log level or format normally replaces it. */
 function usesStockFile(library: LoggingLibrary, context: ConfigContext): boolean {
   if (context.customConfig === undefined) return false;
   // ZOO_LOG4J_PROP sets the level and the appenders of the stock log4j.properties.
@@ -107,7 +107,7 @@ function needsGeneratedFile(library: LoggingLibrary, context: ConfigContext): bo
   if (findExistingFileToUse(library, context)) return false;
   // zkCli.sh needs the file in the configuration directory, even if a flag selects another file for the server.
   if (context.customConfig === undefined) return true;
-  // Next to a user-supplied zoo.cfg, a generated file is selected by this property, so it must yield to the user's flag.
+  // Next to a user-supplied zoo.cfg, a generated file needs this property. The operator's own value takes precedence.
   return findProperty(context.allJvmFlags, library.locationProperty) === undefined;
 }
 

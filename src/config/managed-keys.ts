@@ -28,7 +28,7 @@ function checkMemberKey(key: string, subject: string, settings: Settings): Probl
   const owners = memberKeys.find(({ prefix }) => key.startsWith(prefix))?.owners;
   if (!owners) return undefined;
   const variables = owners.map((name) => nativeName(settings, name)).join(' or ');
-  // ZK_REPLICAS and ZK_SERVERS would turn off the variables of another image.
+  // Suggest another image's own variable, such as ZOO_SERVERS. Setting ZK_REPLICAS or ZK_SERVERS would disable its variables.
   const imageList = key.startsWith('server.') ? settings.translatedNames.members : undefined;
   return managedKeyError(key, subject, variables, `remove the line and set ${imageList ?? variables}`);
 }

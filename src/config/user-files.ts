@@ -30,8 +30,8 @@ function listFilesThatMustBeReadable(
 ): readonly ConfFile[] {
   // A preview starts no server, and may run under an account that cannot read the server's files.
   if (isPreview) return [];
-  // An unreadable zoo.cfg is harmless if the toolkit generated it, with a secret and therefore a restrictive mode. Its
-  // header cannot be read to confirm that, so a generated script in the same directory counts as the evidence.
+  // A generated zoo.cfg that contains a secret is private, so it may be unreadable here. That is harmless. The file's header
+  // cannot be read either, so zoo.cfg is assumed to be generated if a script in the same directory is.
   const isZooCfgGenerated = scriptNames.some((name) => confFiles[name]?.author === 'toolkit');
   const zooCfg = confFiles['zoo.cfg'];
   return zooCfg && !isZooCfgGenerated ? [zooCfg, ...usedFiles] : usedFiles;

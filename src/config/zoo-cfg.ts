@@ -76,8 +76,8 @@ export function zooCfgFile(entries: readonly ConfigEntry[]): {
   if (secretKeys.length === 0) return { text };
   const values = new Map(entries);
   const isDynamic = values.has('dynamicConfigFile') && values.get('reconfigEnabled') === 'true';
-  // Only passwords and superuser digests must stay private. Any other key, such as token.ttl, only suggests a secret. The digest
-  // that dynamic membership generates is exempt too, because its random 256-bit password cannot be recovered from it.
+  // Passwords and superuser digests must stay private. Other keys, such as token.ttl, only resemble secrets.
+  // Dynamic membership generates its own digest from a random 256-bit password, so that digest is safe to expose.
   const certainSecret = isDynamic ? /password$/i : /(?:password|superdigest)$/i;
   const mayBeExposed = !secretKeys.some((key) => certainSecret.test(key));
   return { text, mode: 0o600, ...(mayBeExposed && { mayBeExposed }) };

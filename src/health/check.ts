@@ -122,7 +122,10 @@ function explainRejection(command: string, answer: string): Outcome | undefined 
   return fail('not-serving', `is on hold: ${toPrintableLine(holdReason)}`);
 }
 
-/** Adds the reply to `waitReasonCommand` to the result of a server that is not serving. */
+/**
+ * Explains why a server is not serving, if its zk-entrypoint is waiting for peers.
+ * @param reply the server's reply to `waitReasonCommand`
+ */
 export function withWaitReason(result: CheckResult, reply: Reply): CheckResult {
   const reason = reply.kind === 'answer' ? readWaitReason(reply.text) : undefined;
   if (reason === undefined) return result;

@@ -23,10 +23,14 @@ export function findClientPort(
   // During a move between deployments, this server may have no server line. Its port is then only in the `zkBootstrap.client`
   // entries that the toolkit adds to zoo.cfg.
   const hint = configuration.get(`${clientHintKey}.${localId}`) ?? configuration.get(clientHintKey);
-  // Such an entry has the format of the part of a server line after the semicolon.
+  // Such an entry has the format of the part of a server line after the semicolon. It applies only to a known server ID.
   const hintAsLine = localId && hint && `;${hint}`;
   const localPort = parseLineClientPort(configuration.get(`server.${localId}`) ?? hintAsLine);
-  if (localPort) return localPort;
+  return localPort ?? findSharedClientPort(configuration);
+}
+
+/** Returns the client port of the server lines, if they all have the same one. */
+function findSharedClientPort(configuration: ReadonlyMap<string, string>): ClientPort | undefined {
   const [first, ...others] = [...configuration]
     .filter(([key]) => key.startsWith('server.'))
     .map(([, line]) => parseLineClientPort(line));

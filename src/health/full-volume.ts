@@ -47,6 +47,8 @@ function findFullServerVolume(port: number, configuration: ReadonlyMap<string, s
   ];
   const dataDir = configuration.get('dataDir')?.trim();
   if (!dataDir || !ports.includes(port)) return undefined;
+  const dataLogDir = configuration.get('dataLogDir')?.trim() || dataDir;
   // The server may not run as root even if this probe does, so the blocks that are reserved for root do not count as free.
-  return findFullVolume({ dataDir, dataLogDir: configuration.get('dataLogDir')?.trim() || dataDir }, false);
+  const serverRunsAsRoot = false;
+  return findFullVolume({ dataDir, dataLogDir }, serverRunsAsRoot);
 }

@@ -24,6 +24,7 @@ export async function checkLocalServer(
   { level, environment, startupSeconds }: LocalCheck,
   attempt: () => Promise<Attempt>,
 ): Promise<Attempt> {
+  // zk-entrypoint writes the start record when it launches the JVM. `applyStartupGrace` needs it from before the query.
   const startRecord = findStartRecord(dirname(findZooCfg(environment)));
   let { response, result } = await attempt();
   if (level === 'alive' && isAtConnectionLimit(response, environment)) {
@@ -45,7 +46,8 @@ export async function checkLocalServer(
 function isAtConnectionLimit({ reply, port, tls }: TargetResponse, environment: Environment): boolean {
   if (reply.kind !== 'closed') return false;
   const configuration = readServerConfiguration(environment);
-  if (port === parsePort(configuration.get('secureClientPort'))) return tls !== undefined;
+  const usedTls = tls !== undefined;
+  if (port === parsePort(configuration.get('secureClientPort'))) return usedTls;
   const clientPort = findClientPort(configuration, readLocalId(configuration));
-  return clientPort?.port === port && clientPort.isTls === (tls !== undefined);
+  return clientPort?.port === port && clientPort.isTls === usedTls;
 }

@@ -50,9 +50,7 @@ function readRecord(path: string): StartRecord | undefined {
 
 /**
  * Ends the grace period if the server has answered, and otherwise passes the check for up to `limitSeconds`.
- *
- * The caller reads the record before it queries the server, and a record that was written since then is kept. Otherwise, the
- * last answer of a waiting zk-entrypoint could end the period that has just begun.
+ * The caller must read the record before it queries the server.
  */
 export function applyStartupGrace(
   result: CheckResult,
@@ -62,7 +60,9 @@ export function applyStartupGrace(
 ): CheckResult {
   if (!ports.includes(port)) return result;
   if (reply.kind === 'answer' || result.reason === 'ok') {
-    if (readRecord(path)?.startedAt === startedAt) ignoreErrors(() => rmSync(path));
+    // A waiting zk-entrypoint may have answered, and then started the JVM with a new record. That grace period must continue.
+    const isSameRecord = readRecord(path)?.startedAt === startedAt;
+    if (isSameRecord) ignoreErrors(() => rmSync(path));
     return result;
   }
   const elapsed = Math.floor(uptime()) - startedAt;

@@ -37,6 +37,7 @@ export function readTargets(
   const portOrDefault = specifiedPort ?? defaultPort;
   if (hosts !== undefined) return hosts.split(/[\s,]+/).map((text) => parseHost(text, portOrDefault));
 
+  // An empty PORT argument also selects the default port, but disables the fallback to the port in zoo.cfg.
   const isDefaultPort = port === undefined && specifiedPort === undefined;
   const configured = isDefaultPort && !isTls ? findZooCfgTarget(environment) : undefined;
   return [configured ?? { host: findLocalAddress(isTls, environment), port: portOrDefault, isDefaultPort }];

@@ -55,14 +55,14 @@ function compareFile(
     normalize(text),
     existing && normalize(withoutChecksum(existing)),
   );
-  // A diff would show the secrets that `redact` cannot find, so report only whether such a file differs.
+  // A file has `redactedText` if `redact` cannot find its secrets. A diff would show them, so only the state is reported.
   const hasUnrecognizedSecrets = redactedText !== undefined;
   return { path, state, lines: hasUnrecognizedSecrets ? [] : lines.map((line) => redactLine(path, line)) };
 }
 
 /**
- * java.env also records facts about one startup, such as whether the volume was empty. They can differ on the next startup
- * although no setting has changed.
+ * Removes the parts of java.env that can differ between startups although no setting has changed: the flags that follow a
+ * recovery, and the state that the server publishes to its peers, except for the list of voters.
  */
 function withoutStartupState(text: string): string {
   return withOnlyPublishedVoters(text.replace(` ${snapshotSyncFlags.join(' ')}`, ''));

@@ -41,8 +41,8 @@ interface ForeignConfiguration {
 }
 
 /**
- * Resolves the settings twice. The translation depends on the machine, meaning its hostname and data directory, and finding
- * that directory needs the settings. A "layout" is a data directory with its transaction log directory.
+ * Resolves the settings in two passes. The translation needs the "machine": the hostname and the data directory's contents.
+ * The first pass finds that directory, and the second translates with it.
  */
 export function readSettings(
   flags: ReadonlyMap<string, readonly string[]>,
@@ -56,17 +56,16 @@ export function readSettings(
   // The first pass can find the directories, because their translation does not depend on the machine.
   const withoutMachine = translate(foreign.image, foreign.zooCfg, unknownMachine);
   const preliminary = resolveSettings({ ...sources, translated: withoutMachine });
-  // A volume at another image's data directory either replaces the default (`isAdopted`), or is only suggested in a fix.
+  // A layout is a data directory with its transaction log directory. If a volume is mounted at another image's layout, the
+  // server either adopts that layout as its default, or reports it as `unusedLayout` so that a fix can suggest it.
   const other = usesDefaultDataDir(preliminary, foreign) ? findVolume(preliminary, storage) : undefined;
   const adopted = other?.isAdopted ? other.layout : undefined;
   const machine = inspectMachine(foreign, preliminary, adopted ?? preliminary.values, host, storage);
   const translation = withDefaultLayout(translate(foreign.image, foreign.zooCfg, machine), adopted);
   const resolved = resolveSettings({ ...sources, translated: translation });
-  // If no setting defines the members, their number comes from k8szk's list of pods, or else may default to one.
-  const settings = withSingleServer(
-    withPodList(resolved, environment, resolveHostname(host, resolved)),
-    host,
-  );
+  // If no setting defines the members, k8szk's list of pods gives their number. With no sign of an ensemble, it is one.
+  const withPods = withPodList(resolved, environment, resolveHostname(host, resolved));
+  const settings = withSingleServer(withPods, host);
 
   const isTranslated = translation.settings.size > 0 || translation.errors.size > 0;
   const layoutProblems = usesDefaultDataDir(settings, foreign)
@@ -126,12 +125,12 @@ function inspectMachine(
   };
 }
 
-/** False if the operator has chosen the data directory, or if the image, and therefore the default, is ambiguous. */
+/** True if neither a setting nor a user-supplied zoo.cfg chooses the data directory, and the image's default is unambiguous. */
 function usesDefaultDataDir({ origins }: Settings, { image, zooCfg }: ForeignConfiguration): boolean {
   return origins.dataDir?.source === 'default' && zooCfg === undefined && image.problem === undefined;
 }
 
-/** Finds a volume at another image's data directory. The logs share that volume unless they have their own. */
+/** Finds a volume at another image's data directory. If the transaction logs belong there too, it becomes the log directory. */
 function findVolume({ values }: Settings, storage: Storage): OtherLayout | undefined {
   const other = findOtherLayout(values, storage);
   if (other === undefined || !inspectDataDirectory(other.layout, storage).keepsLogsWithSnapshots)

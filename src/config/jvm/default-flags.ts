@@ -28,9 +28,9 @@ export function runtimeFlags(
 }
 
 /**
- * Makes the JVM exit with code 3 when its heap is full. zkServer.sh sends it SIGKILL instead, which the kernel does not deliver
- * to PID 1 from inside the container. OpenJ9, and HotSpot since 8u92, accept the flag, so an unknown runtime gets it too.
- * @param jvmFlags the operator's JVM flags, including those in JAVA_TOOL_OPTIONS, which the returned flag would override
+ * Makes the JVM exit with code 3 when its heap is full. zkServer.sh relies on SIGKILL for that, but the kernel does not deliver
+ * SIGKILL to PID 1 from inside the container. An unknown runtime gets the flag too: OpenJ9, and HotSpot since 8u92, accept it.
+ * @param jvmFlags the operator's JVM flags, including JAVA_TOOL_OPTIONS, so that an explicit choice is kept
  */
 export function outOfMemoryFlags(java: Java | undefined, jvmFlags: readonly JvmFlag[]): readonly string[] {
   const isSetByUser = jvmFlags.some(({ flag }) => /^-XX:[+-]ExitOnOutOfMemoryError$/.test(flag));

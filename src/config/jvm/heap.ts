@@ -42,9 +42,8 @@ export function resolveHeap(
 }
 
 /**
- * Adjusts the heap to the "ceiling", the memory limit of a parent cgroup. Other containers may share that memory, so it only
- * ever reduces the heap. A maximum from -Xmx or from a fixed ZK_HEAP_SIZE is kept. If that maximum exceeds the ceiling, the
- * initial size is lowered instead, because the JVM fills its initial heap with garbage before it collects any.
+ * Reduces the heap to fit the ceiling, which is the lowest memory limit of the container and its parent cgroups. The heap never
+ * grows, because other containers may share that memory. A maximum from -Xmx or from a fixed ZK_HEAP_SIZE is kept.
  */
 export function fitUnderCeiling(heap: ServerHeap, settings: Settings, ceilingBytes: number): ServerHeap {
   const fitted = heap.max.sourceFlag ? undefined : resolveHeapSetting(settings, ceilingBytes);
@@ -53,6 +52,7 @@ export function fitUnderCeiling(heap: ServerHeap, settings: Settings, ceilingByt
   const hasInitialFlag = heap.initial.sourceFlag !== heap.max.sourceFlag;
   // The operator's -Xms is kept. The JVM would not start with a maximum below it.
   if (hasInitialFlag) return heap.initial.bytes > max.bytes ? heap : { ...heap, max };
+  // The JVM fills its initial heap with garbage before it collects any, so the initial size must fit even if `max` does not.
   const lowered =
     max.bytes > ceilingBytes ? heapSize({ percent: defaultHeapPercent }, ceilingBytes) : undefined;
   return { max, initial: lowered ? { ...lowered, sourceFlag: undefined } : max };
@@ -74,7 +74,7 @@ function resolveHeapSetting(
 /**
  * The toolkit also accepts the heap variables of other ZooKeeper images. Bitnami's chart defaults to a 1024 MiB heap with
  * a 384 MiB limit, which works only while the server uses little memory. Rejecting that would break such deployments, so
- * an "image heap" above the limit is replaced by the default. Returns the size that was requested in that case.
+ * the default heap replaces the size from such a variable if it exceeds the limit. Returns the oversized value.
  */
 function findOversizedImageHeap(
   { values, origins }: Settings,

@@ -2,13 +2,14 @@
 // occupy much of its maximum, and could be killed by a limit on its pod or systemd slice that the container cannot see.
 
 import type { HeapSize } from '../../base/parsers.ts';
+import type { Settings } from '../../settings/resolve.ts';
 import type { ConfigContext } from '../context.ts';
 import type { JvmFlag } from './flags.ts';
 import { type HeapBound, heapSize, parseLastHeapFlag, type ServerHeap } from './heap.ts';
 
 const mebibyte = 1024 ** 2;
 const emptyServerBytes = 32 * mebibyte;
-/** A tree takes about twice the size of its snapshot. The rest is room for garbage, so that loading rarely pauses. */
+/** Znodes take about twice their snapshot's size in the heap. The rest is room for garbage, so that loading rarely pauses. */
 const heapPerSnapshotByte = 6;
 
 /** These flags presuppose a heap of a known size. The JVM rejects or overrides some of them if it starts smaller. */
@@ -29,28 +30,39 @@ const generatedInitialFlag = /^(SERVER_JVMFLAGS="(?:-D\S+ )*-Xmx\S+) -Xms(\d+)m\
 
 /** Lowers the initial size of a resolved heap, unless the operator has chosen it. */
 export function chooseInitialHeap(heap: ServerHeap, context: ConfigContext): ServerHeap {
+  // Without -Xms, `initial` is a copy of `max`, including its source flag.
+  const hasInitialFlag = heap.initial.sourceFlag !== heap.max.sourceFlag;
+  if (hasInitialFlag) return heap;
+  return isUnconstrained(heap, context) ? startSmall(heap, context) : fitUnderJavaOptions(heap, context);
+}
+
+function startSmall(heap: ServerHeap, context: ConfigContext): ServerHeap {
   const { settings, allJvmFlags } = context;
-  if (heap.initial.sourceFlag !== heap.max.sourceFlag) return heap;
-  const findBytes = (flags: readonly JvmFlag[], size: HeapBound): number | undefined => {
-    const parsed = parseLastHeapFlag(settings, flags, size);
-    return parsed && 'bytes' in parsed ? parsed.bytes : undefined;
-  };
-  const startsSmall = isUnconstrained(heap, context);
-  // The command line overrides JAVA_TOOL_OPTIONS and JDK_JAVA_OPTIONS, but only a default should overrule them.
-  // _JAVA_OPTIONS overrides the command line, and the JVM does not start if its maximum is below the initial size.
-  const flags = allJvmFlags.filter(({ from }) => startsSmall || from === '_JAVA_OPTIONS');
-  const userHeapBytes = findBytes(flags, 'initial') ?? findBytes(flags, 'max');
-  const desired = startsSmall
-    ? (readFrozenBytes(context) ?? findBytes(flags, 'initial') ?? estimateBytes(context))
-    : Infinity;
-  const bytes = Math.min(desired, findBytes(flags, 'max') ?? Infinity);
+  // The operator can still have heap flags in variables such as JAVA_TOOL_OPTIONS. The generated -Xms respects them.
+  const userInitialBytes = findFlagBytes(settings, allJvmFlags, 'initial');
+  const userMaxBytes = findFlagBytes(settings, allJvmFlags, 'max');
+  const desiredBytes = readFrozenBytes(context) ?? userInitialBytes ?? estimateBytes(context);
+  const bytes = Math.min(desiredBytes, userMaxBytes ?? Infinity);
   if (bytes >= heap.initial.bytes) return heap;
   const initial = { ...toHeapSize(bytes), sourceFlag: undefined };
-  const isTunedByUser =
-    userHeapBytes !== undefined || allJvmFlags.some(({ flag }) => collectorFlag.test(flag));
-  if (!startsSmall || isTunedByUser) return { ...heap, initial };
-  // Above a third, the limit would take space from the old generation of the serial and parallel collectors.
+  const hasHeapFlag = userInitialBytes !== undefined || userMaxBytes !== undefined;
+  const isTunedByUser = hasHeapFlag || allJvmFlags.some(({ flag }) => collectorFlag.test(flag));
+  if (isTunedByUser) return { ...heap, initial };
+  // A young generation above a third of the heap would take space from the serial and parallel collectors' old generation.
   return { ...heap, initial, maxYoung: toHeapSize(Math.max(minYoungLimitBytes, bytes / 3)) };
+}
+
+/** An -Xmx in _JAVA_OPTIONS overrides the command line, and the JVM does not start if it is below the initial size. */
+function fitUnderJavaOptions(heap: ServerHeap, { settings, allJvmFlags }: ConfigContext): ServerHeap {
+  const javaOptions = allJvmFlags.filter(({ from }) => from === '_JAVA_OPTIONS');
+  const maxBytes = findFlagBytes(settings, javaOptions, 'max') ?? Infinity;
+  if (maxBytes >= heap.initial.bytes) return heap;
+  return { ...heap, initial: { ...toHeapSize(maxBytes), sourceFlag: undefined } };
+}
+
+function findFlagBytes(settings: Settings, flags: readonly JvmFlag[], bound: HeapBound): number | undefined {
+  const parsed = parseLastHeapFlag(settings, flags, bound);
+  return parsed && 'bytes' in parsed ? parsed.bytes : undefined;
 }
 
 function toHeapSize(bytes: number): HeapSize {
@@ -62,20 +74,26 @@ function isUnconstrained({ max }: ServerHeap, context: ConfigContext): boolean {
   const { settings, allJvmFlags, memoryLimitBytes } = context;
   const isDefault = settings.origins.heapSize?.source === 'default' && max.sourceFlag === undefined;
   // A parent cgroup's limit can be the whole node's memory, so it matters only if it has reduced the heap.
-  const isReduced = max.bytes !== heapSize(settings.values.heapSize, undefined)?.bytes;
-  const hasLimit = memoryLimitBytes !== undefined || isReduced;
+  const bytesWithoutLimit = heapSize(settings.values.heapSize, undefined)?.bytes;
+  const isReducedByParent = max.bytes !== bytesWithoutLimit;
+  const hasLimit = memoryLimitBytes !== undefined || isReducedByParent;
   return isDefault && !hasLimit && !allJvmFlags.some(({ flag }) => fixedHeapFlag.test(flag));
 }
 
-/** Startup fails if it must change a read-only java.env, so the initial size in that file stays. */
+/**
+ * Returns the initial size in a read-only java.env. That size must stay, because startup fails if it has to change the file.
+ * Returns Infinity, which means "do not lower it", if the file has no generated size in MiB.
+ */
 function readFrozenBytes({ confFiles }: ConfigContext): number | undefined {
   const javaEnv = confFiles['java.env'];
   if (!javaEnv?.isReadOnly) return undefined;
   return Number(generatedInitialFlag.exec(javaEnv.text)?.[2] ?? Infinity) * mebibyte;
 }
 
+/** Grows in steps of `emptyServerBytes`. */
 function estimateBytes({ snapshotBytes = 0 }: ConfigContext): number {
-  return emptyServerBytes * (1 + Math.floor((snapshotBytes * heapPerSnapshotByte) / emptyServerBytes));
+  const dataSteps = Math.floor((snapshotBytes * heapPerSnapshotByte) / emptyServerBytes);
+  return emptyServerBytes * (1 + dataSteps);
 }
 
 /** Removes the initial and young sizes from the text of a java.env, because they follow the data even if no setting has changed. */

@@ -19,12 +19,11 @@ export interface MaxBuffer {
  */
 export function resolveMaxBuffer(settings: Settings, jvmFlags: readonly JvmFlag[]): MaxBuffer | undefined {
   const { maxBuffer } = settings.values;
-  // The setting is passed on the command line, which overrides these two variables.
-  const commandLine = jvmFlags.filter(
+  // ZK_MAX_BUFFER is passed on the command line, so it overrides these two variables. Flags from all other sources override it.
+  const strongerFlags = jvmFlags.filter(
     ({ from }) => !['JAVA_TOOL_OPTIONS', 'JDK_JAVA_OPTIONS'].includes(from),
   );
-  // Precedence: a command-line flag, then ZK_MAX_BUFFER, then a flag in one of those variables.
-  const overriding = findProperty([...maxBufferEntries(settings), ...commandLine], maxBufferProperty);
+  const overriding = findProperty([...maxBufferEntries(settings), ...strongerFlags], maxBufferProperty);
   if (!overriding && maxBuffer !== undefined) return { bytes: maxBuffer };
   const sourceFlag = overriding ?? findProperty(jvmFlags, maxBufferProperty);
   return (

@@ -24,12 +24,14 @@ export const memoryRules = {
     severity: 'warning',
     reads: ['heapSize', 'jvmFlags'],
     find(context) {
-      const { heap, memoryLimitBytes: ownLimit, memoryCeilingBytes: limit = ownLimit } = context;
+      const { heap, memoryLimitBytes: ownLimit, memoryCeilingBytes } = context;
+      // The ceiling also covers the limits of parent cgroups, such as the pod's.
+      const limit = memoryCeilingBytes ?? ownLimit;
       if (limit === undefined) return undefined;
       // A heap above the container's own limit is reported as `heap-exceeds-limit` instead.
-      const isNearLimit =
-        heap.max.bytes > limit * maxHeapFraction && heap.max.bytes <= (ownLimit ?? Infinity);
-      if (!isNearLimit) return undefined;
+      const exceedsOwnLimit = ownLimit !== undefined && heap.max.bytes > ownLimit;
+      const isNearLimit = heap.max.bytes > limit * maxHeapFraction;
+      if (!isNearLimit || exceedsOwnLimit) return undefined;
       const { subject, assignment, fix } = describeLargeHeap(context, limit);
       const message = `${assignment} is more than ${maxHeapFraction * 100} % of the container's memory limit of ${mebibytes(limit)} MiB; the JVM, the probes and the page cache need the rest`;
       return { subject, message, fix };

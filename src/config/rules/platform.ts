@@ -92,7 +92,7 @@ export const versionRules = {
     find({ settings, version, installation }) {
       // Whether the guard runs depends on the installed release, even if ZK_VERSION names another.
       const release = installation.version ?? version;
-      // An operator who turns the guard off has accepted the risk. The warning would still fail startup with ZK_STRICT.
+      // Turning the guard off accepts the risk. It silences this warning, which would otherwise fail startup with ZK_STRICT.
       if (!isNewerThanTested(release) || settings.values.guard === 'off') return undefined;
       const subject = `ZooKeeper ${release}`;
       return {

@@ -61,8 +61,9 @@ function checkWhitespace(settings: Settings, name: (typeof secretSettings)[numbe
   if (typeof value !== 'string')
     return value.flatMap((user) => checkPadding(user.password, `the password of user ${user.name}`, subject));
   const findings = checkPadding(value, 'the password', subject);
-  // Parsing a password only strips trailing empty lines, so any difference from the raw text means that it had some.
-  if (value === settings.origins[name]?.text) return findings;
+  // Parsing a password changes the raw text only by removing empty lines from its end.
+  const endsWithEmptyLines = value !== settings.origins[name]?.text;
+  if (!endsWithEmptyLines) return findings;
   const message = `${subject} ends with empty lines, which are ignored`;
   return [...findings, { subject, message, fix: 'remove the empty lines' }];
 }

@@ -1,5 +1,5 @@
 // Checks, for zk-ok --strict, whether all servers have the same data. If their znode counts or digest counters suggest a
-// difference, it commits one transaction and reads the servers twice more, to rule out a transient or repaired one.
+// difference, it commits one transaction and reads the servers twice more. That rules out a transient or repaired difference.
 
 import { pause } from '../clock.ts';
 import { type Query, queryMember } from './query.ts';
@@ -9,7 +9,7 @@ import type { MemberState } from './status.ts';
 /** Much longer than a server needs to apply a transaction. */
 const readingIntervalMs = 300;
 
-/** Describes how the replicas differ, or returns undefined. Sends nothing unless `states` shows a sign of a difference. */
+/** Describes how the replicas differ, or returns undefined. Queries them again only if `states` suggests a difference. */
 export async function compareReplicas(
   states: readonly MemberState[],
   leader: MemberState,

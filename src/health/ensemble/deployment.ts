@@ -12,7 +12,7 @@ export interface LocalDeployment {
    * with dynamic membership, has finished.
    */
   readConfiguration(): Promise<ReadonlyMap<string, string>>;
-  /** The `server.N` entries of this deployment's servers while they are attached, and so not in the member list. */
+  /** The `server.N` entries of this deployment's attached servers. During a move, the member list does not include them yet. */
   readonly attachedEntries: ReadonlyMap<string, string>;
   /** Set if clients use TLS. Queries the plaintext port and then the TLS port, as a starting server does. */
   readonly queryEitherPort: ((host: string, word: string, timeoutMs: number) => Promise<Reply>) | undefined;
@@ -21,8 +21,7 @@ export interface LocalDeployment {
 
 /**
  * With TLS, a waiting server answers only on its plaintext port, and a running server may answer only on its TLS port.
- * Returns the other port's answer if the first port gave none. If the TLS port failed, only a "not serving" answer is used, so
- * that a healthy plaintext port cannot hide the failure.
+ * If one port gives no answer, this returns the answer from the other port.
  */
 export async function retryOnOtherPort(
   deployment: Pick<LocalDeployment, 'queryEitherPort'> | undefined,
@@ -33,6 +32,8 @@ export async function retryOnOtherPort(
   const isUnanswered = response.reply.kind === 'refused' || response.reply.kind === 'closed';
   if (!isUnanswered || !deployment?.queryEitherPort) return response;
   const reply = await deployment.queryEitherPort(response.host, command, Math.max(deadline - now(), 1));
-  const isUsable = reply.kind === 'answer' && (!response.tls || reply.text.startsWith(notServing));
-  return isUsable ? { ...response, reply } : response;
+  if (reply.kind !== 'answer') return response;
+  // A server that is not serving may have no TLS port yet. Any other plaintext answer would hide a broken TLS port.
+  const hidesTlsFailure = response.tls !== undefined && !reply.text.startsWith(notServing);
+  return hidesTlsFailure ? response : { ...response, reply };
 }

@@ -7,7 +7,7 @@ import type { EnsembleMember } from './members.ts';
 export interface DesiredState {
   /** The desired role by server ID. */
   readonly roles: ReadonlyMap<number, Role>;
-  /** True for a member in the configured list, or else in the local StatefulSet, even beyond its replica count. */
+  /** True if the member belongs to this deployment: it is in the configured list, or is any pod of the local StatefulSet. */
   isOwn(member: EnsembleMember): boolean;
 }
 

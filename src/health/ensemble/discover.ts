@@ -101,7 +101,8 @@ export async function queryDesiredState(environment: NodeJS.ProcessEnv): Promise
   if (listed.size > 0) return { roles: listed, isOwn: ({ id }) => id !== undefined && listed.has(id) };
   // A server ID is the pod's ordinal plus ZK_ID_OFFSET, so the local server reveals that offset.
   const idOffset = Number(readLocalId(configuration)) - Number(ordinal);
-  const voterCount = size.count - Number(configuration.get(observersHintKey) ?? 0);
+  const observerCount = Number(configuration.get(observersHintKey) ?? 0);
+  const voterCount = size.count - observerCount;
   const roles = Array.from({ length: size.count }, (_, index): [number, Role] => [
     idOffset + size.firstOrdinal + index,
     index < voterCount ? 'participant' : 'observer',

@@ -32,9 +32,9 @@ export function chooseEndpoint(line: ServerLine, settings: ClientSettings): Memb
   const plaintext = isPlaintextLocalOnly(line, settings) ? undefined : line.client;
   // A port without its own address is assumed to be on the same interface as the member's plaintext port.
   const address = readBindAddress(plaintext?.address);
-  // If zk-ok must use secureClientPort for the server that owns this zoo.cfg, it assumes the same for every member, and
-  // ignores the plaintext port in the member's line.
-  const plaintextPort = findRequiredSecurePort(settings) === undefined ? plaintext?.port : undefined;
+  // If the server that owns this zoo.cfg must be queried on secureClientPort, the same is assumed for every member.
+  const mustUseSecurePort = findRequiredSecurePort(settings) !== undefined;
+  const plaintextPort = mustUseSecurePort ? undefined : plaintext?.port;
 
   if (line.secureClient && (settings.isTlsRequested || plaintextPort === undefined)) {
     const secureAddress = readBindAddress(line.secureClient.address) ?? address;

@@ -154,7 +154,7 @@ function findSharedAddresses(
   localId: number | undefined,
 ): readonly Problem[] {
   return servers.flatMap((server, index) => {
-    // With a local server, a default port is only a guess. zk-ok later asks the server on that port for its ID.
+    // A guessed default port may be shared, because `verifyAssumedPort` later checks which server answers on it.
     if (localId !== undefined && server.endpoint.usesDefaultPort) return [];
     const address = clientAddressOf(server);
     const earlier = servers.slice(0, index).findLast((other) => clientAddressOf(other) === address);

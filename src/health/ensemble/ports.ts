@@ -21,6 +21,7 @@ export async function verifyAssumedPort(
   const repliedId = conf?.kind === 'answer' ? readServerId(conf.text) : undefined;
   // Without an ID, the port is attributed to this member only if no other member runs on the same host.
   const isOwnPort = repliedId === undefined ? !assumedPort.isHostShared : repliedId === id;
+  // A refused connection is inconclusive, because the member may listen on another port.
   if (isOwnPort && state.ready.reason !== 'refused') return state;
 
   const presence = await inspectQuorumPorts(assumedPort.quorum, sendCommand);

@@ -94,8 +94,9 @@ async function pollEnsemble(check: EnsembleCheck, last?: PollResult): Promise<Po
   const topology = check.currentTopology();
   const states = await queryMembers(topology, (target, command) => check.query(target, command, deadline));
   const health = evaluateEnsemble(states, topology.hasGroups);
-  // This queries the Kubernetes API server, so it runs only on the first poll and on every tenth poll after it.
-  const desiredState = attempts % 10 === 1 ? await check.desiredState() : last?.desiredState;
+  // The desired state comes from the Kubernetes API server, so only the first poll and every tenth after it refresh it.
+  const isRefreshDue = attempts % 10 === 1;
+  const desiredState = isRefreshDue ? await check.desiredState() : last?.desiredState;
   const conclusion = compareWithDesired(
     await conclude(check, health, states),
     topology.members,

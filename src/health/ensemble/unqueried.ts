@@ -33,7 +33,7 @@ export function estimateWithUnqueried(
   const toMember = ({ member }: MemberState) => member;
   if (failuresUntilQuorumLoss(voters.map(toMember), running.map(toMember)) === 0) return undefined;
 
-  const summarize = (count: number, verb: string): Omit<Estimate, 'serving'> => ({
+  const summarize = (count: number, verb: 'are running' | 'serve'): Omit<Estimate, 'serving'> => ({
     condition: count === voters.length ? 'ok' : 'degraded',
     text: `${count} of ${voters.length} ${verb}, ${nameOf(leader)} leads; not queried (client port unknown): ${formatNames(unqueried)}`,
     leader,

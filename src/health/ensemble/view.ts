@@ -180,8 +180,10 @@ function servingSince(state: MemberState): string | undefined {
 
 function formatDataSize(bytes: number | undefined): string | undefined {
   if (bytes === undefined) return undefined;
-  const power = Math.min(Math.floor(Math.log2(Math.max(bytes, 1)) / 10), 3);
-  return `${round(bytes / 1024 ** power)} ${['B', 'KiB', 'MiB', 'GiB'][power]}`;
+  const units = ['B', 'KiB', 'MiB', 'GiB'];
+  const log1024 = Math.log2(Math.max(bytes, 1)) / 10;
+  const power = Math.min(Math.floor(log1024), units.length - 1);
+  return `${round(bytes / 1024 ** power)} ${units[power]}`;
 }
 
 function round(number: number): number;
