@@ -32,8 +32,9 @@ export async function verifyBackup(source: Source): Promise<Verification> {
     `  contents: ${formatContents(state, contents)}`,
     `  restorable: from ${formatPoint(from)} to ${formatPoint(last)}`,
   ];
-  // Without a digest in a snapshot's trailer, the earliest point is unknown, and only the last point is reported.
-  if (!earliest && last.zxid !== snapshot?.zxid)
+  // The earliest point is known only from a digest in a snapshot's trailer. Without it, the range shows only the last point.
+  const hasLaterTransactions = last.zxid !== snapshot?.zxid;
+  if (!earliest && hasLaterTransactions)
     lines.push('  the snapshot has no digest; test earlier points with zk-restore --dry-run --to-zxid=ZXID');
   const restorable = { from: encodePoint(from), to: encodePoint(last) };
   const { minZnodes, maxZnodes, transactions, isEmpty } = contents;

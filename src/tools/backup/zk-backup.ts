@@ -44,8 +44,8 @@ const zkBackup: Command = {
   run: create,
   subcommands,
   positionalChoices: Object.keys(subcommands),
-  // The unknown-subcommand message repeats the name, and a URL may contain credentials. For a URL, this therefore returns
-  // undefined, which leaves the error to the argument parser. The parser hides the credentials.
+  // Only a plain name or path gets this fix, because the message repeats the argument. Anything else may be a URL with
+  // credentials. It is left to the argument parser, whose error hides them.
   unknownSubcommandFix: (name) =>
     /^[\w./-]+$/.test(name) ? 'see zk-backup --help; to back up to a file, use --output=FILE' : undefined,
 };

@@ -70,10 +70,11 @@ export function watchStdoutReader(onClosed: () => void): void {
   shell.once('error', () => {});
   shell.once('exit', (exitCode) => {
     if (exitCode === 0) onClosed();
-    // The script also exits with code 1 under bash 3.2 (macOS), whose `read` lacks these features. Node gives its
-    // children sockets instead of pipes, so if stdout is a socket, the reader is probably the parent process. Poll for
-    // that process to exit, which changes the parent PID.
-    else if (exitCode === 1 && stdout.isSocket())
+    // zk-local is still running, so code 1 means that `read` lacks the script's features, as in bash 3.2 (macOS).
+    const isScriptUnsupported = exitCode === 1;
+    // Node gives its children sockets instead of pipes, so a socket's reader is probably the parent process. The fallback
+    // polls the parent PID, which changes when the parent exits.
+    if (isScriptUnsupported && stdout.isSocket())
       setInterval(() => process.ppid !== parentPid && onClosed(), 1000).unref();
   });
   shell.unref();

@@ -50,7 +50,8 @@ export async function runEnsemble(context: RunContext): Promise<RunResult> {
   const signal = shutdown.receivedSignal();
   if (signal !== undefined) return { exitCode: exitCodeForSignal(signal), isFailure: false };
 
-  // `startup` has resolved. Wait for no I/O until the command runs: a signal handled in between would never reach it.
+  // `startup` has already resolved. The code from here to `startCommand` must not wait for I/O, because the command would
+  // miss a signal that is handled during the wait.
   const description = await startup;
   ensemble.markStarted();
   context.onReady();
@@ -107,7 +108,7 @@ async function runUserCommand(
   });
   const exitCode = await running.exited;
   shutdown.throwIfServerFailed();
-  // A terminal signals both processes, and Node can report the command's exit before it reports zk-local's own signal.
+  // A terminal signals both processes, but Node can report the command's exit first. The exit code then reveals the signal.
   const wasEndedByTerminal = [exitCodeForSignal('SIGINT'), exitCodeForSignal('SIGHUP')].includes(exitCode);
   const wasInterrupted = wasEndedByTerminal || shutdown.receivedSignal() !== undefined;
   return { exitCode, isFailure: exitCode !== exitCodes.done && !wasInterrupted };

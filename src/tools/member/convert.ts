@@ -50,6 +50,7 @@ export const convert = defineSubcommand({
         /^(?:remove|publish)$/,
         ([text]): Action => (text === 'publish' ? 'publish' : 'remove'),
       ),
+      // The parser rejects the empty default, which makes the option mandatory.
       default: '',
       example: '--client-addresses=remove',
     },
@@ -81,7 +82,7 @@ async function convertAllLines(
   deadlineMs: number,
 ): Promise<{ readonly servers: Servers } | { readonly timeoutReason: string }> {
   const isConverted = (line: ListedServer) => hasClientAddress(line) === (action === 'publish');
-  // The likely cause if no attempt fails with an error code.
+  // An attempt that fails with an error code replaces this default.
   let timeoutReason = 'this server is not serving';
   const attempt = async () => {
     try {
@@ -92,6 +93,7 @@ async function convertAllLines(
         const converted = new Map<number, ListedServer>();
         for (const [id, line] of current.servers) converted.set(id, await convertLine(local, line, action));
         await session.reconfigure({ servers: converted, from: current.version });
+        // The next attempt reads the result back.
         return undefined;
       });
     } catch (error) {
@@ -114,12 +116,12 @@ async function convertLine(local: LocalMember, line: ListedServer, action: Actio
   const member = resolveMember(local, line);
   if (member === undefined) throw rejection('unlisted');
   const envi = await queryMember(local, member, 'envi');
-  // The query goes to the client port in the settings, so a reply proves that this is the right port to publish.
+  // The query goes to the client port in the settings, so a reply proves that the member uses that port.
   if (envi?.kind !== 'answer') throw rejection('down');
   if (action === 'publish')
     return withClientAddress(line, clientAddressOf(member, local.instance.settings.values));
-  // Earlier toolkit releases report no membership mode. They take the client port only from the line, and would restart
-  // without one.
+  // A member that does not report dynamic membership is treated as an earlier toolkit release, which reports no mode. Such a
+  // release takes the client port only from the line, and would restart without a client port.
   if (parsePublishedState(envi.text)?.membershipMode !== 'dynamic') throw rejection('outdated');
   if (closesPortOnRemoval(readEnviVersion(envi.text))) throw rejection('closes-port');
   return withoutClientAddress(line);

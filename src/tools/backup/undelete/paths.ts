@@ -62,28 +62,28 @@ export class PathIndex {
     return this.#nameEnds.get(row) - this.#nameStart(row);
   }
 
-  /** Walks down to the path from its nearest known ancestor. `step` returns the row of each name on the way. */
+  /** Walks from `#lastParent` to the path. `findOrAdd` returns the row of each name on the way down. */
   #resolve<Result extends Row | undefined>(
     path: string,
-    step: (parent: Row, name: string) => Result,
+    findOrAdd: (parent: Row, name: string) => Result,
   ): Row | Result {
     if (path === this.#lastFound.path) return this.#lastFound.row;
     if (path === '/') return rootRow;
     const parentPath = parentOf(path);
     // Move `#lastParent` to the path's parent: up until it is an ancestor, then down one name at a time.
     while (parentPath !== this.#lastParent.path) {
-      const { row, path: known } = this.#lastParent;
-      if (row !== rootRow && !isInSubtree(parentPath, known)) {
-        this.#lastParent = { row: this.parent(row), path: parentOf(known) };
+      const { row, path: currentPath } = this.#lastParent;
+      if (row !== rootRow && !isInSubtree(parentPath, currentPath)) {
+        this.#lastParent = { row: this.parent(row), path: parentOf(currentPath) };
         continue;
       }
-      const nameStart = row === rootRow ? 1 : known.length + 1;
+      const nameStart = row === rootRow ? 1 : currentPath.length + 1;
       const nameEnd = path.indexOf('/', nameStart);
-      const child = step(row, path.slice(nameStart, nameEnd));
+      const child = findOrAdd(row, path.slice(nameStart, nameEnd));
       if (child === undefined) return child;
       this.#lastParent = { row: child, path: path.slice(0, nameEnd) };
     }
-    const row = step(this.#lastParent.row, path.slice(path.lastIndexOf('/') + 1));
+    const row = findOrAdd(this.#lastParent.row, path.slice(path.lastIndexOf('/') + 1));
     if (row !== undefined) this.#lastFound = { row, path };
     return row;
   }
@@ -115,7 +115,7 @@ export class PathIndex {
   #encode(name: string): number {
     const maxBytes = maxBytesPerCharacter * name.length;
     if (this.#pageUsedBytes + maxBytes > this.#page.length) {
-      // A page that only lookups have used is replaced.
+      // Drop the last page if it stores no name. Lookups use a page only as scratch space.
       if (this.#pageUsedBytes === 0) this.#namePages.pop();
       this.#page = Buffer.allocUnsafeSlow(Math.max(namePageBytes, maxBytes));
       this.#pageView = new DataView(this.#page.buffer);
@@ -148,6 +148,7 @@ export class PathIndex {
     return true;
   }
 
+  /** Collects names upward, and stops early at `#lastParent`, whose path is already known. */
   #buildPath(row: Row): string {
     const names: string[] = [];
     let ancestor = row;

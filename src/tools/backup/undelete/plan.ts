@@ -21,7 +21,7 @@ export interface Original {
   readonly minParentCounter: number;
   /** The size of a request that creates the znode with its data. */
   readonly createBytes: number;
-  /** The znode can also be created empty and then filled by a setData. This is the size of the larger of the two requests. */
+  /** The size of the larger request if the znode is restored in two steps: a create without data, and then a setData. */
   readonly twoStepBytes: number;
   readonly version: number;
   /** The size of the operations that take a new znode to that version. */
@@ -38,8 +38,8 @@ export interface Tree {
 /** A znode in the serving ensemble. */
 export interface Existing {
   /**
-   * Who created it. `original` means that it is the same znode as in the snapshot and logs, not a later one at its path. If
-   * in doubt, it is attributed to the application.
+   * `original` is the very znode that the snapshot and logs describe. A later znode at its path comes from an `undelete` or
+   * from the `application`. An unknown creator is treated as the application.
    */
   readonly creator: 'original' | 'undelete' | 'application';
   /** Determined only for the application's znodes. */
@@ -128,16 +128,20 @@ function planZnode(draft: Draft, row: Row, original: Original, live: Surveyed, o
   draft.minCounters.set(parent, Math.max(draft.minCounters.get(parent), minParentCounter));
   const isRoot = parent === row;
   const isParentWritable = isRoot || draft.writable.has(parent);
-  if (live !== 'missing') planExisting(draft, row, original, live, isParentWritable, options);
-  // Invariant: a run creates no path twice. A queue's consumer would receive the item twice.
-  else if (options.seen.has(row)) return;
-  else if (!isParentWritable) draft.withheld.add(row);
-  else {
-    draft.create.add(row);
-    draft.writable.add(row);
-    draft.newChildren.set(parent, draft.newChildren.get(parent) + 1);
-    planLargeValue(draft, row, original, options);
+  if (live !== 'missing') {
+    planExisting(draft, row, original, live, isParentWritable, options);
+    return;
   }
+  // Invariant: a run creates no path twice. A queue's consumer would receive the item twice.
+  if (options.seen.has(row)) return;
+  if (!isParentWritable) {
+    draft.withheld.add(row);
+    return;
+  }
+  draft.create.add(row);
+  draft.writable.add(row);
+  draft.newChildren.set(parent, draft.newChildren.get(parent) + 1);
+  planLargeValue(draft, row, original, options);
 }
 
 function planExisting(
@@ -150,7 +154,7 @@ function planExisting(
 ): void {
   if (live === 'unreadable' || live.creator !== 'application') {
     if (isParentWritable) draft.writable.add(row);
-    // An earlier run was interrupted between the create and the setData.
+    // An earlier run may have been interrupted between the create and the setData.
     const mayLackData = live !== 'unreadable' && live.creator === 'undelete' && live.isBlank;
     if (mayLackData) planLargeValue(draft, row, original, options);
     return;
@@ -158,8 +162,9 @@ function planExisting(
   // Invariant: nothing is written beneath a recreated znode without --beneath-recreated. The application may have
   // initialized new state there, and old children would be mixed into it.
   if (options.beneathRecreated && isParentWritable) draft.writable.add(row);
-  // A znode that never had children is as good as the original if it has the same data.
-  if (!live.hasOriginalData || original.sequenceCounter > 0) draft.recreated.add(row);
+  // The application's znode differs from the original if its data differs, or if the original ever had children.
+  const hadChildren = original.sequenceCounter > 0;
+  if (!live.hasOriginalData || hadChildren) draft.recreated.add(row);
   const hasSequentialName = original.minParentCounter > 0;
   if (!live.hasOriginalData && hasSequentialName) draft.reusedNames.add(row);
 }
@@ -178,7 +183,7 @@ function planLargeValue(draft: Draft, row: Row, original: Original, { maxRequest
  * failed create does not advance the counter, so it would fail forever.
  */
 function planCounters(draft: Draft, tree: Tree, survey: Survey, options: PlanOptions): CounterPlan {
-  const [increments, required] = [uint32Column(), uint32Column()];
+  const [increments, minimums] = [uint32Column(), uint32Column()];
   const rows: Row[] = [];
   for (const row of tree.rows) {
     const needed = countIncrements(draft, row, tree.original(row), survey.get(row));
@@ -187,31 +192,31 @@ function planCounters(draft: Draft, tree: Tree, survey: Survey, options: PlanOpt
     else {
       rows.push(row);
       increments.set(row, needed.full);
-      required.set(row, Math.max(0, needed.min));
+      minimums.set(row, Math.max(0, needed.min));
     }
   }
   const sum = (column: Column<number>): number => rows.reduce((total, row) => total + column.get(row), 0);
   let totalIncrements = sum(increments);
-  const saving = (row: Row): number => increments.get(row) - required.get(row);
+  const saving = (row: Row): number => increments.get(row) - minimums.get(row);
   // The largest savings come first, so that as few counters as possible are lowered.
   const lowerable = options.allowLowerCounters
-    ? rows.filter(saving).sort((a, b) => saving(b) - saving(a))
+    ? rows.filter((row) => saving(row) !== 0).sort((a, b) => saving(b) - saving(a))
     : [];
   for (const row of lowerable) {
     if (totalIncrements <= options.maxIncrements) break;
     totalIncrements -= saving(row);
-    increments.set(row, required.get(row));
+    increments.set(row, minimums.get(row));
     draft.countersLowered.add(row);
   }
   const counters = rows
-    .filter((row) => increments.get(row))
+    .filter((row) => increments.get(row) > 0)
     .sort((a, b) => increments.get(b) - increments.get(a));
-  return { counters, increments, totalIncrements, minIncrements: sum(required) };
+  return { counters, increments, totalIncrements, minIncrements: sum(minimums) };
 }
 
 /**
  * Returns how many increments take a znode's counter to its original value (`full`), and how many take it only past the
- * numbers in its children's names (`min`). Creating a child also advances the counter by one.
+ * numbers in its children's names (`min`). Adds the znode to `draft.unreadable` if its counter is needed but cannot be read.
  */
 function countIncrements(
   draft: Draft,
@@ -224,10 +229,12 @@ function countIncrements(
   if (live === 'unreadable' && needsLiveCounter) draft.unreadable.add(row);
   const existing = typeof live === 'object' ? live : undefined;
   if (!existing && !draft.create.has(row)) return { full: 0, min: 0 };
-  const reached = (existing?.sequenceCounter ?? 0) + newChildren;
-  const min = draft.minCounters.get(row) - reached;
+  // Each restored child also advances the counter by one.
+  const counterAfterCreates = (existing?.sequenceCounter ?? 0) + newChildren;
+  const min = draft.minCounters.get(row) - counterAfterCreates;
   // A znode that was never deleted still has its own counter, which only has to exceed the restored children.
-  return { full: existing?.creator === 'original' ? min : original.sequenceCounter - reached, min };
+  const wasNeverDeleted = existing?.creator === 'original';
+  return { full: wasNeverDeleted ? min : original.sequenceCounter - counterAfterCreates, min };
 }
 
 export interface Write {
@@ -237,7 +244,8 @@ export interface Write {
 
 /**
  * A counter is advanced right after its znode's create, so that a running client has little time to draw a used number.
- * Containers and TTL znodes must wait for their children, because the server deletes them once they have become empty.
+ * The counters of containers and TTL znodes are advanced last, when their children exist. Otherwise an increment would leave
+ * such a znode empty, and the server would delete it.
  */
 export function* listWrites(tree: Tree, { create, setData, counters, increments }: Plan): Generator<Write> {
   const isPersistent = (row: Row): boolean => tree.original(row).kind === 'persistent';

@@ -262,7 +262,7 @@ export function deletedRepeatedly(paths: readonly string[], firstZxid: bigint): 
   };
 }
 
-/** Returns just enough paths for a message. */
+/** Returns the paths that a message names, and one more, so that `formatPaths` knows when to add "and others". */
 export function samplePaths(index: PathIndex, rows: Iterable<Row>): readonly string[] {
   const paths: string[] = [];
   for (const row of rows) if (paths.push(index.path(row)) > maxNamedPaths) break;

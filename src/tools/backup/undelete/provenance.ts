@@ -48,7 +48,7 @@ export function checkProvenance(
   throw rejection(otherEnsemble(source.name, target.name, ids));
 }
 
-/** True if the first ensemble or its volume is the other one, or one of the other's ancestors. */
+/** True if the ensemble ID or the volume ID appears among the IDs of `other` and its ancestors. */
 function isOrPrecedes({ ensemble, volume }: EnsembleProvenance, other: EnsembleProvenance): boolean {
   const lineage = [other.ensemble, other.volume, ...other.ancestors];
   return [ensemble, volume].some((id) => id !== undefined && lineage.includes(id));

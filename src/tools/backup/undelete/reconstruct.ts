@@ -82,6 +82,7 @@ function* replayFromEachSnapshot(
 ): Generator<Replay> {
   const replay = (tracker: ZnodeTracker, snapshot?: Snapshot): Replay => {
     const scans = tracker.applyLogs(data.logs);
+    // The tracker has followed the znodes. `replayFrom` checks the same logs for damage, and reuses the tracker's scans.
     const readLog = (log: DataFile): LogScan => scans.get(log) ?? data.readLog(log);
     return { tracker, state: replayFrom(snapshot, { ...data, readLog }) };
   };
@@ -120,19 +121,20 @@ function checkLaterSnapshot(data: DataSet, reconstruction: Reconstruction, memor
 /**
  * Checks a later state of the tree. If it still has the very znode that was deleted, the delete never took effect.
  * @param stateName names the snapshot or server with that state in the error message
- * @throws {OperationalError} for the first such delete
+ * @throws {OperationalError} for the earliest such delete
  */
 export function checkOriginalsAreGone(
   { paths, deleted, cutoffZxids }: Deletes,
   stateName: string,
   hasOriginal: (row: Row) => boolean,
 ): void {
-  // The cutoff of a deleted path is the zxid of its last selected delete, so this finds the earliest such delete.
-  let first: Row | undefined;
-  for (const row of deleted)
-    if (hasOriginal(row) && (first === undefined || cutoffZxids.get(row) < cutoffZxids.get(first)))
-      first = row;
-  if (first === undefined) return;
-  const evidence = `${stateName} still has ${formatPath(paths.path(first))}`;
-  throw rejection(notCommitted(cutoffZxids.get(first), evidence));
+  const deleteZxidOf = (row: Row): bigint => cutoffZxids.get(row);
+  let earliestRow: Row | undefined;
+  for (const row of deleted) {
+    if (!hasOriginal(row)) continue;
+    if (earliestRow === undefined || deleteZxidOf(row) < deleteZxidOf(earliestRow)) earliestRow = row;
+  }
+  if (earliestRow === undefined) return;
+  const evidence = `${stateName} still has ${formatPath(paths.path(earliestRow))}`;
+  throw rejection(notCommitted(deleteZxidOf(earliestRow), evidence));
 }

@@ -33,7 +33,7 @@ export async function rehearse(writer: Writer, plan: Plan): Promise<Rehearsal> {
   const pending: Promise<void>[] = [];
   const sample = async (write: Write): Promise<void> => {
     const failure = await rehearseWrite(writer, plan, write);
-    // The setData of a create only restores the version, so its failure does not prevent the undelete.
+    // A setData that follows a create only restores the version. The undelete can proceed without it.
     if (failure?.isSetData && write.kind === 'create') readOnlyAclIds.add(acls.idOf(write.row));
     else if (failure) failures.push(failure);
   };
@@ -42,7 +42,9 @@ export async function rehearse(writer: Writer, plan: Plan): Promise<Rehearsal> {
     if (sampled.has(key)) continue;
     if (sampled.size === maxRememberedSamples) sampled.clear();
     sampled.add(key);
-    if (pending.push(sample(write)) === maxPipelinedRequests) await Promise.all(pending.splice(0));
+    pending.push(sample(write));
+    if (pending.length === maxPipelinedRequests) await Promise.all(pending.splice(0));
+    // One batch's worth of failures is enough for the report.
     if (failures.length >= maxPipelinedRequests) break;
   }
   await Promise.all(pending);
@@ -71,12 +73,12 @@ async function rehearseWrite(
   for (let missing = row; plan.create.has(missing); missing = paths.parent(missing))
     operations.unshift(createOriginal(reconstruction, missing, null));
   const setsData = kind === 'set-data' || (kind === 'create' && originals.versions.get(row) > 0);
-  const change = setsData ? setDataOperation(path, null, 0) : undefined;
-  if (change) operations.push(change);
+  const setData = setsData ? setDataOperation(path, null, 0) : undefined;
+  if (setData) operations.push(setData);
   if (kind === 'advance-counter') operations.push(...incrementCounter(reconstruction, row));
-  // A check for version 2 always fails: the multi has just deleted that znode, or left it with the version 0 or 1.
+  // The last operation has deleted its znode, or left it at version 0 or 1. A check for version 2 therefore always fails.
   const abort = checkOperation(operations.at(-1)?.path ?? path, 2);
   const failure = await runMulti(connection, [...operations, abort]);
   if (!failure || failure.operation === abort) return undefined;
-  return { ...toWriteFailure(failure), isSetData: failure.operation === change };
+  return { ...toWriteFailure(failure), isSetData: failure.operation === setData };
 }

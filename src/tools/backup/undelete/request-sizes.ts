@@ -9,11 +9,12 @@ import { requestLimitFor } from './versions.ts';
 
 /** The memory that the survey and the plan use for each znode. */
 const planBytesPerZnode = 45;
-/** Sent requests stay in memory until V8 collects them. In measurements, it did so before either of these limits. */
+/** Sent requests stay in memory until V8 collects them. In measurements, the garbage stayed below both of these limits. */
 const maxUncollectedRequests = 100;
 const maxUncollectedBytes = 64 * 1024 ** 2;
 /** The memory needed per byte of version increments. The request's objects and the reply are much larger than its encoding. */
 const memoryPerVersionByte = 16;
+/** The upper limit for a high version. A znode that needs more bytes of increments restarts at version 0. */
 const largestVersionBytes = maxUncollectedBytes / memoryPerVersionByte;
 
 export interface RequestSizes {
@@ -34,8 +35,8 @@ export function reserveRequestMemory(tree: Tree, memory: MemoryGuard): RequestSi
   let highVersionBytes = 0;
   for (const row of tree.rows) {
     const { versionBytes } = tree.original(row);
-    if (versionBytes > normalTransactionBytes && versionBytes <= largestVersionBytes)
-      highVersionBytes += versionBytes;
+    const isHighVersion = versionBytes > normalTransactionBytes;
+    if (isHighVersion && versionBytes <= largestVersionBytes) highVersionBytes += versionBytes;
   }
   const optionalBytes = Math.min(memoryPerVersionByte * highVersionBytes, maxUncollectedBytes);
   const maxVersionBytes = memory.canGrowBy(requiredBytes + optionalBytes)
@@ -52,10 +53,12 @@ function measureRequiredMemory(tree: Tree): number {
     totalBytes += createBytes;
     planBytes += planBytesPerZnode;
   }
-  // Each value is held as read and as encoded, while the next one is read.
-  const heldBytes = 3 * largestBytes;
+  // Each value is in memory twice: as read from its file, and encoded in a request.
+  const copiesPerValue = 2;
+  // The next value is read while both copies of the current value are still held.
+  const heldBytes = (copiesPerValue + 1) * largestBytes;
   const uncollectedBytes = Math.min(
-    2 * totalBytes,
+    copiesPerValue * totalBytes,
     maxUncollectedRequests * largestBytes,
     maxUncollectedBytes,
   );
@@ -63,6 +66,7 @@ function measureRequiredMemory(tree: Tree): number {
 }
 
 function findDesiredLimit(tree: Tree, maxVersionBytes: number): number {
+  // A transaction may fill only half of the server's request limit.
   let limit = 2 * normalTransactionBytes;
   for (const row of tree.rows) {
     const original = tree.original(row);

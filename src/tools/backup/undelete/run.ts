@@ -139,8 +139,8 @@ async function surveyAndPlan(undelete: Undelete): Promise<{ readonly survey: Sur
     const live = survey.get(row);
     return typeof live === 'object' && live.creator === 'original';
   });
-  // Remember the deleted znodes that exist again, so that a later plan does not recreate them after a client removes them.
-  // Ancestors are not remembered: the server may delete an empty container, and the next plan must then restore it.
+  // No later plan recreates a znode in `seen`, because a client that removes it does so on purpose. Ancestors that the survey
+  // finds stay out of `seen`: the server may delete an empty container, and the next plan must then restore it.
   for (const row of reconstruction.deleted) if (survey.get(row) !== 'missing') seen.add(row);
   for (const row of progress.restored) seen.add(row);
   const plan = planUndelete(tree, survey, {
@@ -199,6 +199,7 @@ async function rehearseAndApply(
 
 /** Returns one problem for each kind of failure. */
 function describeFailures(failures: readonly WriteFailure[], restoredCount: number): readonly Problem[] {
+  // ZooKeeper reports NoAuth for any missing permission. `NoWrite` is a local label for a missing WRITE permission.
   const groups = Map.groupBy(failures, ({ code, isSetData }) =>
     isSetData && code === 'NoAuth' ? 'NoWrite' : code,
   );

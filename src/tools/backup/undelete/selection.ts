@@ -19,8 +19,9 @@ export interface Deletes {
    * at or after that zxid. A deleted path's cutoff is its last selected delete. An ancestor's is the lowest of its children's.
    */
   readonly cutoffZxids: Column<bigint>;
-  /** The paths that were deleted more than once, and the first delete of the first such path. */
+  /** The paths that were deleted more than once. */
   readonly repeated: ReadonlyRowSet;
+  /** The zxid of the original delete that was the first to be repeated. */
   readonly firstRepeatedZxid: bigint | undefined;
   readonly firstDeleteZxid: bigint;
   readonly lastDeleteZxid: bigint;
@@ -36,7 +37,7 @@ export function findDeletes(
   const [paths, deleted, repeated, cutoffZxids] = [new PathIndex(), new RowSet(), new RowSet(), zxidColumn()];
   let [firstDeleteZxid, lastDeleteZxid] = [0n, 0n];
   let firstRepeatedZxid: bigint | undefined;
-  const unknownRanges = visitRanges(logs, selection.ranges, memory, (path, zxid) => {
+  const emptyRanges = visitRanges(logs, selection.ranges, memory, (path, zxid) => {
     if (!isInSubtree(path, selection.path)) return;
     const row = paths.add(path);
     if (deleted.has(row)) {
@@ -48,8 +49,9 @@ export function findDeletes(
     firstDeleteZxid ||= zxid;
     lastDeleteZxid = zxid;
   });
-  const ranges = deleted.size === 0 ? selection.ranges : unknownRanges;
-  if (ranges.length > 0) throw rejection(incidentNotFound(sourceName, { ...selection, ranges }));
+  const unmatchedRanges = deleted.size === 0 ? selection.ranges : emptyRanges;
+  if (unmatchedRanges.length > 0)
+    throw rejection(incidentNotFound(sourceName, { ...selection, ranges: unmatchedRanges }));
   // Pass the cutoffs up to the ancestors. A child's row is higher than its parent's, so this visits children first.
   for (let row = paths.size - 1; row > rootRow; row -= 1) {
     const parent = paths.parent(row);
@@ -60,7 +62,10 @@ export function findDeletes(
   return { paths, deleted, cutoffZxids, repeated, firstRepeatedZxid, firstDeleteZxid, lastDeleteZxid };
 }
 
-/** Visits the deletes that each range's session made in that range. Returns the ranges without any. */
+/**
+ * A range belongs to the session that made its first transaction. Visits that session's deletes in each range, and returns
+ * the ranges that have no such delete.
+ */
 function visitRanges(
   logs: readonly DataFile[],
   ranges: readonly ZxidRange[],
@@ -71,7 +76,7 @@ function visitRanges(
   const rangesBySession = new Map<bigint, readonly ZxidRange[]>();
   const withoutDeletes = new Set(ranges);
   const visit: VisitTransaction = ({ zxid, session, operations }) => {
-    // A range belongs to the session that made its first transaction, which becomes known only here.
+    // The session keeps its earlier ranges, and gains the ranges that start at this transaction.
     const started = [...(rangesBySession.get(session) ?? []), ...(rangesByFirst.get(zxid) ?? [])];
     const current = started.filter(({ last }) => zxid <= last);
     if (current.length === 0) return;

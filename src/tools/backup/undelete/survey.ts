@@ -51,10 +51,12 @@ export async function surveyTree(
   for (let row = rootRow; row < paths.size; row += 1) {
     const parent = paths.parent(row);
     // `survey` also returns 'missing' for a znode that has not been read yet, such as a parent in the current batch.
-    const isParentSurveyed = parent < (batch[0] ?? row);
+    const firstUnreadRow = batch[0] ?? row;
+    const isParentSurveyed = parent < firstUnreadRow;
     if (isParentSurveyed && survey.get(parent) === 'missing') continue;
     batchBytes += values.length(row);
-    if (batch.push(row) < maxPipelinedRequests && batchBytes < maxPipelinedBytes) continue;
+    batch.push(row);
+    if (batch.length < maxPipelinedRequests && batchBytes < maxPipelinedBytes) continue;
     await Promise.all(batch.map(read));
     [batch, batchBytes] = [[], 0];
   }

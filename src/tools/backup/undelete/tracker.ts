@@ -23,8 +23,8 @@ export interface Originals {
   readonly czxids: Column<bigint>;
   readonly versions: Column<number>;
   /**
-   * A sequence counter supplies the numbers in the names of sequential children. So that no number is issued twice, this is
-   * the highest value of any znode that has had the path since the first delete, including a recreated znode.
+   * A sequence counter supplies the numbers in the names of sequential children. This is the highest counter at each path
+   * since the first delete. It covers recreated znodes too, so that no number is issued twice.
    */
   readonly sequenceCounters: Column<number>;
 }
@@ -63,6 +63,7 @@ export class ZnodeTracker implements Originals {
 
   loadSnapshot(file: DataFile): SnapshotScan {
     this.#snapshotZxid = file.zxid;
+    // `selects` looks up the row, and the following `visit` reuses it.
     let row: Row | undefined;
     const selects = (path: string): boolean => {
       row = this.#deletes.paths.find(path);
@@ -103,7 +104,7 @@ export class ZnodeTracker implements Originals {
         if (zxid <= reachedZxid) return;
         const startsEpoch = counterOf(zxid) === 1;
         const followsGap = zxid > reachedZxid + 1n && !startsEpoch;
-        // A gap before the last delete need not stop the replay, because `reconstruct` then rejects the result.
+        // Only a gap after the last delete stops the replay. For an earlier gap, `reconstruct` rejects the whole result.
         isPastGap ||= followsGap && zxid > lastDeleteZxid;
         if (isPastGap) return;
         reachedZxid = zxid;
@@ -133,9 +134,10 @@ export class ZnodeTracker implements Originals {
     }
     if (isCreate || name === 'setACL') this.#setAcl(row, acl);
     if (!name.startsWith('delete')) return;
-    // The cutoff is the last selected delete of the path or, for an ancestor, the lowest cutoff of its children. An earlier
-    // delete removed a previous znode with this path, so the znode to restore is still to be created.
-    if (zxid >= cutoffZxids.get(row)) this.#final.add(row);
+    // A path can be deleted many times. The first delete at or after its cutoff (selection.ts) removes the znode to restore.
+    // An earlier delete removes a predecessor, so the path is unknown again until its next create.
+    const deletesOriginal = zxid >= cutoffZxids.get(row);
+    if (deletesOriginal) this.#final.add(row);
     else this.#known.delete(row);
   }
 

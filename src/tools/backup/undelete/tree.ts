@@ -60,6 +60,7 @@ function orderDepthFirst(
     descendants.set(parent, descendants.get(parent) + descendants.get(row) + 1);
   }
   // List all rows but the root, grouped by parent. A parent therefore gets its position before its children do.
+  // Siblings from the same transaction share a czxid, so their sequence numbers decide.
   const byParent = new Uint32Array(paths.size - 1)
     .map((_, index) => index + 1)
     .sort(
@@ -69,7 +70,7 @@ function orderDepthFirst(
         sequenceOf(a) - sequenceOf(b),
     );
   const ordered = new Uint32Array(paths.size);
-  /** The last position that each row's subtree has used so far. */
+  // The last position that is taken in each row's subtree. A child takes the next one, and reserves room for its descendants.
   const lastPositions = uint32Column();
   for (const row of byParent) {
     const parent = paths.parent(row);

@@ -27,9 +27,11 @@ export function checkSavedPorts(
     'server-port': firstPorts.server,
     'election-port': firstPorts.election,
   };
-  // Port 0 stands for any port.
-  const changesPort = (flag: PortFlag): boolean =>
-    saved[flag] !== undefined && ![0, saved[flag]].includes(Number(flags.get(flag) ?? 0));
+  const anyPort = 0;
+  const changesPort = (flag: PortFlag): boolean => {
+    const requested = Number(flags.get(flag) ?? anyPort);
+    return saved[flag] !== undefined && requested !== anyPort && requested !== saved[flag];
+  };
   const addsTls = !hadTls && flags.has('tls');
   const conflictingFlags = [...portFlags.filter(changesPort), ...(addsTls ? ['tls'] : [])];
   const problems = conflictingFlags.map((flag) =>

@@ -26,7 +26,7 @@ export function createScale(
   const { servers } = config;
   /** Includes the servers that a scale-down has removed, so that they can rejoin with their ports and data. */
   const allServersByIndex = [...servers];
-  /** The servers that were added or removed, and have not been seen voting since. A failed call leaves some behind. */
+  /** An added or removed server stays here until it is seen voting, so that the next `scale` can complete a failed one. */
   const nonVoters = new Set<LocalServer>();
 
   async function scale(targetSize: number): Promise<void> {
@@ -91,11 +91,12 @@ async function removeMember(
 
 /** A joining server first serves without a vote, as an observer or a non-voting follower. */
 async function waitUntilVoter(server: LocalServer): Promise<void> {
-  const listsItself = async () => {
+  const listsItselfAsVoter = async () => {
     await server.waitUntilReady();
     return (await server.findVoters()).includes(server.id);
   };
-  const isVoter = await poll(listsItself, { deadlineMs: deadlineAfter(readyTimeoutMs), intervalMs: pollMs });
+  const deadlineMs = deadlineAfter(readyTimeoutMs);
+  const isVoter = await poll(listsItselfAsVoter, { deadlineMs, intervalMs: pollMs });
   if (!isVoter) throw scalingError(server, `it does not vote after ${readyTimeoutMs / 1000} s`);
 }
 

@@ -126,11 +126,12 @@ export class LocalServer {
    * @throws {OperationalError} if the server exits or the timeout expires
    */
   async waitUntilReady(timeoutMs = readyTimeoutMs): Promise<string> {
-    const awaited = this.#process;
+    const initialProcess = this.#process;
     const throwIfExited = async () => {
-      // A different process means that the server has exited and was started again.
-      if (awaited !== undefined && awaited === this.#process) return;
-      const exitDescription = (await awaited?.exited) ?? 'does not run';
+      // Compare the processes, because the server may have exited and started again between two polls.
+      const isStillRunning = initialProcess !== undefined && initialProcess === this.#process;
+      if (isStillRunning) return;
+      const exitDescription = (await initialProcess?.exited) ?? 'does not run';
       throw new OperationalError(exitCodes.unavailable, this.#problem('server-ended', exitDescription));
     };
     const role = await poll(() => throwIfExited().then(() => this.#findRoleIfReady()), {
@@ -157,7 +158,7 @@ export class LocalServer {
     };
   }
 
-  /** A standalone server serves on its plaintext port before it opens its TLS port, which conf shows as -1 until then. */
+  /** A standalone server reports its role before it opens its TLS port. Until that port is open, `conf` shows it as -1. */
   async #findRoleIfReady(): Promise<string | undefined> {
     const role = await this.findRole();
     if (role !== 'standalone' || this.ports.secureClient === undefined) return role;

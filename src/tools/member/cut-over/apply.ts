@@ -64,6 +64,7 @@ export async function submit(local: LocalMember, { version }: MemberList, server
   } catch (error) {
     const code = errorCode(error);
     const fix = suggestFix(code, servers);
+    // A retryable error, such as a lost reply, leaves the outcome unknown. The caller reads the members back.
     if (fix === undefined) return throwUnlessRetryable(error, local);
     const problem = cutOverRefused('the leader', `rejected the change with ${code}`, fix);
     throw new OperationalError(exitCodes.configuration, problem, { cause: error });
@@ -105,8 +106,8 @@ export async function waitForAdoption(
 }
 
 /**
- * True if the server is serving with the target members. A leader that has lost its vote does not count: it reports those
- * members before it steps down, so the election of its successor is still to come.
+ * True if the server is serving with the target members. A leader must also be a voter in the target. Otherwise it is about
+ * to step down, and the election of its successor is still to come.
  */
 export function hasAdopted(id: number, report: ServerReport | undefined, target: Servers): boolean {
   if (report?.mode === undefined || !hasMembers(report.list, target)) return false;

@@ -33,14 +33,15 @@ const silent: ServerReport = { mode: undefined, list: undefined, startup: undefi
 /** Returns one problem for each server that prevents the cut-over. */
 export function checkCutOver(cutOver: CutOver): readonly Problem[] {
   const { current, target, reports } = cutOver;
+  // Version 0 means that the source has reconfiguration disabled, which `checkVoter` reports. The future voters can then only
+  // be observers, so checking them would add errors with the same cause.
+  const checksFutureVoters = current.version > 0n;
   return listServers(cutOver).flatMap((server) => {
     const report = reports.get(server.id) ?? silent;
     const obstacle =
       checkToolkit(report) ??
       (isVoterIn(current.servers, server) ? checkVoter(report, current) : undefined) ??
-      // Version 0 means that the source has reconfiguration disabled, which `checkVoter` reports. Attached servers can then
-      // only be observers, so checking them would add errors with the same cause.
-      (isVoterIn(target, server) && current.version > 0n ? checkFutureVoter(report, cutOver) : undefined);
+      (isVoterIn(target, server) && checksFutureVoters ? checkFutureVoter(report, cutOver) : undefined);
     return obstacle ? [cutOverRefused(nameOf(server), ...obstacle)] : [];
   });
 }
@@ -73,7 +74,10 @@ export function cutOverRefused(subject: string, reason: string, fix: string): Pr
   };
 }
 
-/** Rejects a toolkit release that removes foreign members, because that would undo the cut-over. */
+/**
+ * Rejects a toolkit release that removes foreign members, because that would undo the cut-over. `startup` is the state that
+ * the toolkit publishes. It is `plain` for a server without the toolkit, and undefined if the server did not reply.
+ */
 function checkToolkit({ startup }: ServerReport): Obstacle | undefined {
   if (startup === undefined || startup === 'plain' || startup.keepsForeignMembers) return undefined;
   // A static server never changes the members. `checkVoter` reports its mode instead.
@@ -87,12 +91,14 @@ function checkToolkit({ startup }: ServerReport): Obstacle | undefined {
 function checkVoter(report: ServerReport, current: MemberList): Obstacle | undefined {
   const evidence = findStaticEvidence(report);
   if (evidence) return [`${evidence}, and would ignore the change`, enableReconfigurationFix];
-  if (report.mode === undefined && report.startup !== undefined)
+  const isServing = report.mode !== undefined;
+  const isRunning = report.startup !== undefined;
+  if (!isServing && isRunning)
     return [
       'is not serving, although ZooKeeper is running',
       'wait until it is serving; restart it if it stays without a quorum',
     ];
-  if (report.mode === undefined || report.startup === undefined)
+  if (!isServing || !isRunning)
     return [
       'is not serving, or its client port is unreachable',
       'start it and wait until it is serving; if it is permanently lost, remove it from its ensemble',
@@ -113,14 +119,14 @@ function checkFutureVoter(report: ServerReport, cutOver: CutOver): Obstacle | un
 }
 
 /**
- * A server that keeps running while its source is restored syncs with the new ensemble, but keeps the old ID until it
- * restarts. Voters with different IDs would wait for each other at their next restart.
+ * Rejects a future voter whose ensemble ID is older than every current voter's. If the source is restored, a running server
+ * syncs with the new ensemble but keeps the old ID. Voters with different IDs would wait for each other at their next restart.
  */
 function checkIdentity({ startup }: ServerReport, { current, reports }: CutOver): Obstacle | undefined {
   if (startup === undefined || startup === 'plain') return undefined;
   const isOutdated = listVoters(current.servers).every(({ id }) => {
-    const voter = reports.get(id)?.startup;
-    return typeof voter === 'object' && isLater(voter.identity, startup.identity);
+    const voterStartup = reports.get(id)?.startup;
+    return typeof voterStartup === 'object' && isLater(voterStartup.identity, startup.identity);
   });
   if (!isOutdated) return undefined;
   return [
