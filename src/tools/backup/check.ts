@@ -63,8 +63,8 @@ export function findDataWarnings(subject: string, state: DataState, maxBuffer: n
 }
 
 /**
- * Returns the logs that end inside a record, and may therefore lack transactions. A server loads them without an error. A log
- * is exempt if the next log starts right after the last transaction that this log or the snapshot has.
+ * Returns the logs that end inside a record, and may therefore lack transactions. A server loads them without an error.
+ * Such a log is reported if it is the last log, or if there is a gap before the next log.
  */
 export function findTruncatedLogs(logs: readonly Log[], snapshotZxid = 0n): readonly Log[] {
   return logs.filter((log, index) => {

@@ -83,8 +83,8 @@ function countTransactions({ logs, last }: DataState, afterZxid: bigint): number
   // A run is a sequence of consecutive zxids in a log.
   for (const run of logs.flatMap(({ runs }) => runs)) {
     const from = maxZxid(run.first.zxid, afterZxid + 1n);
-    const countUpTo = (zxid: bigint): number => Math.max(0, Number(zxid - from) + 1);
-    count += Math.min(countUpTo(run.last.zxid), countUpTo(last.zxid));
+    const to = run.last.zxid < last.zxid ? run.last.zxid : last.zxid;
+    if (from <= to) count += Number(to - from) + 1;
   }
   return count;
 }

@@ -62,8 +62,9 @@ function readZooCfg(path: string): DataDirs | undefined {
     const text = readText(path);
     const entries = new Map(parseProperties(text));
     const dataDir = entries.get('dataDir');
-    // With dynamic membership, ZooKeeper rewrites the file without our header.
-    if (!dataDir || !(isGenerated(text) || entries.has('dynamicConfigFile'))) return undefined;
+    // With dynamic membership, ZooKeeper rewrites the file without the header that `isGenerated` looks for.
+    const isFromToolkit = isGenerated(text) || entries.has('dynamicConfigFile');
+    if (!dataDir || !isFromToolkit) return undefined;
     return { dataDir, dataLogDir: entries.get('dataLogDir') ?? dataDir };
   } catch {
     return undefined;

@@ -65,6 +65,7 @@ async function withVolumeFiles<Result>(
 ): Promise<Result> {
   const { dataDir, dataLogDir } = dirs;
   try {
+    // The log directory is passed for the snapshots too, so that the data directory is not read.
     if (needed === 'logs') return await read(dataLogDir, openDataSet(dataLogDir, dataLogDir));
     return await read(formatDirs(dirs), openDataSet(dataDir, dataLogDir));
   } catch (error) {
@@ -98,8 +99,8 @@ export async function visitLogs(
   };
   for (const log of logs) {
     const scan = visitLog(log, checkAndVisit);
-    if (!scan) gaps.push(`${log.name} was purged`);
-    else scannedLogs.push({ ...log, ...scan });
+    if (scan) scannedLogs.push({ ...log, ...scan });
+    else gaps.push(`${log.name} was purged`);
     if (scan?.fault) gaps.push(`${log.name} ${describeFault(scan.fault, scan.validBytes)}`);
     if (!afterEachLog()) break;
     // Signals are delivered only between turns of the event loop.

@@ -45,6 +45,7 @@ export function rejectUnsupportedFormat(path: string, start: Buffer): void {
   const format = formats.find(([magic]) => magic.test(start.toString('hex')));
   if (!format) return;
   const [, name, convert] = format;
+  // The command needs a local file. The ./ prefix keeps a name that starts with a dash from being parsed as a flag.
   const file = path === '-' || isStoreUrl(path) ? 'FILE' : path.replace(/^-/, './-');
   throw new OperationalError(exitCodes.files, unsupportedFormat(path, name, convert(file)));
 }

@@ -28,10 +28,10 @@ export async function readCurrentHistory(
     if (error instanceof OperationalError) return new Map();
     throw error;
   });
-  const known = [...peers.values()].flatMap((state) => identityOf(state) ?? []);
-  const successor = findJoinedSuccessor({ identity, epoch }, known);
+  const peerIdentities = [...peers.values()].flatMap((state) => identityOf(state) ?? []);
+  const successor = findJoinedSuccessor({ identity, epoch }, peerIdentities);
   if (successor) return renderHistory({ ...history, ensemble: renderIdentity(successor) });
   const hadPeers = history.started.members.servers.size > 1;
-  if (identity && hadPeers && known.length === 0) logWarnings([ensembleUnconfirmed(identity.id)]);
+  if (identity && hadPeers && peerIdentities.length === 0) logWarnings([ensembleUnconfirmed(identity.id)]);
   return volume.history;
 }

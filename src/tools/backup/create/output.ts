@@ -91,11 +91,12 @@ async function readBack(backup: StoredBackup): Promise<boolean> {
     await verifyBackup(storedSource(backup));
     return true;
   } catch (error) {
-    // If the store forbids the removal, the operator needs both errors.
+    // A failed removal is only logged, so that the verification error is still thrown below.
     if (hasProblemId(error, 'backup-damaged'))
       await remove(backup).catch((failure: unknown) => reportError(name, failure));
     const mayBeGone = hasProblemId(error, 'backup-not-found') || hasProblemId(error, 'backup-unreadable');
-    if (!mayBeGone || !(await isRotatedOut(backup))) throw error;
+    const isSuperseded = mayBeGone && (await isRotatedOut(backup));
+    if (!isSuperseded) throw error;
     logInfo(name, `${backup.location}: replaced by the backup of a concurrent run`);
     return false;
   }

@@ -45,7 +45,7 @@ async function backUpPod(
   output: Output,
 ): Promise<Manifest> {
   // Only a server in the quorum is current. Any other would yield a valid backup that lacks acknowledged writes.
-  // If zk-ok fails, `execOrSkip` throws after the loop has passed on its output.
+  // If the server is not ready, this loop prints zk-ok's reason, and then `execOrSkip` throws.
   for await (const reason of execOrSkip(api, pod, ['zk-ok', '--ready'])) writeStderr(reason.toString());
   const chunks = execOrSkip(api, pod, ['zk-backup', ...flags]);
   try {

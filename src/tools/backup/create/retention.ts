@@ -43,9 +43,9 @@ function reasonToKeep(entry: CatalogEntry, latest: Description): string | undefi
   // The group is the ensemble ID or, without one, the volume's ID. The ensemble IDs are equal here.
   if (groupOf(old) !== groupOf(latest)) return 'it is a backup of a different volume';
   if (lastZxidOf(old) > lastZxidOf(latest)) return 'it has a higher zxid than the new backup';
-  // A server that runs through a recovery keeps its old ensemble ID, so only a jump in its epochs shows that it has the data of
-  // a successor ensemble. A recovery can discard writes, so a backup from before it may have the only copy of them.
-  if (mayBelongToSuccessor(latest) && !mayBelongToSuccessor(old))
-    return 'a recovery seems to have followed it';
+  // A recovery can discard writes, and an earlier backup may have the only copy of them. Equal ensemble IDs do not rule out
+  // a recovery, because a server that keeps running through it keeps the old ID. Only a jump in the epoch reveals it.
+  const mayPrecedeRecovery = mayBelongToSuccessor(latest) && !mayBelongToSuccessor(old);
+  if (mayPrecedeRecovery) return 'a recovery seems to have followed it';
   return undefined;
 }

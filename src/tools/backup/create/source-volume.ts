@@ -79,13 +79,16 @@ export function findSourceWarnings(volume: Volume, dataDir: string, lastWriteMs 
 }
 
 /**
- * True if the ensemble has continued without this volume's server. Either startup recorded that another server has served
- * without it, or the stored list lacks the server ID of the last startup (`history.started.id`).
+ * True if the ensemble has continued without this volume's server: startup has marked the volume as superseded, or the
+ * stored member list omits the server.
  */
 function isRemoved(volume: Volume, dataDir: string): boolean {
   const { history } = resolveVolumeState(volume);
-  if (history?.supersededByServer !== undefined) return true;
-  return history !== undefined && readStoredList(history, dataDir)?.servers.has(history.started.id) === false;
+  if (history === undefined) return false;
+  if (history.supersededByServer !== undefined) return true;
+  const myId = history.started.id;
+  const storedList = readStoredList(history, dataDir);
+  return storedList !== undefined && !storedList.servers.has(myId);
 }
 
 /** The member list is not part of a backup, so it need not be readable. */

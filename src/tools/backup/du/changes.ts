@@ -46,13 +46,13 @@ export class LoggedChanges {
     let droppedAncestorLength = Number.POSITIVE_INFINITY;
     return (znode) => {
       const { pathBytes, parentPathBytes } = znode;
-      // Skip the descendants of a dropped znode, which follow it directly.
+      // In depth-first order, a dropped znode's descendants follow it directly, and their parents' paths are at least as long.
       if (parentPathBytes >= droppedAncestorLength) return;
       while ((ancestorsWithChanges.at(-1)?.pathBytes ?? 0) > parentPathBytes) ancestorsWithChanges.pop();
       const row = this.#findRow(znode, ancestorsWithChanges.at(-1));
       const state = row === undefined ? states.unchanged : this.#states.get(row);
-      // Drop a deleted znode, and an ephemeral znode whose session has closed. Drop a created znode too: the logs have its
-      // whole subtree, which `#emitCreatedDescendants` emits after its parent.
+      // Drop a deleted znode, and an ephemeral znode whose session has closed. If the logs create the znode, drop the
+      // snapshot's copy too, because `#emitCreatedDescendants` emits that whole subtree from the logs.
       const isDropped =
         state === states.created || state === states.deleted || this.#isClosed(znode.ephemeralOwner);
       droppedAncestorLength = isDropped ? pathBytes : Number.POSITIVE_INFINITY;
@@ -87,13 +87,13 @@ export class LoggedChanges {
     this.#dataBytes.set(row, dataBytes);
     if (name.startsWith('create')) {
       this.#states.set(row, states.created);
-      // Write only a change, because a column that is never written takes no memory.
+      // Skip the write if the owner is unchanged (usually 0), because a column allocates memory only when it is written.
       const owner = isEphemeral ? session : 0n;
       if (owner !== this.#ephemeralOwners.get(row)) this.#ephemeralOwners.set(row, owner);
     } else if (this.#states.get(row) === states.unchanged) this.#states.set(row, states.updated);
   }
 
-  /** Persistent znodes have the owner 0, and a restore logs a closeSession for that ID. */
+  /** The owner 0 marks a persistent znode. It must be excluded, because a restore can log a closeSession for session 0. */
   #isClosed(owner: bigint): boolean {
     return owner !== 0n && this.#closedSessions.has(owner);
   }

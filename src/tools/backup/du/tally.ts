@@ -104,8 +104,8 @@ export class Tally {
   }
 
   /**
-   * Makes the previous znode an ancestor, because its first child has arrived. Most znodes are leaves, so `add` counts each
-   * directly in its parent's subtree. The previous znode moves from there into its own subtree, which `#leave` adds back.
+   * Makes the previous znode an ancestor, because its first child has arrived. `add` has already counted that znode as a leaf
+   * of `grandparent`. The count is undone here, because `#leave` adds the whole subtree to `grandparent` later.
    */
   #enterPrevious(firstChild: ZnodeSize, grandparent: Ancestor): Ancestor {
     const pathBytes = firstChild.parentPathBytes;

@@ -37,9 +37,8 @@ function readEnsembleId(dirs: DataDirs): string {
   const history = parseHistory(tryRead(historyPath(dirs.dataDir)));
   const identity = parseIdentity(history?.ensemble);
   if (identity) return identity.id;
-  // Restored data gets its own ID only when the server starts with it. Suppose that an operator restores with
-  // --replace-ensemble=A, and restores another backup before then. The other members still belong to A, so the operator must
-  // pass A again.
+  // Restored data has no ID until the server starts with it. After a restore with --replace-ensemble=A, the other members
+  // still belong to A. A second restore before that startup must therefore name A again.
   return readRecoveryRequest(dirs)?.replaces ?? noIdentity;
 }
 

@@ -68,6 +68,7 @@ export function peersOnHold(peers: PeerStates): readonly number[] {
  * the ensemble under a new ID, its volume still records the old ID, although it has the new ensemble's writes.
  */
 export function withCurrentEnsemble(existing: ExistingData, peers: PeerStates): ExistingData {
+  // The new ensemble lists the old ID as an ancestor. A write after its starting epoch shows that this server has joined it.
   const successor = [...peers.values()]
     .map(identityOf)
     .find(

@@ -101,13 +101,17 @@ function splitLogs(
 }
 
 function isInRange({ lastRestored, completeUpToZxid }: Cut, range: RestorableRange): boolean {
-  const { snapshot } = range.replay;
-  // A target normally cannot precede the first logged transaction in the range. Otherwise a typo, such as 0x9 for
-  // 0x100000009, would select a new server's empty snapshot.0, and the restore would succeed with no data.
-  // The exception is a target that is exactly the zxid of a snapshot with data, because that state needs no log.
-  const isTargetTheSnapshot = snapshot?.zxid === completeUpToZxid && !isEmptyTree(snapshot);
-  const earliestZxid = isTargetTheSnapshot ? range.snapshotEndZxid : range.from.zxid;
+  const earliestZxid = earliestRestorableZxid(range, completeUpToZxid);
   return earliestZxid <= lastRestored.zxid && completeUpToZxid <= range.toZxid;
+}
+
+function earliestRestorableZxid(range: RestorableRange, targetZxid: bigint): bigint {
+  const { snapshot } = range.replay;
+  // A snapshot with data needs no log to provide the state at its own zxid. It only must contain nothing later.
+  if (snapshot?.zxid === targetZxid && !isEmptyTree(snapshot)) return range.snapshotEndZxid;
+  // Any other target must reach the range's first logged transaction. Otherwise a typo, such as 0x9 for 0x100000009, would
+  // select a new server's empty snapshot.0, and the restore would succeed with no data.
+  return range.from.zxid;
 }
 
 /** Returns the state as if the logs ended at `lastRestored`. The logs must have no gap before that point. */
@@ -117,7 +121,7 @@ function truncateState(replay: DataState, lastRestored: Point): DataState {
     .map((log) =>
       log.runs.some(({ last }) => last.zxid > lastRestored.zxid) ? truncateLog(log, lastRestored.zxid) : log,
     );
-  // Any lost transactions follow the cut, so drop that damage, and all damage in files that start after the cut.
+  // Keep only the harmless damage in the files that are restored. Any lost transactions come after `lastRestored`.
   const damage = replay.damage.filter(({ file, losesData }) => !losesData && file.zxid <= lastRestored.zxid);
   return { ...replay, logs, damage, last: lastRestored, completeZxid: lastRestored.zxid };
 }

@@ -70,7 +70,8 @@ async function salvage(options: RawOptions, destination: RestoreDestination): Pr
   const lock = await lockForSalvage(destination);
   const { source, target } = openSalvage(destination.dirs);
   // A busy lock belongs to a startup that is on hold, so the restore stays pending until the server restarts.
-  return restore(source, target, options, destination, lock.kind === 'busy' ? undefined : lock);
+  const heldLock = lock.kind === 'busy' ? undefined : lock;
+  return restore(source, target, options, destination, heldLock);
 }
 
 function parseTarget(options: RawOptions): Target | undefined {
@@ -95,7 +96,7 @@ async function restore(
     logResult(backup, 'staged', state, destination.settings);
     logInfo(name, options.has('for-startup') ? clientAdviceAtStartup : clientAdvice);
   }
-  // If --if-empty has skipped this backup, a restore from an earlier run may still be pending.
+  // This runs without an approval too: if --if-empty has skipped this backup, an earlier run's restore may still be pending.
   if (isRestorePending(dirs) && !options.has('for-startup')) await applyPendingRestore(dirs, heldLock);
   if (approval?.request) logInfo(name, formatNextSteps(approval.request, approval.peers));
 }
@@ -134,8 +135,7 @@ async function cancel(destination: RestoreDestination): Promise<void> {
   if (isPartial) throw rejection(restorePending(dirs.dataDir, isPartial));
   // A restore with --replace-ensemble that is no longer pending has already replaced the data, and cannot be canceled.
   const { replaces: replacedEnsembleId, proposedIdentity } = readRecoveryRequest(dirs) ?? {};
-  // Startup chooses the new ensemble's identity when it goes ahead with the replacement. Until then, the other members
-  // still have the old data, and the error says how to copy it back with `zk-member resync`.
+  // Startup proposes the new ensemble's identity when it accepts the restore. The error's advice depends on that step.
   const isAcceptedByStartup = proposedIdentity !== undefined;
   if (replacedEnsembleId && !isRestorePending(dirs))
     throw rejection(restoreApplied(dirs.dataDir, replacedEnsembleId, isAcceptedByStartup));

@@ -1,5 +1,5 @@
-// Implements --salvage: a restore whose source is the volume itself, and which ends before the first missing transaction. A
-// restore already keeps the damaged files, closes the sessions and starts a new epoch, all of which accepting a loss needs too.
+// Implements --salvage: a restore whose source is the volume itself, and which ends before the first missing transaction.
+// Like any restore, it sets the old files aside, closes the sessions and starts a new epoch.
 import { existsSync } from 'node:fs';
 import { type Lock, lockFile } from '../../../base/lock.ts';
 import { localAddress } from '../../../server/local-address.ts';
@@ -21,14 +21,15 @@ import type { Target } from './point.ts';
 import { salvageWhileRunning } from './problems.ts';
 import type { RestoreDestination } from './stage.ts';
 
-/** Opens only the files that ZooKeeper would, because the volume must have room for a copy of them. */
+/** Selects only the files that ZooKeeper would load, because staging copies each selected file onto the same volume. */
 export function openSalvage(dirs: DataDirs): { readonly source: Source; readonly target: Target } {
   const subject = formatDirs(dirs);
   return attemptRead(subject, () => {
     const data = openDataSet(dirs.dataDir, dirs.dataLogDir);
     const replay = replayUsedLogs(data);
     const paths = [replay.snapshot ?? [], replay.logs].flat().map(({ path }) => path);
-    const source = filesSource(subject, [...paths, ...[historyPath(dirs.dataDir)].filter(existsSync)]);
+    const historyIfPresent = [historyPath(dirs.dataDir)].filter(existsSync);
+    const source = filesSource(subject, [...paths, ...historyIfPresent]);
     return { source, target: { flag: '--salvage', lastIntactZxid: findLastIntactZxid(dirs, data, replay) } };
   });
 }
@@ -53,7 +54,7 @@ function findLastIntactZxid({ dataDir, dataLogDir }: DataDirs, data: DataSet, re
 }
 
 /**
- * Locks the volume, unless the lock belongs to a startup that is on hold: waiting for the operator to fix a volume error.
+ * Tries to lock the volume. Returns a busy lock only if its holder is a startup that is on hold after a volume error.
  * @throws {OperationalError} if a server is running. It would lose the writes that it accepts until its restart.
  */
 export async function lockForSalvage({ dirs, settings }: RestoreDestination): Promise<Lock> {

@@ -101,7 +101,8 @@ function trimExtractedFiles(extracted: DataSet, { snapshot, logs }: DataState, s
  */
 function startEpoch(epoch: number, sessions: ReadonlySet<bigint>, staging: Staging): void {
   for (const name of epochFiles) writeFile(`${staging.snapshot}/${name}`, String(epoch));
-  // A standalone server ignores the epoch files, so it needs at least one transaction. Session 0 never exists.
+  // A standalone server ignores the epoch files, so the log needs at least one transaction in the new epoch. If there is no
+  // session to close, close session 0, which never exists.
   const closed = sessions.size > 0 ? [...sessions] : [0n];
   const zxid = zxidOf(epoch, 1);
   writeFile(`${staging.log}/log.${zxidToHex(zxid)}`, renderClosingLog(closed, zxid, Date.now()));

@@ -40,8 +40,8 @@ export async function addBackup(
     ? destination.subdirectory(groupOf(description))
     : destination;
   const existing = await listBackups(store);
-  // The new name must sort last, but names have whole seconds. If 14:00:00 and 14:00:01 exist, a backup from 14:00:00 is
-  // named 14:00:02. Only the next minute is checked, so that a name from a wrong clock does not push all later names ahead.
+  // The new name must sort last, so its time advances past the existing names. If 14:00:00 and 14:00:01 exist, a backup from
+  // 14:00:00 is named 14:00:02. A name more than a minute ahead is ignored, because it may come from a wrong clock.
   const hasBackupInMinuteFrom = (timeMs: number): boolean =>
     existing.some(({ name }) => name >= backupNameAt(timeMs) && name < backupNameAt(timeMs + 60_000));
   // Start a second early, because `nextName` advances the time before it checks a name.

@@ -19,7 +19,7 @@ export interface ReadableBackup extends ListedBackup {
   readonly description: Description;
 }
 
-/** A backup whose metadata is corrupt, or which the store does not deliver, as from an archive storage class. */
+/** A backup whose metadata is corrupt or cannot be downloaded, for example because it is in an archive storage class. */
 export interface UnreadableBackup extends ListedBackup {
   readonly failure: OperationalError;
 }

@@ -33,6 +33,7 @@ async function findObject(url: string, request: Request): Promise<StoredBackup> 
   if (!description) return object;
   const destination = isFiledUnder(object, groupOf(description)) ? object.store.parent() : object.store;
   const catalog = await describeBackups(await listDestination(destination));
+  // The object's size is unknown here, and the check does not use it.
   return resolveSelection(url, checkObjectForStartup({ ...object, bytes: 0, description }, catalog), request);
 }
 

@@ -33,10 +33,10 @@ export function withCurrentEnsembles(entries: readonly CatalogEntry[]): readonly
     if (!provenance.identity) return entry;
     const data = { identity: provenance.identity, epoch: epochOf(lastZxidOf(entry.description)) };
     const successor = findJoinedSuccessor(data, identities);
-    const current = successor && provenances.find(({ identity }) => identity === successor);
-    return current
-      ? { ...entry, description: { manifest, provenance: { ...current, volume: provenance.volume } } }
-      : entry;
+    const successorProvenance = successor && provenances.find(({ identity }) => identity === successor);
+    if (!successorProvenance) return entry;
+    const corrected = { ...successorProvenance, volume: provenance.volume };
+    return { ...entry, description: { manifest, provenance: corrected } };
   });
 }
 

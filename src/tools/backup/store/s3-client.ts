@@ -85,8 +85,9 @@ export class Bucket {
   /** Requests the rest of a download, and advances its position. */
   async *#request(download: Download): AsyncGenerator<Chunk> {
     const { key, position, end } = download;
-    const last = Number.isFinite(end) ? end - 1 : '';
-    const Range = position === 0 && last === '' ? undefined : `bytes=${position}-${last}`;
+    const lastByte = Number.isFinite(end) ? end - 1 : '';
+    const isWholeObject = position === 0 && lastByte === '';
+    const Range = isWholeObject ? undefined : `bytes=${position}-${lastByte}`;
     const { Body, ETag, ContentRange, ContentLength } = await this.#connection.client.send(
       new GetObjectCommand({ Bucket: this.#name, Key: key, Range }),
     );
@@ -103,6 +104,7 @@ export class Bucket {
     // `offset` is the position in the object of the next received byte. A server that ignores the range starts at 0.
     let offset = ContentRange ? position : 0;
     for await (const received of Body as AsyncIterable<Buffer>) {
+      // Keep only the bytes from `download.position` to `end`.
       const content = received.subarray(download.position - offset, end - offset);
       offset += received.length;
       download.position += content.length;

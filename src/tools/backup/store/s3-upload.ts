@@ -82,6 +82,7 @@ export class Upload {
     for (let tried = 1; ; tried += 1) {
       const upload = await Upload.start(connection, signals, bucket, nextKey());
       upload.#mayReplace = false;
+      // The last key is used unchecked, and relies on If-None-Match.
       if (tried === maxKeysTried || !(await upload.#isKeyTaken())) return upload;
       await upload.#abort();
       // Two jobs that see each other would otherwise meet again at the next key.

@@ -67,11 +67,11 @@ export function selectBackup(prefix: string, catalog: readonly CatalogEntry[], r
   const isUnderPrefix = ({ location }: CatalogEntry): boolean => location.startsWith(prefix);
   const ensembles = groupByEnsemble(withCurrentEnsembles(catalog));
   const underPrefix = ensembles.filter(({ backups }) => backups.some(isUnderPrefix));
-  // If the URL names an ensemble, ignore its successors. Their backups can be under the same prefix, because a server that
+  // If the URL names an ensemble, ignore its descendants. Their backups can be under the same prefix, because a server that
   // kept running through a recovery still records the old ID.
   const named = underPrefix.find(({ id }) => prefix.endsWith(`/${id}/`));
-  const successors = named ? findDescendants(named.id, underPrefix) : [];
-  const candidates = underPrefix.filter((ensemble) => !successors.includes(ensemble));
+  const descendants = named ? findDescendants(named.id, underPrefix) : [];
+  const candidates = underPrefix.filter((ensemble) => !descendants.includes(ensemble));
   // Each ensemble without descendants ends one line of descent.
   const [latest, ...otherLatest] = candidates.filter(
     ({ id }) => findDescendants(id, candidates).length === 0,
@@ -85,7 +85,8 @@ export function selectBackup(prefix: string, catalog: readonly CatalogEntry[], r
   const line = candidates.map(({ id }) => id).reverse();
   // With a target time, check every backup for a fork: the time can fall into either history, even if the newest backup
   // has since passed both.
-  const fork = findFork(request.timeMs === undefined ? [backup] : latest.backups, latest.backups);
+  const backupsToCheck = request.timeMs === undefined ? [backup] : latest.backups;
+  const fork = findFork(backupsToCheck, latest.backups);
   if (!request.isForStartup) return fork ?? checkUnreadable(backup, line, catalog.filter(isUnderPrefix));
   return checkDescendants(backup, ensembles) ?? fork ?? checkUnreadable(backup, line, catalog);
 }
@@ -97,18 +98,19 @@ export function selectBackup(prefix: string, catalog: readonly CatalogEntry[], r
 export function checkObjectForStartup(object: ReadableBackup, catalog: readonly CatalogEntry[]): Selection {
   const entries = withCurrentEnsembles([object, ...catalog]);
   const ensembles = groupByEnsemble(entries);
-  const backup = ensembles
+  // `withCurrentEnsembles` may have corrected the object's ensemble ID, so look the object up again.
+  const corrected = ensembles
     .flatMap(({ backups }) => backups)
     .find(({ location }) => location === object.location);
   const elsewhere = catalog.filter((entry) => !isFiledUnder(entry, groupOf(object.description)));
-  return checkDescendants(backup ?? object, ensembles) ?? checkUnreadable(object, [], elsewhere);
+  return checkDescendants(corrected ?? object, ensembles) ?? checkUnreadable(object, [], elsewhere);
 }
 
-/** Returns the reason if the last ensemble of a line of descent may not be the ensemble to restore. */
+/** The last ensemble of a line of descent is normally the one to restore. Returns a reason to doubt that, if there is one. */
 function findDoubt(line: readonly BackedUpEnsemble[], { timeMs }: Request): string | undefined {
   if (timeMs !== undefined && line.length > 1) return 'a target time needs a single ensemble';
   for (const ancestor of line) {
-    // After a clone or a drill, both ensembles accept writes, and neither has them all.
+    // If a backup is restored while its ensemble keeps running, as in a restore drill, each ensemble gets its own writes.
     const clone = findDescendants(ancestor.id, line).find(({ beganMs }) => beganMs < ancestor.lastBackupMs);
     if (clone) return `${ancestor.id} was backed up after its descendant ${clone.id} began`;
   }
@@ -130,7 +132,7 @@ function findFork(
   for (const candidate of candidates) {
     const zxid = lastZxidOf(candidate.description);
     const other = latestWriteFirst.find((write) => write.zxid <= zxid);
-    // A write whose time is unknown still precedes its backup.
+    // If the time of the candidate's last write is unknown (NaN), the time of the backup is an upper bound.
     const writtenByMs = lastWriteMs(candidate) || takenAtMs(candidate);
     if (other && other.writeMs > writtenByMs)
       return { kind: 'forked', higherZxid: candidate, laterWrite: other.backup };
@@ -151,10 +153,11 @@ function selectByTime({ backups, newest }: BackedUpEnsemble, timeMs: number): Re
 }
 
 /**
- * True if the backup ends before the time, and its server had missed writes. Another backup with a higher zxid shows that,
- * if it was taken earlier, or if its last write is not after the time either.
+ * True if the backup may lack writes from before `timeMs`, because its server was behind. The evidence is another backup with
+ * a higher zxid, which either was taken earlier or had its last write by `timeMs`.
  */
 function isStaleAt(timeMs: number, backup: ReadableBackup, backups: readonly ReadableBackup[]): boolean {
+  // A backup with a later write has all the earlier writes too.
   if (lastWriteMs(backup) > timeMs) return false;
   return backups.some(
     (other) =>
@@ -163,7 +166,7 @@ function isStaleAt(timeMs: number, backup: ReadableBackup, backups: readonly Rea
   );
 }
 
-/** Returns NaN, for which every comparison is false, if the last write is only in the snapshot. */
+/** Returns NaN if the time is unknown, because the last write is only in the snapshot. Every comparison is then false. */
 function lastWriteMs({ description }: ReadableBackup): number {
   return Date.parse(String(description.manifest.last.time));
 }
@@ -180,7 +183,7 @@ function checkDescendants(
   return descendant && { kind: 'superseded', backup, descendant };
 }
 
-/** The name is all that is known about an unreadable backup. Unless it is earlier, the backup may have later writes. */
+/** An unreadable backup is known only by the time in its name. It can be skipped only if it is older than `backup`. */
 function checkUnreadable(
   backup: ReadableBackup,
   line: readonly string[],

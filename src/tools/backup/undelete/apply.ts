@@ -69,10 +69,11 @@ export async function applyWrites(
       if (failure) return failure;
       [transaction, bytes] = [[], 0];
     }
-    // The commit above has created the znode whose data is set here.
-    const failure = step.kind === 'set-data' ? await setOriginalData(writer, step.row) : undefined;
-    if (failure) return failure;
-    if (step.kind !== 'set-data') transaction.push(step);
+    if (step.kind === 'set-data') {
+      // The commit above has created the znode whose data is set here.
+      const failure = await setOriginalData(writer, step.row);
+      if (failure) return failure;
+    } else transaction.push(step);
     bytes += step.bytes;
   }
   return commit(writer, transaction);
@@ -96,6 +97,7 @@ function* listSteps({ reconstruction, tree }: Writer, plan: Plan, versions: Vers
     const { kind, row } = write;
     if (kind === 'set-data') yield toStep(write, []);
     else if (kind === 'create') {
+      // If a `set-data` step follows, the znode is created empty.
       const data = plan.setData.has(row) ? null : reconstruction.originals.values.read(row);
       const version = versions.restored.has(row) ? reconstruction.originals.versions.get(row) : 0;
       yield toStep(write, createAtVersion(reconstruction, row, data, version));

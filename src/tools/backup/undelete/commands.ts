@@ -81,6 +81,7 @@ export async function listDeletes(
   const groups = groupIncidents(incidents);
   print(json ? formatIncidentsAsJson(groups) : formatIncidents(groups));
   warn(warnings);
+  // With --json, the only advice is the note that nothing was found.
   if (json && groups.length > 0) return;
   const settingFlags = [...flags].flatMap(([flag, values]) => values.map((value) => `--${flag}=${value}`));
   for (const message of adviseOnIncidents(groups, [...settingFlags, ...args])) advise(message);
@@ -120,8 +121,8 @@ export async function undelete(
         options['from-ensemble'],
       );
   warn(warnings);
-  // A backup lacks the undeletes that ran after it, so search the local logs too. Search all of them if the backup is from
-  // an unrelated ensemble, whose zxids mean nothing here.
+  // A backup lacks the undeletes that ran after it, so search the local logs too. If the backup is from an unrelated ensemble
+  // (`isForeign`), its zxids do not apply to these logs, so search from zxid 0.
   if (file !== undefined) {
     const logs = ignoreErrors(() => listDataFiles(resolveSourceDirs(settings).dataLogDir, 'log')) ?? [];
     undeletes.addLogs(logs, isForeign ? 0n : reconstruction.firstDeleteZxid);
@@ -171,7 +172,8 @@ function findWarnings(
     warnings.push(znodesWithheld(withheld.size, sample(countersWithheld)));
   if (reusedNames.size > 0) warnings.push(namesReused(sample(reusedNames), reusedNames.size));
   if (plan.countersLowered.size > 0) warnings.push(countersLowered(sample(plan.countersLowered)));
-  // The suggested --max-version-increments must also cover what this run wrote before a concurrent change made it plan again.
+  // After a concurrent change, a run makes a new plan, and `versions` describes only the last plan. The suggested
+  // --max-version-increments must also cover the increments of the earlier plans.
   const incrementsOfEarlierPlans = versionIncrements - versions.increments;
   const neededIncrements = versions.neededIncrements + incrementsOfEarlierPlans;
   for (const [cause, rows] of versions.lowered)

@@ -50,8 +50,8 @@ export async function findServer(
 }
 
 /**
- * Asks the server for its ensemble. For the local server, the volume history is used unless the server reports a different
- * ensemble, because the history also has the volume ID, and exists even if the server publishes no identity.
+ * Returns the server's ensemble. For the local server, the volume history is preferred: it also has the volume ID, and exists
+ * even if the server publishes no identity. The identity in the `envi` reply is used if it names a different ensemble.
  */
 export async function findServerProvenance(
   server: SessionServer,

@@ -29,7 +29,7 @@ export interface Incident extends ZxidRange {
   readonly isRoutine: boolean;
 }
 
-/** Incidents that look like parts of one accident, oldest first. They are in `ranges`, so that a group is a selection. */
+/** Incidents that look like parts of one accident, oldest first. Each is a zxid range, so a group is also a `Selection`. */
 export interface IncidentGroup extends Selection {
   readonly ranges: readonly Incident[];
 }
@@ -144,12 +144,17 @@ function visitChanges({
     for (const { name, path, isEphemeral } of transaction.operations) {
       if (path === undefined) continue;
       if (name.startsWith('create') || name === 'setData') onWrite(transaction, path);
-      if (isEphemeral) onEphemeral(transaction, path);
-      if (isEphemeral) ephemeralPaths.add(path);
-      // Before ZooKeeper 3.6, the log does not name the znodes that vanish with a session, so their paths stay in the
-      // set. A later create of another mode shows that the path is no longer ephemeral.
-      else if (name.startsWith('create') || name === 'deleteEphemeral') ephemeralPaths.delete(path);
-      else if (isUndoable(name, path) && !ephemeralPaths.delete(path)) onDelete(transaction, path);
+      if (isEphemeral) {
+        onEphemeral(transaction, path);
+        ephemeralPaths.add(path);
+      } else if (name.startsWith('create') || name === 'deleteEphemeral') {
+        // Before ZooKeeper 3.6, the log does not name the znodes that vanish with a session, so their paths stay in the
+        // set. A later create of another mode shows that the path is no longer ephemeral.
+        ephemeralPaths.delete(path);
+      } else if (isUndoable(name, path)) {
+        const wasEphemeral = ephemeralPaths.delete(path);
+        if (!wasEphemeral) onDelete(transaction, path);
+      }
     }
   };
 }
@@ -195,8 +200,8 @@ function isRelated({ session, path, firstMs, lastMs }: Incident, group: GrowingG
   if (session === newest.session) return newest.firstMs - lastMs <= maxAccidentMs;
   const isNearby =
     isInSubtree(path, group.path) || isInSubtree(group.path, path) || parentOf(path) === parentOf(group.path);
-  // For another session, the limit applies to the incident's start. A session that began earlier is a queue's consumer,
-  // not a part of the accident.
+  // For another session, the time limit is measured from the incident's start instead of its end. A session that has been
+  // deleting for longer is probably a queue consumer, and not part of the accident.
   return isNearby && newest.firstMs - firstMs <= maxAccidentMs;
 }
 

@@ -48,11 +48,11 @@ export class MemoryGuard {
   #findShortage(bytes: number): Problem | undefined {
     if (this.#limit === undefined) return undefined;
     const resident = process.memoryUsage.rss();
-    // `available` is the memory that this process may occupy in total. It is the lower of two estimates: the free memory at
-    // the start, and the free memory now plus what the process already holds. The first misses the server's growth and the
-    // files in a memory-backed TMPDIR. The second counts Node's code twice, because the cgroup reports it as reclaimable
-    // cache.
-    const available = Math.min(this.#freeAtStart, this.#readFree() + resident);
+    // Two values estimate the total memory that this process may occupy. Each can be too high, so the lower one is used:
+    // - `#freeAtStart` misses the server's later growth, and the files in a memory-backed TMPDIR.
+    // - `freeOrHeld` counts Node's code twice, because that code is both resident and reclaimable page cache.
+    const freeOrHeld = this.#readFree() + resident;
+    const available = Math.min(this.#freeAtStart, freeOrHeld);
     const needed = resident + bytes + marginBytes;
     return needed > available ? notEnoughMemory(needed, Math.max(0, available), this.#limit) : undefined;
   }
