@@ -73,11 +73,12 @@ async function main(argv: readonly string[]): Promise<number> {
 /** Returns the flags for starting a server. If the arguments name another command, replaces this process with it. */
 function takeFlagsOrExec(argv: readonly string[]): readonly string[] {
   const [command, ...args] = argv;
+  // `completion` is this command's own subcommand, which prints a shell completion script.
   if (command === undefined || command.startsWith('-') || command === 'completion') return argv;
   if (basename(command) === 'zkServer.sh' && args[0] === 'start-foreground') return args.slice(1);
   const warning = checkCustomCommand([command, ...args], process.env);
-  // The command is Kafka's script for starting ZooKeeper, which this image lacks. Fail with the warning's fix, because the
-  // usual fix for a missing command, to correct its path, cannot work.
+  // This image lacks Kafka's script for starting ZooKeeper. If that script is the command itself, the exec would fail and
+  // suggest correcting the path, which cannot help. Fail here instead, with the fix from the warning.
   if (warning?.id === 'kafka-start-script-missing' && warning.subject === command)
     throw new OperationalError(exitCodes.notFound, {
       ...warning,
@@ -100,7 +101,7 @@ function buildServerCommand(
     toolkitCommand('internal/run-server'),
     values.logFormat,
     values.confDir,
-    // A static server reads the default zoo.cfg, in confDir. Otherwise, ZooKeeper rewrites the file, so it is on the volume.
+    // The path of zoo.cfg; empty for the default in confDir. With a stored list, ZooKeeper rewrites it, so it is on the volume.
     mode === 'static' ? '' : zooCfgPath(values.dataDir),
     // There is no lock file if the file system does not support locks.
     lockFile ?? '',
@@ -110,7 +111,10 @@ function buildServerCommand(
   ];
 }
 
-/** `zk-member join` also writes the served record, which saves a second process. */
+/**
+ * Returns the zk-member command that runs in the background, if any. Dynamic membership needs `join`, and the served record
+ * needs `record`. `join` writes the served record too, so one process is enough.
+ */
 function memberCommand({ mode, settings }: Server, flags: readonly string[]): readonly string[] | undefined {
   if (mode !== 'dynamic' && settings.values.servedRecord === undefined) return undefined;
   const { host, port } = localAddress(settings.values);

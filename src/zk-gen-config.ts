@@ -145,9 +145,9 @@ function rejectSettingsThatNeedEntrypoint(server: Server): void {
 }
 
 /**
- * A server without data may vote only if ZooKeeper's `initialize` marker exists. Only the peers can confirm that voting is
- * safe, and they are not queried here, so only a standalone server gets the marker. An empty ensemble member loses a leftover
- * marker. Without the marker, it can join a running ensemble but cannot bootstrap one, which is worth a warning.
+ * Writes the files without querying the peers. An empty server may vote only if it has the marker, and only its peers can
+ * confirm that voting is safe. So only a standalone server gets the marker. An empty ensemble member gets a warning, because
+ * it can join a running ensemble but cannot bootstrap one.
  */
 async function generateWithoutWait(server: Server): Promise<void> {
   const { volume, settings } = server;
@@ -185,16 +185,19 @@ function runReport(reportKind: ReportKind, localServer: Server, options: GivenOp
   const members = servers.map((server) => ({ server, result: buildPlan(server), isRemote }));
   const report = reporters[reportKind](members);
   const results = members.map(({ result }) => result);
+  const throwConfigurationErrors = (): void => {
+    for (const result of results) requirePlan(name, result, localServer.settings);
+  };
 
   if (reportKind === 'explain' || options.has('json')) {
     // This output helps to diagnose configuration errors, so it is printed before they are thrown.
     print(options.has('json') ? `${JSON.stringify(report.json, null, 2)}\n` : report.text);
     if (reportKind === 'explain')
       for (const { problems } of results) logProblems(name, selectBySeverity(problems, 'note'));
-    for (const result of results) requirePlan(name, result, localServer.settings);
+    throwConfigurationErrors();
     assertSameMemberList(servers);
   } else {
-    for (const result of results) requirePlan(name, result, localServer.settings);
+    throwConfigurationErrors();
     // These notes are the same for every member.
     if (results[0]) logProblems(name, compatibilityNotes(results[0]));
     assertSameMemberList(servers);
@@ -251,7 +254,7 @@ function selectServers(localServer: Server, options: GivenOptions): readonly Ser
  */
 function forPreview(server: Server): Server {
   const unreadable = server.unreadable.filter(({ code }) => code !== 'EACCES');
-  // A directory that cannot be read might hold data, so this list includes such a directory with its error code.
+  // This list also has entries for unreadable directories, which might hold data.
   const otherDirectoriesWithData = server.otherDirectoriesWithData.filter(({ code }) => code !== 'EACCES');
   return { ...server, isPreview: true, unreadable, otherDirectoriesWithData };
 }

@@ -186,19 +186,19 @@ async function probeUntilHealthy(
   plan: ProbePlan,
 ): Promise<{ readonly result: CheckResult; readonly attempts: number }> {
   const start = startTime();
-  const end = start + (plan.waitMs ?? plan.timeoutMs);
+  const waitEnd = start + (plan.waitMs ?? plan.timeoutMs);
   let previous: CheckResult | undefined;
   for (let attempts = 1; ; attempts += 1) {
     // The first timeout counts from the start of the probe, so it includes the time that Node took to start.
-    const deadline = (attempts === 1 ? start : now()) + plan.timeoutMs;
-    const result = await probe(plan, plan.targets[0] as Target, Math.min(end, deadline));
+    const attemptEnd = (attempts === 1 ? start : now()) + plan.timeoutMs;
+    const result = await probe(plan, plan.targets[0] as Target, Math.min(waitEnd, attemptEnd));
     if (result.reason === 'ok' || plan.waitMs === undefined) return { result, attempts };
-    // An attempt that the end of the wait has cut short says nothing about the server.
-    const isCutShort = deadline > end && (result.reason === 'timeout' || now() >= end);
+    // If --wait expires during an attempt, that failure says nothing about the server, so report the previous result.
+    const isCutShort = attemptEnd > waitEnd && (result.reason === 'timeout' || now() >= waitEnd);
     if (isCutShort && previous) return { result: previous, attempts: attempts - 1 };
-    if (isCutShort || now() >= end) return { result, attempts };
+    if (isCutShort || now() >= waitEnd) return { result, attempts };
     previous = result;
-    await pause(Math.min(200, end - now()));
+    await pause(Math.min(200, waitEnd - now()));
   }
 }
 
@@ -253,7 +253,7 @@ async function checkEnsemble(plan: ProbePlan, flags: Flags): Promise<number> {
     : () => membersFromTargets(plan.targets);
   // If the members cannot be determined, `createTopologyReader` returns problems instead of a function.
   if (typeof currentTopology !== 'function') throw new OperationalError(exitCodes.usage, currentTopology);
-  // Reading the settings and the StatefulSet must not use up the time of the queries.
+  // With --all, the timeout starts only now, because reading the settings and the StatefulSet has taken time.
   const start = flags.all ? now() : startTime();
   return probeEnsemble({
     commandName: name,

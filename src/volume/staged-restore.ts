@@ -8,7 +8,8 @@
 // 3. Applied: the backup has replaced the volume's data, and the earlier files have the suffix `.before-TIME`.
 //
 // Step 3 also installs a new history (the toolkit's record of earlier startups) and the marker (ZooKeeper's `initialize`
-// file). The marker tells startup to continue the ensemble from this volume. If that fails, see undo-restore.ts.
+// file). The marker tells startup to continue the ensemble from this volume. If the other members restart too late,
+// startup undoes the restore (undo-restore.ts).
 
 import { existsSync, readdirSync, renameSync, rmSync } from 'node:fs';
 import {
@@ -37,14 +38,14 @@ import {
   stagingPath,
 } from './volume.ts';
 
-/** The marker if no `recovery` was staged. Startup then waits for every member, and tells none to set its data aside. */
+/** The marker of a restore without `recovery`: startup waits for every member, and all peers keep their data. */
 const defaultMarker = 'restored\n';
 
 /** The expiry has its own file, because earlier releases expect only a timestamp in the request file. */
 const expiryPath = (dataDir: string): string => `${stagingPath(dataDir)}/expiry`;
 
 export interface StagedRestore {
-  /** The volume history of the restored data. Its start time becomes TIME, so it must come from `chooseRestoreTime`. */
+  /** The volume history of the restored data. Its start time, from `chooseRestoreTime`, is the TIME in `.before-TIME`. */
   readonly history: History;
   /** The marker's content: the ensemble whose members must give up their data, and the lost members not to wait for. */
   readonly recovery: RecoveryRequest | undefined;
@@ -128,6 +129,7 @@ function replaceDataDirectory({ dataDir, dataLogDir }: DataDirs, directory: stri
   const staged = `${stagingPath(directory)}/version-2`;
   if (!existsSync(staged)) return;
   const data = `${directory}/version-2`;
+  // The restore replaces the marker too, so keep the earlier marker for an undo.
   if (directory === dataLogDir) renameAsReplaced(markerPath(dataLogDir), stamp);
   // Keep even an empty directory if the volume has a history. The history records the directory's modification time, and
   // after an undo, a different time would suggest that logs were deleted.

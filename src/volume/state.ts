@@ -126,6 +126,7 @@ function hasNeverLoggedWrite(volume: Volume, history: History): boolean {
   // If the log directory has changed since the last startup, it may have had logs that were deleted.
   const { logDirModifiedMs } = started.before;
   if (logDirModifiedMs !== null && logDirModifiedMs !== fingerprint.logDirModifiedMs) return false;
+  // A snapshot is named after the last zxid, so even a corrupt snapshot proves a write if its counter is above 0.
   if (tornSnapshotZxids(volume).some((zxid) => counterOf(zxid) > 0)) return false;
   if (volume.hasValidSnapshot) return fingerprint.newestSnapshot === 0n;
   // A power failure just after a bootstrap can truncate all of the initial snapshots.
@@ -166,8 +167,8 @@ function isBootstrapWithoutWrites({ history, hasOnlyInitialSnapshot }: ParsedVol
 
 /** True if ZooKeeper may have run on the volume since it was last known to be empty. */
 function mayHaveRun({ volume, history }: ParsedVolume): boolean {
-  // Any marker but a recovery request was written while the volume counted as empty. ZooKeeper deletes the marker when it
-  // starts, so if that marker still exists, ZooKeeper has not run since.
+  // A marker is either a recovery request or was written while the volume counted as empty. ZooKeeper deletes the marker
+  // when it starts, so a remaining marker shows that ZooKeeper has not run since.
   const isStillMarkedEmpty = volume.marker !== undefined && parseRequest(volume.marker) === undefined;
   if (isStillMarkedEmpty) return false;
   return history !== undefined || hasData(volume) || (volume.fingerprint.epoch?.value ?? 0) >= 1;
@@ -180,7 +181,7 @@ function findIncompleteBootstrap(parsed: ParsedVolume): QuorumConfig | undefined
   return history && isBootstrapWithoutWrites(parsed) ? quorumOf(history.started) : undefined;
 }
 
-/** Returns the stored recovery request, unless the server has synced with a leader since, or has other voters now. */
+/** Returns the recovery request in the marker if it still applies. A later sync or a change of voters normally voids it. */
 function findApplicableRequest(parsed: ParsedVolume): RecoveryRequest | undefined {
   const { volume, history } = parsed;
   const request = parseRequest(volume.marker);
@@ -189,16 +190,18 @@ function findApplicableRequest(parsed: ParsedVolume): RecoveryRequest | undefine
     request.lastSync !== undefined && request.lastSync !== lastSyncToken(volume.fingerprint);
   if (hasSyncedSince) return undefined;
   if (areConfiguredVoters(request.voters, parsed)) return request;
-  // The request names no voters, or other voters than the configured ones. In the second case it is dropped, except after a
-  // restore: without its request, a backup would look like a standalone server's data, and would not wait for the peers.
+  // A request that names no voters applies to any list.
+  const isForOtherVoters = request.voters !== undefined;
+  // A restored backup always keeps its request. Otherwise it would look like a standalone server's data, and startup would
+  // not wait for the peers.
   const isRestoredBackup = history !== undefined && isJustRestored(history);
-  if (request.voters && !isRestoredBackup) return undefined;
+  if (isForOtherVoters && !isRestoredBackup) return undefined;
   // `authorizedVoters` are the empty servers that may vote in the recovery. They were too few for a quorum of the old list,
   // but could be a quorum of the new list and elect a leader without data, so they must be chosen again.
   return { ...request, authorizedVoters: undefined };
 }
 
-/** Any voters match if the caller of `resolveVolumeState` specified no members. */
+/** True if `voters` are the configured voters. If `resolveVolumeState` received no `ensemble`, any list matches. */
 function areConfiguredVoters(voters: readonly number[] | undefined, parsed: ParsedVolume): boolean {
   if (voters === undefined) return false;
   return parsed.configuredVoters === undefined || areSameVoters(voters, parsed.configuredVoters);
@@ -217,9 +220,9 @@ export function canReplayWithoutSnapshot({ hasValidSnapshot, isReplayComplete }:
   return !hasValidSnapshot && isReplayComplete === true;
 }
 
-/** Returns what the server tells its peers: that it started without data, or with the same voters as before, or others. */
+/** Returns what the server tells its peers: `new` without data, or else whether its voters are the `same` or have `changed`. */
 export function startedAs(state: VolumeState, voters: readonly number[]): StartedAs {
-  // A bootstrapped volume without writes had nothing to copy, but one that joined may still lack the ensemble's data.
+  // A server that joined but has only the initial snapshot may have stopped before it copied the ensemble's data.
   const mayNotHaveCopied = state.hasOnlyInitialSnapshot && state.history?.origin === 'joined';
   if (state.content !== 'data' || mayNotHaveCopied) return 'new';
   // ZooKeeper changes a stored member list itself, so a difference from the configured voters is not a change.

@@ -23,7 +23,7 @@ export interface Volume {
   /** True if the replay is incomplete only because a corrupt snapshot is named after a zxid beyond the end of the logs. */
   readonly isSnapshotAheadOfLogs?: true | undefined;
   readonly hasTransactionLogs: boolean;
-  /** If the two directories differ: the kind of file that is in the wrong one, where ZooKeeper does not look for it. */
+  /** The kind of file that is in the wrong directory. Set only if the data and log directories are separate. */
   readonly misplaced: 'snapshots' | 'transaction logs' | undefined;
   /** True if there are snapshots but the log directory's version-2, which every startup creates, is missing. */
   readonly lacksLogDirectory: boolean;

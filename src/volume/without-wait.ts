@@ -9,8 +9,8 @@ import { type PlannedFile, type Prerequisite, planMarker, planMarkerRemoval } fr
 import { hasData, type Volume } from './volume.ts';
 
 /**
- * An empty standalone server needs the marker, or it starts at zxid -1 and rejects every client. That marker is removed if
- * the configuration is later generated for an ensemble.
+ * An empty standalone server (`bootstrap-alone`) needs the marker, or it starts at zxid -1 and rejects every client. That
+ * marker is removed if the configuration is later generated for an ensemble member (`consult-peers`).
  */
 export function planFilesWithoutWait(
   prerequisite: Prerequisite,
@@ -23,9 +23,9 @@ export function planFilesWithoutWait(
 }
 
 /**
- * Plans a file that claims an adopted volume: an empty volume at another image's data directory that this server has chosen to
- * use. Without the file, the next startup would mistake the data there for the other image's, and reject it. A startup that
- * locks the volume needs no such file, because its lock file is the claim.
+ * A server can adopt an empty volume that is mounted at another image's data directory. This plans a file that claims such a
+ * volume. Without the file, the next startup would mistake this server's data for the other image's, and reject it. A startup
+ * that locks the volume needs no such file, because its lock file is the claim.
  */
 export function planClaim({ isLayoutAdopted, values }: Settings): readonly PlannedFile[] {
   return isLayoutAdopted ? [{ path: `${values.dataDir}/zk-bootstrap.adopted`, text: '' }] : [];

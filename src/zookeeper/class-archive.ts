@@ -55,7 +55,7 @@ export function parseArchiveManifest(text: string): ArchiveManifest | undefined 
     return { type, value: fields.join(' ') };
   });
   const findStamp = (type: string) => parseStamp(lines.find((line) => line.type === type)?.value);
-  const kind = archiveKinds.find(findStamp);
+  const kind = archiveKinds.find((candidate) => findStamp(candidate) !== undefined);
   const archive = kind && findStamp(kind);
   const jvm = findStamp('jvm');
   const jars = lines.flatMap(({ type, value }) => {

@@ -144,13 +144,14 @@ export class Connection implements AsyncDisposable {
     this.#missingBytes -= chunk.length;
     if (this.#missingBytes > 0) return;
     let received = Buffer.concat(this.#chunks);
-    while (received.length >= 4 && received.length >= 4 + received.readUInt32BE()) {
-      const end = 4 + received.readUInt32BE();
+    const packetBytes = (): number => 4 + received.readUInt32BE();
+    while (received.length >= 4 && received.length >= packetBytes()) {
+      const end = packetBytes();
       this.#pendingReplies.shift()?.resolve(received.subarray(4, end));
       received = received.subarray(end);
     }
     this.#chunks = [received];
-    this.#missingBytes = received.length < 4 ? 0 : 4 + received.readUInt32BE() - received.length;
+    this.#missingBytes = received.length < 4 ? 0 : packetBytes() - received.length;
   }
 
   #fail(error: RequestError): void {

@@ -75,7 +75,7 @@ export function readVersion(zkServer: string): string | undefined {
   return versionFromJarNames(jarDirectories(zkServer).flatMap(listDirectory));
 }
 
-/** Returns HOME and HOME/lib for HOME/bin/zkServer.sh. If the script is a symbolic link, it has two such homes. */
+/** Returns HOME and HOME/lib for HOME/bin/zkServer.sh. For a symbolic link, also returns those of the link's target. */
 function jarDirectories(zkServer: string): readonly string[] {
   const homes = new Set([zkServer, realpathSync(zkServer)].map(homeOf));
   return [...homes].flatMap((home) => [home, join(home, 'lib')]);

@@ -213,7 +213,8 @@ export function lookUpKey(key: string, version: string | undefined, { suggest = 
   if (key === prefix) return { kind: 'unknown', nearest: undefined };
   const nearest = suggest ? nearestKey(key, prefix ?? '', version) : undefined;
   // The server accepts any key under a prefix such as `metricsProvider.`, but `metricsProvider.httpPrt` is a misspelling.
-  if (prefix === undefined || nearest !== undefined) return { kind: 'unknown', nearest };
+  const isMisspelled = nearest !== undefined;
+  if (prefix === undefined || isMisspelled) return { kind: 'unknown', nearest };
   return classifyKey(rowsByKey.get(prefix) ?? [], key, version);
 }
 
@@ -221,7 +222,7 @@ function classifyKey(rows: readonly KnownKeys[], key: string, version: string | 
   const supported = rows.filter((row) => isSupportedIn(row, version));
   if (supported.some((row) => row.only === undefined)) return { kind: 'known' };
   if (supported.length > 0) return { kind: 'jvm', property: key };
-  // Every row is supported in an unknown version, so the version is known here.
+  // `version` is defined here: an undefined version supports every row, and has returned above.
   const laterRelease = rows.flatMap((row) => row.since).find((release) => !isAtLeast(version ?? '', release));
   if (laterRelease !== undefined) return { kind: 'newer', since: laterRelease };
   return { kind: 'gone', until: rows.find((row) => row.until !== undefined)?.until ?? '' };

@@ -13,7 +13,7 @@ export function isSafeChange(previous: QuorumConfig, next: QuorumConfig): boolea
   if (next.voters.length === 1) return false;
   const changedVoters = distance(previous.voters, next.voters);
   if (changedVoters <= 1 && quorumsIntersect(previous, next)) return true;
-  // Any number of voters can be added, if a quorum can form while some of them wait for data before they vote.
+  // Any number of voters can be added, if the previous voters and the empty voters that may vote form a quorum together.
   const isGrowth = changedVoters > 0 && without(previous.voters, next.voters).length === 0;
   return isGrowth && hasQuorum(next, [...previous.voters, ...emptyVotersAllowed(previous, next)]);
 }

@@ -53,6 +53,7 @@ export async function probeProtocol(port: Port, send: Send): Promise<PortProtoco
   const reply = await sendClientHello(port, send);
   if (isTlsAlert(reply)) return 'tls';
   if (reply.kind !== 'closed' && reply.kind !== 'answer') return 'unreachable';
+  // The ClientHello was rejected, by a plaintext ZooKeeper or by a proxy without a backend. Only ZooKeeper waits for more.
   return staysOpen(await send({ ...port, word: incompleteMessage })) ? 'plaintext' : 'unreachable';
 }
 

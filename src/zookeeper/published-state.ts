@@ -30,7 +30,7 @@ export interface PublishedState {
 }
 
 const pathPrefix = '/zk-bootstrap/voters/';
-/** Peers read this segment as `keepsForeignMembers`. This release keeps such members, so every dynamic server publishes it. */
+/** Encodes `keepsForeignMembers`. In this release, every server with dynamic membership publishes it. */
 const movableSegment = 'movable';
 
 /**

@@ -77,7 +77,8 @@ async function read(
 }
 
 function readFields(path: string, padding: readonly PacketField[]): readonly PacketField[] {
-  return [{ text: path }, { boolean: false }, ...padding];
+  const watch = { boolean: false };
+  return [{ text: path }, watch, ...padding];
 }
 
 /**
@@ -103,7 +104,7 @@ function setDataFields(path: string, data: Uint8Array | null, version: number): 
   return [{ text: path }, { buffer: data }, { int: version }];
 }
 
-/** Returns the sizes, without data, of a multi that creates only this znode, a setData request, and a setData in a multi. */
+/** Returns the size in bytes of each way to write this znode, excluding the data. `create` is a multi with one operation. */
 export function measureRequests({
   path,
   acl,

@@ -11,7 +11,7 @@ export type Acl = readonly AclEntry[];
 /** All permissions for every client. */
 export const openAcl: Acl = [{ permissions: 31, scheme: 'world', id: 'anyone' }];
 
-/** The server deletes a container after its last child, and a childless TTL znode that is not written for `ttlMs`. */
+/** A container is deleted once its last child is deleted. A TTL znode without children expires `ttlMs` after its last write. */
 export type ZnodeMode =
   | { readonly kind: 'persistent' | 'ephemeral' | 'container' }
   | { readonly kind: 'ttl'; readonly ttlMs: bigint };

@@ -14,7 +14,7 @@ export type Continuity = 'continuous' | 'broken' | 'unknown';
 /** The longest time that the transactions of one flush are assumed to span: the default syncLimit. */
 const maxFlushSpanMs = 10_000;
 
-/** True if the skipped records, which no snapshot covers, may be part of the server's data. */
+/** True if the skipped records may be part of the server's data. The caller checks whether a snapshot covers them. */
 export function isHarmfulHole(log: LogScan, continuity: Continuity): boolean {
   return continuity === 'unknown' ? !isUnflushedTail(log) : continuity === 'broken';
 }

@@ -23,7 +23,7 @@ export interface LargeTransaction {
   readonly checksum: number;
 }
 
-/** More than the fixed-size fields and the digest that follow the last field of variable length. */
+/** The tail follows the last field of variable length. It has only fixed-size fields and the digest, which fit this limit. */
 const maxTailBytes = 64;
 /** A Jute list with no items: the count 0. */
 const emptyList = Buffer.alloc(4);
@@ -60,21 +60,21 @@ function* decode(input: Input, record: RecordOptions): Parser<Transaction> {
   const { length, fileOffset, needsContent } = record;
   const header = yield* copy(input, txnHeader.bytes);
   const type = header.readInt32BE(txnHeader.type);
-  // transaction.ts decodes the header with a shortened body. The operations of a list are decoded here instead.
-  const parse = (...body: readonly Buffer[]): Transaction => {
+  const parseWithBody = (...body: readonly Buffer[]): Transaction => {
     const bytes = Buffer.concat([header, ...body]);
     return parseTransaction(bytes, 0, bytes.length, needsContent, fileOffset);
   };
   if (type !== opCodes.multi && type !== opCodes.closeSession) {
     const { bytes, size } = yield* condenseOperation(input, type, length, needsContent);
-    const transaction = parse(bytes);
+    const transaction = parseWithBody(bytes);
     return {
       ...transaction,
       operations: transaction.operations.map((operation) => ({ ...operation, ...size })),
     };
   }
+  // These two types hold a list, which is decoded here. transaction.ts gets an empty list, and decodes the header and digest.
   const operations = yield* (type === opCodes.multi ? parseMulti : parseCloseSession)(input, record);
-  return { ...parse(emptyList, yield* takeTail(input, length)), operations };
+  return { ...parseWithBody(emptyList, yield* takeTail(input, length)), operations };
 }
 
 function* parseMulti(
@@ -116,7 +116,7 @@ function addOperation(operations: Operation[], operation: Operation, isSummary =
 
 /**
  * Consumes an operation up to the offset `end`, and encodes it again without the data and the ACL, unless they are needed.
- * Only the path precedes the data, so the data keeps its position.
+ * Only the path precedes the data, so the data keeps its position. `size` is the size of the original data.
  */
 function* condenseOperation(
   input: Input,
@@ -129,11 +129,11 @@ function* condenseOperation(
   const isNeeded = path !== undefined && needsContent?.(path) === true;
   const kept: PacketField[] = path === undefined ? [] : [{ text: path }];
   if (fields.includes('config')) kept.push({ text: yield* parseString(input) });
-  const dataStart = input.offset + 4;
+  const dataStart = input.offset + 4; // After the data's length field.
   if (fields.includes('data')) kept.push({ buffer: yield* parseData(input, isNeeded) });
   const size = fields.includes('data') ? { dataBytes: input.offset - dataStart } : {};
   const acl: AclEntry[] = [];
-  // No ID is longer than `end`, so this limit keeps the IDs of a needed ACL whole.
+  // `parseAcl` truncates long IDs by default. For a needed ACL, raise the limit to `end`, which no ID can exceed.
   const maxIdBytes = isNeeded ? end : undefined;
   if (fields.includes('acl')) yield* parseAcl(input, (entry) => isNeeded && acl.push(entry), maxIdBytes);
   const packet = encodePacket(fields.includes('acl') ? [...kept, ...aclFields(acl)] : kept);

@@ -170,6 +170,7 @@ class LogParser {
     const sizes = this.#sizes;
     for (;;) {
       sizes.validBytes = input.offset;
+      // `has` is a fast path for `fill`, which waits for the bytes and returns false at the end of the file.
       if (!input.has(prefixBytes) && !(yield* input.fill(prefixBytes))) {
         this.#endsInsideRecord = input.has(1);
         return undefined;
@@ -187,8 +188,9 @@ class LogParser {
       if (length === 0 || !isComplete(input, length)) {
         sizes.partialRecordBytes = length;
         this.#endsInsideRecord = length > 0 && !input.has(recordBytes);
-        // Look at the byte that ended the log: the start of an empty record, or the missing end-of-record marker.
-        this.#endsAtBlankSector = yield* isInBlankSector(input, length === 0 ? 0 : recordBytes - 1);
+        // The byte that ended the log is the start of an empty record, or the place where `endOfRecord` is missing.
+        const distanceToEndingByte = length === 0 ? 0 : recordBytes - 1;
+        this.#endsAtBlankSector = yield* isInBlankSector(input, distanceToEndingByte);
         return undefined;
       }
       const fault = this.#addRecord(length);
@@ -273,9 +275,10 @@ class LogParser {
     this.#visit?.(transaction, endOffset);
   }
 
+  /** True if the scan's depth calls for a search for valid records after the apparent end of the log. */
   #needsSearch(): boolean {
     const lastZxid = this.#runs.at(-1)?.last.zxid ?? 0n;
-    if (typeof this.#depth === 'object') return lastZxid < this.#depth.last;
+    if (isRange(this.#depth)) return lastZxid < this.#depth.last;
     return this.#depth === 'full' || this.#runs.length === 0;
   }
 
@@ -330,8 +333,12 @@ function peekZxidAndTime({ view, at }: Input): Pick<Transaction, 'zxid' | 'timeM
   return { zxid: field(txnHeader.zxid), timeMs: Number(field(txnHeader.time)) };
 }
 
+function isRange(depth: Depth | ZxidRange): depth is ZxidRange {
+  return typeof depth === 'object';
+}
+
 function isInRequestedRange(zxid: bigint, depth: Depth | ZxidRange): boolean {
-  return typeof depth === 'object' && zxid >= depth.first && zxid <= depth.last;
+  return isRange(depth) && zxid >= depth.first && zxid <= depth.last;
 }
 
 /**

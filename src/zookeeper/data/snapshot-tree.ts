@@ -92,12 +92,14 @@ export class TreeWalker {
         this.#path.read(input, pathBytes);
         this.#next = 'data';
       }
+      // The data is next. This loop or the caller consumes it, so the walk continues at the stat in either case.
       if (!input.has(4)) return { at: 'end-of-input', neededBytes: 4 };
       this.#next = 'stat';
       const dataBytes = checkedLength(input.view.getInt32(input.at));
       this.#dataBytes = dataBytes;
+      // The caller parses the configuration as a string, so its length field stays unconsumed.
       if (this.#path.equals(configPath)) return { at: 'config-data' };
-      const dataLength = input.int();
+      const dataLength = input.int(); // Unlike `dataBytes`, this is -1 for null data.
       this.#trackLargest(dataBytes);
       if (this.#selector?.selects(this.#path.toString()))
         return { at: 'selected-data', path: this.#path.toString(), dataLength };
@@ -137,7 +139,7 @@ export class TreeWalker {
 class DepthFirstPath {
   #bytes: Buffer = Buffer.alloc(0);
   #view: DataView = new DataView(new ArrayBuffer(0));
-  /** Includes a trailing slash. */
+  /** Includes a trailing slash, so that a child's path shares the slash before its name with its parent's path. */
   #length = 0;
   /** True if the path is longer than the buffer limit, so that only its start is kept. */
   #isCut = false;

@@ -50,7 +50,7 @@ export interface ZnodeVisitor {
   visit(znode: SnapshotZnode): void;
 }
 
-/** Unlike a `ZnodeVisitor`, these see the whole snapshot at little cost. */
+/** Collects information from every znode. That is cheaper than a `ZnodeVisitor`, because no path or data is decoded. */
 interface Observers {
   /** Receives the open sessions and the owners of ephemeral znodes. */
   readonly sessions?: Set<bigint>;

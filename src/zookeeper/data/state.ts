@@ -101,7 +101,7 @@ class Replay {
   readonly #checkpoints: Checkpoint[] = [];
   readonly #recordLimit: number;
   readonly #hasSnapshot: boolean;
-  /** True if an initial snapshot is among the unloaded ones. Even if it is corrupt, it shows that the server began empty. */
+  /** True if an unloaded snapshot is the one that a server writes when it starts empty. Its name is proof, even if corrupt. */
   readonly #beganEmpty: boolean;
   /** Known only if the replay starts from the empty tree. */
   readonly #digestBeforeLogs: bigint | undefined;
@@ -177,6 +177,7 @@ class Replay {
     });
   }
 
+  /** Determines whether the first transaction after a log with a hole continues from the state before the hole. */
   #findContinuity(laterLogs: readonly Log[]): Continuity {
     const next = laterLogs.flatMap(({ runs }) => runs)[0]?.first;
     if (!next) return 'unknown';
@@ -262,9 +263,10 @@ class Replay {
 }
 
 /**
- * A snapshot normally proves the zxid in its name. But a name such as snapshot.200000000 only marks the start of an epoch,
- * which no log contains. If such a snapshot is readable, the last change to any of its znodes is the better proof, unless
- * that change was made after the snapshot was named.
+ * Returns a zxid that the server must have reached, which is normally the zxid in the snapshot's name.
+ *
+ * A name such as snapshot.200000000 only marks the start of an epoch, which no log contains. The last change to any znode
+ * (`statZxid`) is then more precise, if it precedes that epoch. A later change was made while the snapshot was being written.
  */
 function zxidProvenBySnapshot(snapshot: ScannedSnapshot): bigint | undefined {
   const isNamedAfterEpochStart = counterOf(snapshot.zxid) === 0;
