@@ -1,5 +1,6 @@
-// Finds two faults that would otherwise go unnoticed until volumes are lost: the served record, a ConfigMap entry that forbids
-// a second bootstrap, is not written, or ZK_JOIN_SERVERS is left over from a move. zk-ok --all and zk-member status log them.
+// Finds two faults that would otherwise go unnoticed until volumes are lost. zk-ok --all and zk-member status log them.
+// - The served record, which forbids a second bootstrap, has not been written.
+// - ZK_JOIN_SERVERS is left over from a move.
 
 import type { Problem } from '../base/problem.ts';
 import { displayName } from '../settings/resolve.ts';
@@ -18,14 +19,14 @@ async function checkServedRecord(name: string): Promise<Problem | undefined> {
   const result = await requestServedRecord(name);
   if (result.kind === 'found')
     return result.data.ensemble ? undefined : recordNotWritten(name, 'it has no entry');
-  // An unreachable API server says nothing about the record, and blocks a bootstrap too.
+  // Warn only if the ConfigMap is missing or forbidden. While the API server is unreachable, a bootstrap waits anyway.
   return result.kind === 'inaccessible' ? recordNotWritten(name, result.why) : undefined;
 }
 
 /** Warns if ZK_JOIN_SERVERS is set, but the volume has data and its stored list includes none of those servers. */
 export function checkJoinServers({ settings, volumeState, dynamicConfig }: Server): Problem | undefined {
-  const source = findSourceServers(settings, volumeState, dynamicConfig.storedList?.servers);
-  if (settings.values.joinServers === undefined || source.length > 0) return undefined;
+  const isInUse = findSourceServers(settings, volumeState, dynamicConfig.storedList?.servers).length > 0;
+  if (settings.values.joinServers === undefined || isInUse) return undefined;
   const subject = displayName(settings, 'joinServers');
   return {
     id: 'join-servers-left-over',

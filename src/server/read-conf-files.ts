@@ -23,8 +23,9 @@ export function readConfFiles(
       const isMounted = isMountPoint(path, mounts);
       const author = findAuthor(text, { isMounted, environment });
       if (author === 'user') actAs(serverAccount, () => assertReadable(path));
-      // A file that is not writable can still be replaced, unless it is a mount point or its directory is not writable either.
-      const isReadOnly = author === 'toolkit' && !canWrite(path) && (isMounted || !canWrite(confDir));
+      // Even an unwritable file can be replaced with a new one.
+      const canReplace = () => !isMounted && canWrite(confDir);
+      const isReadOnly = author === 'toolkit' && !canWrite(path) && !canReplace();
       return { path, text, author, ...(isReadOnly && { isReadOnly }) };
     } catch (error) {
       // The author is unknown, so the file must not be overwritten.

@@ -30,8 +30,8 @@ export function readCustomConfig(confDir: string, image: ImageVariables): Custom
     hasByteOrderMark: hasHarmfulByteOrderMark(file.path, file.text),
     dynamic: readDynamicConfigFile(entries),
   };
-  // Two files lack the generated header although the user did not write them: ZooKeeper's sample, and a generated file
-  // that ZooKeeper has rewritten without its comments. Such a file is kept if the settings agree with it, else replaced.
+  // A file is replaceable if it is ZooKeeper's sample, or a generated file that ZooKeeper has rewritten without the header.
+  // The user did not write such a file, so it is replaced if it conflicts with the settings.
   const isOutdated = isReplaceable(file.text, entries) && conflictsWithSettings(zooCfg, image);
   return isOutdated ? undefined : zooCfg;
 }

@@ -139,19 +139,17 @@ function chooseList(
   outcome: StartupOutcome,
 ): StartList {
   const myServer = localServerLine(ensemble, settings);
-  // In `kept` mode, a server cannot adopt its peers' list, and restarts its election forever if any line differs from theirs,
-  // even in the client address. A volume from another image has no stored list, and peers report no list during an election.
-  // The client addresses therefore come from the copy of /zookeeper/config in the volume's own data (`membersInData`).
+  // In `kept` mode, every line must equal the peers' line, including the client address. Otherwise the server restarts its
+  // election forever. A volume from another image has no stored list, and peers report no list during an election. So the
+  // client addresses come from the copy of /zookeeper/config in the volume's own data (`membersInData`).
   const listInData = parseMemberList(mode === 'kept' ? (volume.membersInData ?? []) : []);
   const configured = withClientAddressesOf(configuredServers(ensemble, settings), listInData.servers);
   return chooseStartList({ myServer, storedList, configured, outcome });
 }
 
-/**
- * False if the volume last ran without a stored list, so that any list files are leftovers. Also false if the volume has no
- * writes and the peers report a list, which then takes precedence.
- */
+/** A stored list is valid only if the volume last ran with it (`hasStoredList`). Any other list file is a leftover. */
 function isStoredListValid({ volumeState }: MemberServer, { configuration }: StartupOutcome): boolean {
+  // On a volume without writes, a list that the peers report takes precedence.
   const yieldsToPeers = volumeState.hasOnlyInitialSnapshot && configuration !== undefined;
   return volumeState.hasStoredList && !yieldsToPeers;
 }

@@ -64,7 +64,8 @@ export function renderLaunch(
     guardDirectory: configuration.guard.directory,
   };
   const plan = chooseCarrier(launch, server);
-  if (!isSingleServer || entry === undefined || outcome === undefined) return plan;
+  const usesClassPathVariable = isSingleServer && entry !== undefined && outcome !== undefined;
+  if (!usesClassPathVariable) return plan;
   const CLASSPATH = [entry, server.jvmEnvironment.CLASSPATH].filter(Boolean).join(':');
   return { ...plan, environment: { ...plan.environment, CLASSPATH } };
 }
@@ -96,7 +97,7 @@ function withUserJavaEnv(launch: JvmLaunch, { settings, confFiles, userScripts }
     { path: `${fallbackDirectory(confDir)}/java.env`, text: combined },
     { path: `${confDir}/zookeeper-env.sh`, text: renderRedirect(confDir) },
   ];
-  // The redirect must not overwrite the user's script. zk-gen-config then reports an error (`checkDirectStart`).
+  // The redirect must not overwrite the user's script. Without a redirect, zk-gen-config reports an error (`checkDirectStart`).
   const canRedirect = confFiles['zookeeper-env.sh']?.author !== 'user';
   // bin/internal/run-server and bin/internal/java.env make zkServer.sh evaluate this variable.
   return { files: canRedirect ? filesForDirectRun : [], environment: { COMBINED_JAVA_ENV: combined } };

@@ -19,7 +19,7 @@ export interface RecordReader {
 }
 
 interface RecordReading {
-  /** True if the record is set or was seen, or if the API server has not said whether it is set. */
+  /** True if the record is set, was seen earlier, or is temporarily unreadable. */
   readonly mayHaveServed: boolean;
   /** What the volume must remember from now on. */
   readonly seen?: SeenRecord | undefined;
@@ -47,13 +47,13 @@ export function interpretRecord(reader: RecordReader, result: ConfigMapResult): 
       const current = { uid, ensembleId: String(data.ensemble) };
       return { mayHaveServed: true, seen: current, problem: recordIsSet(reader, current) };
     }
-    const isCleared = seen === undefined || seen.uid === uid || data.ensemble === '';
-    if (isCleared) return { mayHaveServed: false };
+    const wasClearedByOperator = seen?.uid === uid || data.ensemble === '';
+    if (seen === undefined || wasClearedByOperator) return { mayHaveServed: false };
     return { mayHaveServed: true, seen, problem: recordWasReplaced(reader, seen) };
   }
   if (seen) return { mayHaveServed: true, seen, problem: seenRecordUnreadable(reader, seen, result.why) };
-  if (result.kind === 'unknown' || (result.isForbidden && reader.retriesForbidden))
-    return { mayHaveServed: true, problem: waitingForRecord(name, result.why) };
+  const isTemporary = result.kind === 'unknown' || (result.isForbidden && reader.retriesForbidden);
+  if (isTemporary) return { mayHaveServed: true, problem: waitingForRecord(name, result.why) };
   return { mayHaveServed: false, problem: recordInaccessible(name, result.why) };
 }
 

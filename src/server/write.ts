@@ -36,8 +36,7 @@ export function writeFiles(
   { logUnchanged = true } = {},
 ): void {
   for (const { path, text, isRemoved, isDisposable, mode, mayBeExposed } of files) {
-    // A disposable file is one that every startup rewrites, so it need not survive a power failure. Its checksum lets a later
-    // startup detect an edit.
+    // Every startup rewrites a disposable file, so it need not be durable. Its checksum lets a later startup detect an edit.
     const content = isDisposable && !isReadOnlyWithText(path, text) ? withChecksum(text) : text;
     const result = isRemoved
       ? removeFile(path)
@@ -52,7 +51,10 @@ function logResult(program: string, path: string, result: WriteOutcome | 'remove
   log(program, `${path}: ${result}`);
 }
 
-/** A read-only file from a release without checksums must not fail startup if only the checksum is missing. */
+/**
+ * True if the file is read-only and already has this text. A release without checksums may have written it, and an attempt to
+ * add the checksum would fail the startup.
+ */
 function isReadOnlyWithText(path: string, text: string): boolean {
   try {
     accessSync(path, constants.W_OK);

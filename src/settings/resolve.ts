@@ -132,16 +132,16 @@ export function displayName(settings: Settings, name: SettingName): string {
 }
 
 /**
- * Returns the flag, variable or zoo.cfg key in which a new value takes effect. If another ZooKeeper image's variables are in
- * use, prefers that image's name, unless the current value comes from elsewhere and would override it.
+ * Returns the flag, variable or zoo.cfg key in which a new value takes effect. That is the translated name, such as
+ * ZOO_TICK_TIME, unless the current value comes from a source with higher precedence.
  */
 export function variableFor({ origins, translatedNames }: Settings, name: SettingName): string {
   const { env } = settingsTable[name];
   const { source, displayName: currentName } = origins[name] ?? {};
   if (source === 'flag' && currentName !== undefined) return currentName;
-  const isOverridden =
-    (source === 'variable' && currentName !== translatedNames[name]) || currentName === `${env}_FILE`;
-  return isOverridden ? env : (translatedNames[name] ?? env);
+  const isFromOtherVariable = source === 'variable' && currentName !== translatedNames[name];
+  const isFromNativeFile = currentName === `${env}_FILE`;
+  return isFromOtherVariable || isFromNativeFile ? env : (translatedNames[name] ?? env);
 }
 
 /** Formats a new value for a fix, such as `ZOO_DATA_DIR=/srv` or `dataDir=/srv in /conf/zoo.cfg`. */

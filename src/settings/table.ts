@@ -45,9 +45,8 @@ export const settingEntries = Object.entries(settingsTable) as unknown as readon
 export const groups = [...new Set(settingEntries.map(([, { group }]) => group))];
 
 /**
- * The ensemble settings that say nothing about peers, because error messages also tell the operator of a single server to set
- * them. If they counted as a sign of peers, following that advice would change the server's directories, or make ZK_REPLICAS
- * mandatory.
+ * The ensemble settings that error messages also recommend for a single server. They are not treated as a sign of peers.
+ * Otherwise, following that advice would change the server's directories, or make ZK_REPLICAS mandatory.
  */
 const repairSettings: readonly SettingName[] = [
   'ensembleState',

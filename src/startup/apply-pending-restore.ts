@@ -9,8 +9,8 @@ import type { StartupProcess } from './startup-process.ts';
 /**
  * Returns true if the volume has changed, so that the server must be loaded again.
  *
- * zk-restore does the work in a child process, which needs the volume's lock. It can therefore run only before this process
- * takes that lock. If a restore is still pending afterward, validation reports it.
+ * zk-restore does the work in a child process and needs the volume's lock, so it must run before this process takes
+ * that lock. If a restore is still pending afterward, validation reports it.
  * @throws {OperationalError} with the exit code of zk-restore, which has logged its own problems
  */
 export function applyPendingRestore(startup: StartupProcess, { volume, startsServer }: Server): boolean {

@@ -24,7 +24,7 @@ const waitWithoutFallbackMs = 30_000;
 /** With these flags the JVM resolves names differently from this process. */
 const resolverFlag = /^-D(?:jdk\.net\.hosts\.file|sun\.net\.spi\.nameservice)/;
 
-/** Waits for the server's name to resolve. Returns true if it is unusable and listening on all addresses is safe. */
+/** Waits for the server's name to resolve. Returns true if its address is unusable and listening on all addresses is allowed. */
 export async function mustListenOnAllAddresses(program: string, server: MemberServer): Promise<boolean> {
   const { settings, ensemble, isStandalone } = server;
   const host = advertisedHost(ensemble);

@@ -119,11 +119,12 @@ function chooseCleanup(
 ): Cleanup | undefined {
   const snapshot = suffixedFiles.find(isTemporarySnapshot);
   if (snapshot) return cleanUpTemporarySnapshot(snapshot, values);
+  // Temporary snapshots that earlier startups have set aside are kept until they take more space than is left.
   const paths = listSetAsideSnapshots(values);
   if (exceedFreeSpace(paths, values.dataDir)) return { kind: 'remove-temporary-snapshots', paths };
-  const file = suffixedFiles
-    .filter((copy) => suffixedFileProblem(copy, values, volume, version).severity === 'error')
-    .find((copy) => isRedundantCopy(copy, values));
+  const wouldBeLoaded = (copy: DataFile) =>
+    suffixedFileProblem(copy, values, volume, version).severity === 'error';
+  const file = suffixedFiles.filter(wouldBeLoaded).find((copy) => isRedundantCopy(copy, values));
   return file && { kind: 'set-leftover-aside', file };
 }
 
@@ -147,12 +148,12 @@ function chooseResyncOrReport(
   request: ResyncRequest | undefined,
 ): Repair | undefined {
   const { settings, volume, version } = server;
-  // A torn snapshot is the only error after which the files are still diagnosed. A full disk can truncate a log along
-  // with the snapshot, and the log's diagnosis may offer a fix that needs no peer.
+  // Diagnose the files if there are no errors, or only a torn snapshot. A full disk can truncate a log along with the
+  // snapshot, and the log's diagnosis may offer a fix that needs no peer.
   const shouldDiagnose = errors.every(({ id }) => id === 'snapshot-torn');
   const dataProblems = [...errors, ...(shouldDiagnose ? diagnoseVolume(server) : [])];
   const hasErrors = dataProblems.some(({ severity }) => severity === 'error');
-  // After an error, the operator may need the unused log as evidence.
+  // An unused log has no transactions. After an error it stays in place, because the operator may need it as evidence.
   const log = hasErrors ? undefined : listUnusedLogs(settings.values, volume).at(-1);
   if (log) return { kind: 'set-unused-log-aside', log };
 
@@ -162,9 +163,10 @@ function chooseResyncOrReport(
   ];
   if (request) return { kind: 'resync-on-request', problems, request };
   const isCorrupt = dataProblems.length > 0 && dataProblems.every(isCorruption);
-  // After an error, the resync is tried even if the other voters are too few, so that the report says why it was rejected.
-  // After only warnings, the server can start anyway, so the resync is tried only if the other voters can form a quorum.
-  const triesResync = settings.values.autoResync && (hasErrors || findRedundancy(server) === 'quorum');
+  // A resync needs a quorum of the other voters. After an error it is tried regardless, so that the report says why it was
+  // rejected. After only warnings, the server can start without it.
+  const canOthersFormQuorum = () => findRedundancy(server) === 'quorum';
+  const triesResync = settings.values.autoResync && (hasErrors || canOthersFormQuorum());
   if (isCorrupt && triesResync) return { kind: 'resync-corrupt-data', problems };
   const hasFoundMoreThanValidation = problems.length > errors.length;
   return hasFoundMoreThanValidation ? { kind: 'report-problems', problems } : undefined;

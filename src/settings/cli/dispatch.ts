@@ -14,8 +14,8 @@ export interface Invocation extends ParsedArguments {
 export interface Command extends CommandSpec {
   readonly subcommands?: Readonly<Record<string, Command>>;
   /**
-   * Returns the hint that the user sees for an unknown subcommand that resembles no known name. Without a hint, the
-   * name is parsed as an argument of this command.
+   * Returns the fix for an unknown subcommand. A suggestion of a similar subcommand takes precedence over it. If this
+   * returns undefined, the name is instead parsed as an argument of this command.
    */
   readonly unknownSubcommandFix?: (name: string) => string | undefined;
   /** True if the arguments after `--` are another command, and must not be parsed. */

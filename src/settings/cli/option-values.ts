@@ -48,7 +48,8 @@ export function validateOption<Option extends CommandOption>(
 ): { readonly value: OptionValue<Option> } | { readonly problem: Problem } {
   const accept = (value: unknown) => ({ value: value as OptionValue<Option> });
   const text = specified ?? option.default;
-  if (option.value === undefined) return accept(text !== undefined);
+  const isSwitch = option.value === undefined;
+  if (isSwitch) return accept(text !== undefined);
   if (text === undefined || option.parser === undefined) return accept(text);
   const result = option.parser.parse(text);
   if (result.ok) return accept(result.value);

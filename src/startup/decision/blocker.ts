@@ -91,7 +91,7 @@ function describeWaitingPeer(self: WaitingPeer, id: number, peer: WaitingPeer): 
   }
   if (self.isRecoverySource && isNewer(peer.lastWrite, self.lastWrite))
     return { id, reason: 'is waiting with newer data', cause: 'has-newer-data' };
-  // The usual advice is to run `zk-member recover`, but a second recovery could undo the peer's.
+  // The usual advice is to run `zk-member recover`, but that could undo the recovery that the peer has begun.
   if (peer.isRecoverySource && !self.isRecoverySource)
     return { id, reason: 'is waiting to restore or recover the ensemble', cause: advice.followFixInPeerLog };
   return { id, reason: 'has data and waits for other servers', cause: adviseOnPeerWithData(self, id) };

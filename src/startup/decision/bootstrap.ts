@@ -55,7 +55,7 @@ function startIfAllAreReady(self: WaitingPeer, peers: PeerStates): Decision {
   return waitFor(self, peers, unreadyIds);
 }
 
-/** True if the peer may have data from an earlier ensemble. Other running peers can have got their data from this bootstrap. */
+/** Excludes a running peer that started empty or with an unchanged list, because its data can come from this bootstrap. */
 function mayHaveDataFromBeforeBootstrap(state: PeerState | undefined): boolean {
   return isWaitingWithData(state) || startedWithDataAndChangedList(state) || isUnidentified(state);
 }

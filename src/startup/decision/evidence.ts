@@ -22,14 +22,14 @@ export function isUnrelated(peer: ReportedData, self: WaitingPeer): boolean {
 
 function hasContinued({ identity, zxid = 0n }: ReportedData, self: WaitingPeer): boolean {
   if (identity) return identity.id === self.identity?.id || descendsFrom(identity, self.identity);
-  // Without an identity, compare epochs: a server that continues standalone keeps the epoch of its last write. Prefer the
-  // epoch of this volume's last write too, because an election without writes raises only the epoch file.
+  // Without an identity, compare the epochs of the last writes: a server that continues standalone stays in that epoch.
+  // `self.epoch` is only a fallback, because an election raises it even if no write follows.
   const localEpoch = self.lastWrite ? epochOf(self.lastWrite.zxid) : (self.epoch ?? 0);
   // An ensemble's first epoch is 1, so a peer in epoch 0 has never been a member.
   return epochOf(zxid) >= Math.max(localEpoch, 1);
 }
 
-/** True if the peer belongs to a later installation that has client data. Until it has any, this volume has the only data. */
+/** True if the peer belongs to a later installation that has client data. An unused installation replaces nothing. */
 function hasReplaced({ identity, isUnused }: ReportedData, self: WaitingPeer): boolean {
   return isLater(identity, self.identity) && !isUnused;
 }

@@ -31,8 +31,9 @@ import { hasWrites, type LocalState } from './state.ts';
 export function adoptJoinedEnsemble(self: LocalState, peers: PeerStates): Decision | undefined {
   // A volume without writes inherits its peers' identity anyway when it starts (outcome.ts).
   if (!hasWrites(self)) return undefined;
-  // The identity can be recorded only in an existing volume history. `startedMs` is set if there is one.
-  if (self.startedMs === undefined) return undefined;
+  // The identity can be recorded only in an existing volume history.
+  const hasHistory = self.startedMs !== undefined;
+  if (!hasHistory) return undefined;
   const createsOwnEnsemble = self.holdsRestoredBackup || self.proposedIdentity !== undefined;
   if (createsOwnEnsemble) return undefined;
   const identity = findJoinedSuccessor(self, listKnownIdentities(self, peers));
@@ -72,10 +73,11 @@ function rejectIfForeignVolume(
  * members set their data aside (restore.ts), but does not wait for attached servers. This server must now do the same.
  */
 function hasMissedRestoreWhileAttached(self: LocalState, { identity }: ServingEnsemble): boolean {
+  // ZK_JOIN_SERVERS applies to this volume, and the foreign members hold all the votes.
   const isAttached = self.hasSource && self.foreignIds !== undefined;
-  // The volume may be more than a copy if a pending list has given it a vote, or if an operator has chosen it for a recovery.
+  // Only a mere copy may be set aside. A pending list may have given this server a vote, and a recovery continues from its data.
   if (!isAttached || self.pendingList || self.isRecoverySource) return false;
-  // Only a recovery sets `forkZxid`. A restore records the ensemble in `--replace-ensemble` as its ancestor.
+  // Both a recovery and a restore with `--replace-ensemble` descend from the old ensemble, but only a recovery sets `forkZxid`.
   const isRestore = identity?.forkZxid === undefined;
   return isRestore && descendsFrom(identity, self.identity);
 }

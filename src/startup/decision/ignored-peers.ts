@@ -53,7 +53,10 @@ export function listsOnlyOtherHosts(self: LocalState, { configuration }: Serving
   );
 }
 
-/** True if the peer has an unrelated standalone server's data, and there is evidence that it did not replace this ensemble. */
+/**
+ * True if the peer has an unrelated standalone server's data, and evidently has not replaced this ensemble. The evidence is
+ * that another member still runs, or that the peer has no client data.
+ */
 function isStranger(self: LocalState, state: PeerState, peers: PeerStates): boolean {
   if (self.content !== 'data' || wasStandalone(self) || self.isRecoverySource) return false;
   const standalone = findStandaloneData(state);
@@ -63,15 +66,16 @@ function isStranger(self: LocalState, state: PeerState, peers: PeerStates): bool
   // If the peer looks like a later installation with client data, only a serving member is enough evidence.
   if (supersedes(standalone, self)) return states.some(({ kind }) => kind === 'serving');
   const isEnsembleStillInUse = states.some(runsZooKeeper);
-  // A lack of client data is evidence only while the peer is waiting, because clients can write to it once it runs.
-  return isEnsembleStillInUse || (state.kind === 'waiting' && standalone.isUnused === true);
+  // The peer must be waiting, because a running peer can receive client data at any moment.
+  const hasNoClientData = state.kind === 'waiting' && standalone.isUnused === true;
+  return isEnsembleStillInUse || hasNoClientData;
 }
 
 function hasIrrelevantData(self: LocalState, peer: WaitingPeer): boolean {
   if (peer.content !== 'data') return false;
-  // Any data matters to an empty server, which must not bootstrap over it, and to a standalone one, which cannot mix with it.
+  // An empty server must not bootstrap over any data, and a standalone server's data cannot be mixed with any other.
   if (self.content !== 'data' || wasStandalone(self)) return false;
-  // A restored backup matters only if it replaces this ensemble. restore.ts handles that, and also sees the hidden peers.
+  // A peer with a restored backup can always be hidden. If the backup replaces this ensemble, restore.ts still sees the peer.
   if (peer.holdsRestoredBackup) return true;
   if (startedEmptyToVoteFor(self, peer)) return true;
   // A recovery must compare its data with every volume.

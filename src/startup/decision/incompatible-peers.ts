@@ -32,8 +32,8 @@ export function isSuperseded(state: PeerState): boolean {
 }
 
 /**
- * Applies to server 1 in the example. It stays up until the peers that have not seen it are too few for a quorum. If it
- * exited earlier, servers 2 and 3 could elect a leader and serve their obsolete data.
+ * Fails server 1 in the example, once enough peers have recorded that they are superseded. Server 1 must stay up while the
+ * remaining, unaware peers are a quorum, because they could otherwise elect a leader and serve their obsolete data.
  */
 function rejectOncePeersAreSuperseded(self: WaitingPeer, peers: PeerStates): Decision | undefined {
   const supersededIds = idsWhere(
@@ -58,7 +58,10 @@ function rejectStandaloneMix(self: WaitingPeer, id: number, state: PeerState): D
   return { kind: supersedes(state, self) ? 'superseded' : 'reject-standalone', id };
 }
 
-/** Nothing shows whether these peers have this ensemble's newest writes, so the server neither starts nor records anything. */
+/**
+ * Waits for the peers whose standalone data is not proven to supersede this volume. Such a peer may still have the newest
+ * writes, so the server must not start. Without proof, it must not mark its volume as superseded either.
+ */
 function waitForUnknownStandalone(self: WaitingPeer, peers: PeerStates): Decision | undefined {
   if (self.content !== 'data' || wasStandalone(self)) return undefined;
   const ids = idsWhere(peers, (state) => findStandaloneData(state) !== undefined);
@@ -67,8 +70,8 @@ function waitForUnknownStandalone(self: WaitingPeer, peers: PeerStates): Decisio
 }
 
 /**
- * Keeps the last reply of a standalone server that clients have written to. If it is server 1 in the example, it is silent
- * while it restarts with the new member list, and servers 2 and 3 must not start in that moment.
+ * Keeps the last reply of a standalone peer that clients have written to. In the example, server 1 is silent while it
+ * restarts with the new member list, and servers 2 and 3 must not start in that moment.
  */
 export function rememberStandalone(self: WaitingPeer, previous: PeerStates, current: PeerStates): PeerStates {
   if (self.content !== 'data' || wasStandalone(self)) return current;

@@ -22,8 +22,8 @@ export interface ServingEnsemble extends DataProvenance {
 }
 
 /**
- * True if either server's data fits the other's identity, or if neither has an identity. Data without an identity is matched
- * by its epoch or its age, so it can fail to fit too.
+ * True if either server's data belongs to the other's ensemble, or if neither has an identity. If only one has an identity,
+ * `belongsTo` checks the epoch or the age of the other's data.
  */
 export function isSameEnsemble(self: LocalState, peer: DataProvenance): boolean {
   if (!self.identity && !peer.identity) return true;
@@ -36,8 +36,8 @@ export function isSameEnsemble(self: LocalState, peer: DataProvenance): boolean 
 }
 
 /**
- * A running peer other than the leader reports no epoch, so nothing shows whether it has synced with `ensemble`. It gets the
- * benefit of the doubt if it reports no identity, or the identity from before the recovery that created `ensemble`.
+ * Like `belongsTo`, but also handles a peer without an epoch: among running peers, only the leader reports one. Such a peer is
+ * assumed to have synced with `ensemble` if it reports no identity, or if `ensemble` was recovered from the peer's ensemble.
  */
 function mayBelongTo(peer: DataProvenance, ensemble: EnsembleIdentity): boolean {
   if (peer.epoch !== undefined) return belongsTo(peer, ensemble);

@@ -84,6 +84,7 @@ function decideByMemberStatus(self: LocalState, peers: PeerStates): Decision {
 function waitForAddedServers(self: LocalState, peers: PeerStates): Decision | undefined {
   const addedIds = without(expectedPeerIds(self, peers), configuredPeerIds(self));
   const unconfirmedIds = addedIds.filter((id) => !isWaitingWithEmptyVolume(peers.get(id)));
+  // While the number of replicas is unknown, further servers may exist, so the wait continues.
   if (self.knowsDesiredMembers && unconfirmedIds.length === 0) return undefined;
   return waitFor(self, peers, unconfirmedIds);
 }

@@ -41,8 +41,8 @@ function detectListFormat(self: LocalState, state: PeerState): ListFormat | unde
       return 'unversioned';
     case 'running-without-quorum':
       if (state.membershipMode === 'static') return 'unversioned';
-      // Any other reported mode implies a versioned list. A server with data must adopt that format now rather than wait
-      // for the peer to serve, because the ensemble may need this server's vote first.
+      // The modes `dynamic` and `kept` have a versioned list. If this server has data, it must adopt that format now, because
+      // the peer may need its vote in order to serve.
       return state.membershipMode && self.content === 'data' ? 'versioned' : undefined;
     case 'waiting':
       if (state.peer.content !== 'data') return undefined;

@@ -4,8 +4,8 @@
 // has already passed this check. Silence proves nothing. If all pods start simultaneously, none finds a peer, and a
 // volume that was retained from another ensemble could win the election and overwrite the others.
 //
-// The wait costs no availability, because the server could not serve without a quorum anyway. The exception is ZooKeeper's
-// read-only mode, which disables the rule, as does ZK_WAIT_FOR_QUORUM=false.
+// The wait costs no availability, because the server could not serve without a quorum anyway. In ZooKeeper's read-only mode
+// it could, so that mode disables the rule (`startsWithoutQuorum`). ZK_WAIT_FOR_QUORUM=false disables it too.
 
 import { hasQuorum, without } from '../../zookeeper/quorum.ts';
 import { type Blocker, describeBlocker } from './blocker.ts';
@@ -26,8 +26,8 @@ import {
  */
 export function waitForOwnQuorum(self: LocalState, peers: PeerStates): Decision | undefined {
   if (self.startsWithoutQuorum || !hasWrites(self)) return undefined;
-  // Following a member that has started also prevents a deadlock. This server's stored member list may be so outdated
-  // that it has no quorum any more, and only a running ZooKeeper can receive the newer list.
+  // A member that has started has already passed this check. Joining it also prevents a deadlock: this server's stored
+  // list may be too outdated to have a quorum, and the server can receive the newer list only once it runs ZooKeeper.
   if (hasAnyMemberStarted(self, peers)) return undefined;
 
   const presentIds = [self.id, ...idsWhere(peers, (state) => countsTowardQuorum(self, state))];

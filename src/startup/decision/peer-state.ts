@@ -79,6 +79,7 @@ export function expectedPeerIds(
   { queriedIds, requiredIds }: LocalState,
   peers: PeerStates,
 ): readonly number[] {
+  // A pod that is on hold is reported as absent, but evidently exists.
   const silentIds = idsWhere(peers, (state) => state.kind === 'absent' && state.cause !== 'on-hold');
   return queriedIds.filter((id) => requiredIds.includes(id) || !silentIds.includes(id));
 }
@@ -140,8 +141,9 @@ export function keepLastReplies(
   return new Map([...current, ...remembered]);
 }
 
-/** True if the state says nothing about the peer's data. A running server without a member list reports no identity either. */
+/** True if the state says nothing about the peer's data. */
 function isSilent(state: PeerState | undefined): boolean {
   if (state === undefined || state.kind === 'absent') return true;
+  // A running peer that reports no voters does not report its identity either.
   return state.kind === 'running-without-quorum' && !state.reportedVoters;
 }

@@ -30,8 +30,7 @@ export function decideWithoutRecovery(self: LocalState, peers: PeerStates): Deci
   if (serving) return isCloneOfServingEnsemble(self, serving) ? undefined : joinOrWait(self, peers);
 
   if (hasCompletedAddressChange(self, peers)) return { kind: 'start' };
-  // Once this server has accepted the recovery, peers may have acted on it. It then goes ahead even if an election is
-  // possible.
+  // An accepted recovery goes ahead even if an election is possible, because peers may already have acted on it.
   if (hasAcceptedRecovery(self)) return undefined;
   return canElectLeader(self, peers) ? { kind: 'start' } : undefined;
 }

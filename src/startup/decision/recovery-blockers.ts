@@ -5,12 +5,9 @@
 //
 // - absent, unless the operator has declared it lost (`--lost`);
 // - serving, which means that it is part of a quorum, or unidentified, because it may be serving;
-// - running without a quorum, because such a peer does not report its last write; the exceptions are below;
+// - running without a quorum, because such a peer does not report its last write (`whyWaitForPeer` has the exceptions);
 // - waiting with newer data, unless the operator discards that data (`--discard-newer`);
 // - another recovery source that takes precedence.
-//
-// The zxids of a standalone server cannot be compared with the peers' zxids, so such a source waits for every peer with data,
-// even with `--discard-newer`. A restored backup is recorded as a standalone server's data, so `wasStandalone` includes it.
 
 import { isNewer } from '../../zookeeper/data/zxid.ts';
 import { descendsFrom } from '../../zookeeper/ensemble-id.ts';
@@ -48,7 +45,7 @@ function whyWaitForPeer(self: LocalState, id: number, peers: PeerStates): Reason
   }
 }
 
-/** False for a peer that has started in order to vote for this recovery: it has the new ensemble's ID, `proposedIdentity`. */
+/** A running peer is in the old ensemble unless it started with the new one's `proposedIdentity`, to vote for this recovery. */
 function isRunningInOldEnsemble({ proposedIdentity }: LocalState, state: PeerState): boolean {
   if (state.kind !== 'running-without-quorum') return false;
   return proposedIdentity === undefined || state.identity?.id !== proposedIdentity.id;
@@ -58,6 +55,8 @@ function whyWaitForRunningPeer(self: LocalState, id: number, peers: PeerStates):
   // A restore that replaces an ensemble needs every member to restart and wait (restore.ts).
   if (self.replacedEnsembleId)
     return { reason: 'has not been restarted yet', cause: 'ensemble-still-running' };
+  // A standalone server's zxids cannot be compared with a peer's, so the source waits even with `--discard-newer`. A restored
+  // backup is recorded as a standalone server's data, so the same applies to a restore.
   if (wasStandalone(self)) return { reason: 'is running with different data', cause: 'conflicting-data' };
   const runningIds = idsWhere(peers, (state) => isRunningInOldEnsemble(self, state));
   if (hasQuorum(lastServedOrConfiguredList(self), runningIds))
@@ -76,6 +75,7 @@ function whyNewerDataCouldBeLost(self: LocalState, runningId: number): ReasonToW
 
 function whyWaitForWaitingPeer(self: LocalState, peer: WaitingPeer): ReasonToWait {
   if (peer.content !== 'data' || awaitsRestoreAcceptance(peer, self)) return undefined;
+  // As for a running peer, the zxids cannot be compared.
   if (wasStandalone(self)) return { reason: 'is waiting with different data', cause: 'conflicting-data' };
   if (!self.discardsNewer && hasNewerData(peer, self))
     return { reason: 'is waiting with newer data', cause: 'has-newer-data' };
@@ -85,12 +85,13 @@ function whyWaitForWaitingPeer(self: LocalState, peer: WaitingPeer): ReasonToWai
 }
 
 /**
- * True if the peer keeps its data only because this server has not yet committed to (accepted) replacing it with the backup.
- * Waiting for that peer would be a deadlock. After the acceptance, this server does wait, until the peer has set its data
- * aside. It also waits for a peer that is about to start the old ensemble.
+ * A restore replaces a peer's data in two steps: this server accepts the restore, and then the peer sets its data aside.
+ * Returns true if the peer is waiting for the first step. Waiting for that peer in turn would be a deadlock.
  */
 function awaitsRestoreAcceptance(peer: WaitingPeer, self: LocalState): boolean {
-  return isReplacedBy(peer, self) && !isCoveredByAcceptance(peer, self) && !peer.isStarting;
+  const needsAcceptance = isReplacedBy(peer, self) && !isCoveredByAcceptance(peer, self);
+  // A starting peer has stopped waiting, and is about to run the old ensemble.
+  return needsAcceptance && !peer.isStarting;
 }
 
 /** A peer that has already completed a recovery of this ensemble is newer, even before its first write. */

@@ -62,7 +62,7 @@ function findLastingBlocker(blockers: readonly Blocker[]): Rejection | undefined
  */
 function findPeerThatCannotVote(self: LocalState, peers: PeerStates): Rejection | undefined {
   if (self.membershipMode !== 'static') return undefined;
-  // With an earlier request, this server is waiting in startup. It is not voting, so a missing leader proves nothing.
+  // If this server already has a recovery request, it is waiting in startup instead of voting. A missing leader proves nothing.
   if (self.isRecoverySource) return undefined;
   const runningIds = idsWhere(peers, ({ kind }) => kind === 'running-without-quorum');
   if (!hasQuorum(self.configuredList, [self.id, ...runningIds])) return undefined;
@@ -76,9 +76,10 @@ function findPeerThatCannotVote(self: LocalState, peers: PeerStates): Rejection 
 }
 
 /**
- * True if the empty peer has a vote after all, because an earlier recovery from this volume authorized it to vote without a
- * sync (recovery-election.ts). An empty peer gets an ensemble's ID either that way, or by joining the ensemble while it is
- * serving. So if the peer has this volume's ensemble ID, and that ensemble has never had a leader, it was authorized.
+ * True if an earlier recovery from this volume authorized the empty peer to vote without a sync (recovery-election.ts).
+ *
+ * An empty peer gets this volume's ensemble ID in two ways: by that authorization, or by joining the serving ensemble. If the
+ * ensemble has never had a leader, only the authorization is possible.
  */
 function votesForEarlierRecovery({ identity, epoch = 0 }: LocalState, emptyPeer: PeerState): boolean {
   if (identity === undefined || identityOf(emptyPeer)?.id !== identity.id) return false;

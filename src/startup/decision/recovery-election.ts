@@ -23,7 +23,7 @@ export function decideRecoveryElection(self: LocalState, peers: PeerStates): Dec
   const conflicts = findConflicts(self, peers, peerIds);
   if (conflicts.length > 0) return { kind: 'wait', waitingFor: conflicts };
 
-  // An empty server learns of its authorization only while the source is waiting, so the source must not start earlier.
+  // The source waits until a quorum is ready, because an empty server can learn of its authorization only from a waiting source.
   const { configuredList, authorizedVoters = [] } = self;
   const unreadyIds = otherVoterIds(self).filter((id) => !isReadyToVote(self, peers.get(id)));
   if (hasQuorum(configuredList, without(configuredList.voters, unreadyIds))) return { kind: 'recover' };
@@ -34,7 +34,10 @@ export function decideRecoveryElection(self: LocalState, peers: PeerStates): Dec
   return waitFor(self, peers, awaitedIds);
 }
 
-/** A waiting member with data votes once the source is running, if the recovery keeps all of that member's writes. */
+/**
+ * A running or starting peer is ready. So is a waiting member whose writes the recovery keeps, because that member starts as
+ * soon as the source is running.
+ */
 function isReadyToVote(self: LocalState, state: PeerState | undefined): boolean {
   if (state?.kind !== 'waiting') return state?.kind === 'running-without-quorum';
   return state.peer.isStarting === true || hasInheritedAllWrites(self.proposedIdentity, state.peer);
@@ -60,7 +63,7 @@ function chooseMoreEmptyVoters(self: LocalState, peers: PeerStates): readonly nu
   return chosenIds;
 }
 
-/** True unless the operator has declared the absent peer lost, or the peer is known to have newer data than the source. */
+/** A peer is harmless only if it is absent and declared lost, or if it is waiting with newer data than the source. */
 function couldElectOlderData(self: LocalState, id: number, state: PeerState | undefined): boolean {
   if (state?.kind === 'absent') return !self.declaredLostIds?.includes(id);
   return state?.kind !== 'waiting' || !isNewer(state.peer.lastWrite, self.lastWrite);
