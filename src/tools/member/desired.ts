@@ -31,8 +31,9 @@ export async function resolveDesiredMembers(local: LocalMember, current: Servers
     return { kind: 'known', members: [{ id: local.myId, role: local.role }, ...others] };
   }
 
-  // All servers see the same StatefulSet, so its replicas are final for its own pods. They say nothing about other members.
-  if (!source.isConfiguredList) {
+  // All servers see the same StatefulSet, so its replicas decide which of its pods are desired. Foreign members stay.
+  const isFromStatefulSet = !source.isConfiguredList;
+  if (isFromStatefulSet) {
     const foreign = new Map([...current].filter(([, server]) => isForeign(local.instance, server)));
     return {
       kind: 'known',
@@ -69,8 +70,10 @@ export async function isGone(local: LocalMember, line: ServerLine | undefined): 
     timeoutMs: queryTimeoutMs,
   });
   if (client && provesAbsence(reply)) return true;
-  // A proxy closes the connection if its backend is down, but so does a live server at `maxClientCnxns`. An assumed
-  // client port may be wrong. In both cases, the election port must be closed too. That port is not enough by itself, because a
-  // running server briefly closes it when the members change.
-  return (reply.kind === 'closed' || provesAbsence(reply)) && isElectionPortClosed(queryTimeoutMs);
+  // Two replies only suggest that the server is gone:
+  // - A closed connection. It can come from a proxy whose backend is down, or from a live server at `maxClientCnxns`.
+  // - No listener on an assumed client port. The server may use another port.
+  const seemsGone = reply.kind === 'closed' || provesAbsence(reply);
+  // A running server briefly closes its election port when the members change, so both signs are required.
+  return seemsGone && isElectionPortClosed(queryTimeoutMs);
 }

@@ -35,6 +35,7 @@ async function checkPorts(
   if (endpoints === undefined) return undefined;
   const { host, electionPort, serverPort } = endpoints;
   const { quorumTlsDir, quorumTls } = instance.settings.values;
+  // In `accept` mode, a server accepts TLS but still connects in plaintext.
   const localProtocol = quorumTlsDir === undefined || quorumTls === 'accept' ? 'plaintext' : 'tls';
   // Only the leader listens on its quorum port.
   for (const port of mode === 'leader' ? [electionPort, serverPort] : [electionPort]) {

@@ -69,8 +69,8 @@ async function leaveUnlessDesired(local: LocalMember, deadlineMs: number): Promi
 
   // One update can change both the replicas and the pod template, as a rollback does. Kubernetes then restarts server 1
   // while servers 2 and 3 are leaving, and their removal needs its vote. If they stopped without being removed, server 1
-  // could wait forever for a quorum. So finish the scale-down first. Only the StatefulSet can reveal one, because
-  // ZK_SERVERS is fixed when the pod starts.
+  // could wait forever for a quorum. So finish the scale-down first. A configured list cannot reveal a scale-down, because
+  // it is fixed when the pod starts.
   const isScalingDown =
     !desired.isConfiguredList &&
     [...readStoredServers(local).values()].some(
@@ -106,7 +106,9 @@ async function leaveEnsemble(local: LocalMember, deadlineMs: number): Promise<nu
   using _ = deferCleanup(() => {
     if (!isOutOfEnsemble) unmarkLeaving(instance.settings);
   });
-  if (!(await poll(() => mayBeMember(local), { deadlineMs: deadlineAfter(joinWindowMs), intervalMs }))) {
+  const joinWindow = { deadlineMs: deadlineAfter(joinWindowMs), intervalMs };
+  const mayHaveJoined = await poll(() => mayBeMember(local), joinWindow);
+  if (!mayHaveJoined) {
     isOutOfEnsemble = true;
     log(`server ${myId} has not joined the ensemble and can be stopped`);
     return exitCodes.done;

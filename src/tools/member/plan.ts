@@ -71,8 +71,8 @@ export function planStep(input: ReconcileInput): Step {
 
 /**
  * ZooKeeper accepts a change only if a majority of the new voters already follow the leader, and an observer does not count.
- * One step therefore promotes fewer observers than there are other voters. If that allows none, as with a single voter,
- * the observers are removed first. They then sync as followers without a vote, and a later step adds them.
+ * The observers that one step promotes must therefore be fewer than the other voters. With a single voter, the limit is 0.
+ * The step then removes the observers instead. They sync as followers without a vote, and a later step adds them as voters.
  */
 function limitPromotions(change: Change, committed: Servers): Change {
   const promoted = change.join.filter(({ id }) => committed.get(id)?.role === 'observer');

@@ -139,14 +139,13 @@ export async function queryMember(
   return hasMoved && reply?.kind !== 'answer' ? send(endpoints.host, endpoints.client?.port ?? port) : reply;
 }
 
-/**
- * Looks in ZK_JOIN_SERVERS first, and then in this deployment. Without ZK_SERVERS, a pod's ordinal is its ID minus
- * ZK_ID_OFFSET, so a lower ID belongs to no pod.
- */
+/** Looks in ZK_JOIN_SERVERS first, and then in this deployment. */
 function findConfiguredMember(local: LocalMember, target: QueryTarget): Member | undefined {
   const { joinServers, members, idOffset } = local.instance.settings.values;
   const sourceServer = joinServers?.find(({ id }) => id === target.id);
-  return sourceServer ?? (members || target.id >= idOffset ? resolveMember(local, target) : undefined);
+  // Without a configured list, this deployment's IDs start at `idOffset`, which is the ID of pod 0.
+  const mayBeInThisDeployment = members !== undefined || target.id >= idOffset;
+  return sourceServer ?? (mayBeInThisDeployment ? resolveMember(local, target) : undefined);
 }
 
 function parseConfReply(reply: Reply): MemberList | undefined {

@@ -27,7 +27,7 @@ export interface ReconcileOptions {
   readonly addPolicy: AddPolicy;
   /** These members are removed even if they are desired. */
   readonly idsToRemove?: readonly number[];
-  /** How long after it starts serving this server waits for other new servers, so that all are added together. */
+  /** How long to wait for other new servers, so that all are added together. It begins when this server starts serving. */
   readonly gracePeriodMs?: number;
   /** A time on the clock of `performance.now()`. */
   readonly deadlineMs: number;
@@ -65,9 +65,11 @@ export async function reconcile(local: LocalMember, options: ReconcileOptions): 
     const serving = await queryLocalServing(local);
     if (serving === undefined) {
       lastNotServingMs = elapsedMs;
-      if (elapsedMs - lastServingMs <= normalElectionMs) log(notServingMessage);
-      // Explain only occasionally, because that probes the peers' election ports, which delays their other connections.
-      else if (elapsedMs - lastExplainedMs > normalElectionMs) {
+      const mayBeElecting = elapsedMs - lastServingMs <= normalElectionMs;
+      // Explanations are spaced out, because probing the peers' election ports delays their other connections.
+      const isExplanationDue = elapsedMs - lastExplainedMs > normalElectionMs;
+      if (mayBeElecting) log(notServingMessage);
+      else if (isExplanationDue) {
         lastExplainedMs = elapsedMs;
         log(await explainNotServing(local));
       }

@@ -1,6 +1,7 @@
-// zk-member record writes the served record once the local server is serving. It runs in the background at every startup,
-// as part of zk-member join if that runs too, so that a server with data never waits for the API server.
-// With --start-over, it instead lets a waiting server ignore the record.
+// zk-member record writes the served record once the local server is serving. It runs in the background at every startup, so
+// that a server with data never waits for the API server. With dynamic membership, zk-member join writes the record instead.
+//
+// With --start-over, the command lets a waiting server ignore the record.
 
 import { logProblems } from '../../base/log.ts';
 import { deadlineAfter, poll } from '../../base/poll.ts';
@@ -44,8 +45,10 @@ export const record = defineSubcommand({
   skipsDataParsing: true,
   async run(local, options, { server }) {
     if (options['start-over']) return startOver(server);
-    if (server.settings.values.servedRecord === undefined)
+    if (server.settings.values.servedRecord === undefined) {
       log(`nothing was recorded: ${displayName(server.settings, 'servedRecord')} is not set`);
+      return exitCodes.unhealthy;
+    }
     return (await recordOnceServing(local, server, watchForStop())) ? exitCodes.done : exitCodes.unhealthy;
   },
 });
@@ -75,7 +78,7 @@ export async function recordOnceServing(
   const isWaitOver = async () => isCancelled() || (await queryLocalServing(local)) !== undefined;
   await poll(isWaitOver, { deadlineMs: Infinity, intervalMs: backOff });
 
-  // The volume may have been read before ZooKeeper wrote any data, when only its history has the identity.
+  // Take the identity from the history, which has it even if the volume was read before ZooKeeper wrote any data.
   const ensembleId = idOf(parseIdentity(volumeState.history?.ensemble));
   let hasWarned = false;
   const write = async (): Promise<'written' | 'given-up' | undefined> => {
@@ -84,11 +87,13 @@ export async function recordOnceServing(
       () => `the ConfigMap ${name} may have been updated; run the command again to confirm that`,
     );
     const result = await writeServedRecord(name, ensembleId);
+    // The API server answers a successful write with the ConfigMap, which `found` stands for.
     if (result.kind === 'found') return 'written';
     if (!hasWarned) logProblems(commandName, [recordNotWritten(name, result.why)]);
     hasWarned = true;
     // A missing ConfigMap or token is final. A 403 is retried: a restarted API server returns it until it has loaded its roles.
-    return result.kind === 'inaccessible' && !result.isForbidden ? 'given-up' : undefined;
+    const isFinal = result.kind === 'inaccessible' && !result.isForbidden;
+    return isFinal ? 'given-up' : undefined;
   };
   const outcome = await poll(write, { deadlineMs: deadlineAfter(retryTimeoutMs), intervalMs: backOff });
   if (outcome === 'written') log(`recorded in the ConfigMap ${name} that this ensemble has served`);

@@ -11,7 +11,7 @@ export interface ServerReport {
   /** The role that `srvr` reports, such as `follower`. */
   readonly mode: string | undefined;
   readonly list: MemberList | undefined;
-  /** `plain` if the toolkit did not start the server. */
+  /** How the toolkit started the server, according to `envi`. `plain` if the toolkit did not start it. */
   readonly startup: PublishedState | 'plain' | undefined;
 }
 
@@ -21,6 +21,7 @@ export type ServerReports = ReadonlyMap<number, ServerReport>;
 export function findStaticEvidence({ list, startup }: ServerReport): string | undefined {
   const mode = startup === 'plain' ? undefined : startup?.membershipMode;
   if (mode !== undefined && mode !== 'dynamic') return 'uses static membership';
+  // With reconfiguration enabled, the first leader replaces version 0.
   return list?.version === 0n ? 'reports version=0 for its member list' : undefined;
 }
 

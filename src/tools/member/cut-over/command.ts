@@ -84,12 +84,8 @@ async function reportResult(
   { current, target }: CutOver,
   deadlineMs: number,
 ): Promise<number> {
-  const unconfirmedIds = await waitForAdoption(
-    local,
-    new Map([...target, ...current.servers]),
-    target,
-    deadlineMs,
-  );
+  const serversOfBothSides = new Map([...target, ...current.servers]);
+  const unconfirmedIds = await waitForAdoption(local, serversOfBothSides, target, deadlineMs);
   if (!hasMembers(await waitForCommittedList(local, deadlineMs), target)) {
     const advice = await queryRestartAdvice(local, listServers({ current, target }));
     log(`timed out: the change is not confirmed; ${advice ? `${advice}; then ` : ''}run the command again`);

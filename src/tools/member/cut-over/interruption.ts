@@ -32,7 +32,7 @@ export async function queryRestartAdvice(
   const distinct = [...indexById(servers).values()].sort((a, b) => a.id - b.id);
   const reports = await queryReports(local, distinct);
   const notServing = distinct.filter(({ id }) => reports.get(id)?.mode === undefined);
-  // Only ZooKeeper answers `envi`. A server that is still waiting in startup does not.
+  // The `startup` field comes from the reply to `envi`. Only a running ZooKeeper answers that command.
   const running = notServing.filter(({ id }) => reports.get(id)?.startup !== undefined);
   const silent = notServing.filter((server) => !running.includes(server));
   const steps: string[] = [];

@@ -16,7 +16,7 @@ import { indexById, type MemberList, type Servers, toMembers } from '../../../zo
 import { type LocalMember, resolveMember } from '../local-member.ts';
 import { cutOverRefused } from './check.ts';
 
-/** Returns this deployment's servers. If no current member is foreign, returns those, so that a second run changes nothing. */
+/** Returns this deployment's servers. Returns `current` if it has no foreign member, so that a second run changes nothing. */
 export async function resolveOwnServers(
   local: LocalMember,
   ensemble: Ensemble,
@@ -53,8 +53,8 @@ export async function resolveOwnServers(
 }
 
 /**
- * A deployment has all votes both after a cut-over, and if it has bootstrapped an ensemble instead of attaching. In the second
- * case, an operator who saw a success would retire the source, which has the only copy of the data.
+ * A deployment that has bootstrapped instead of attaching has all votes, just as after a cut-over. The command must fail there.
+ * Otherwise the operator would retire the source, which has the only copy of the data.
  */
 export function rejectIfNeverAttached(local: LocalMember, state: VolumeState, current: MemberList): void {
   if (existsSync(previousServersPath(local)) || mayHaveBeenAttached(state, current)) return;
@@ -71,9 +71,11 @@ export function rejectIfNeverAttached(local: LocalMember, state: VolumeState, cu
 function mayHaveBeenAttached({ history, identity }: VolumeState, { version }: MemberList): boolean {
   if (history?.origin === 'bootstrapped' || history?.origin === 'adopted') return false;
   // Only a bootstrapped ensemble starts at epoch 0. A restore or a recovery replaces the member list, and so hides a cut-over.
-  if (identity && identity.epoch > 0) return true;
-  // The first leader sets the list's version to a zxid with counter 0. A cut-over would have replaced that version.
-  return version !== zxidOf(epochOf(version), 0);
+  const replacesEarlierEnsemble = identity !== undefined && identity.epoch > 0;
+  if (replacesEarlierEnsemble) return true;
+  // A list's version has counter 0 until the first reconfiguration, and a cut-over is a reconfiguration.
+  const wasReconfigured = version !== zxidOf(epochOf(version), 0);
+  return wasReconfigured;
 }
 
 /** Saves the exact lines, because the client address in a line decides where that server listens. */

@@ -25,7 +25,7 @@ export interface StatusReport extends VolumeReport {
   readonly membershipMode: 'static' | 'dynamic';
   /** Whether the local server is serving. */
   readonly isServing: boolean;
-  /** Where the current members come from. `volume` also stands for the settings of a static server. */
+  /** `server` if the running server reports the current members, or is standalone. `volume` also covers the settings. */
   readonly source: 'server' | 'volume';
   /** The version of ZooKeeper's member list. Undefined if the members come from the settings. */
   readonly version: bigint | undefined;
