@@ -8,8 +8,8 @@
 // election instead of carrying out the request. An election during the intended restart does not count, because this server
 // is down and its epoch stays the same.
 //
-// A request also expires if the clock is before its staging time, when it was recorded. That clock is wrong, as on a node
-// that has booted without NTP, and cannot show whether the deadline has passed.
+// A request is staged when it is recorded on the volume. It also expires if the clock shows a time before the staging. Such a
+// clock is wrong, as on a node that has booted without NTP, and cannot show whether the deadline has passed.
 
 import { matching } from '../base/parsers.ts';
 import type { Problem } from '../base/problem.ts';
@@ -94,9 +94,9 @@ export function expireRecoveryFlags(
   const expiry = parseExpiry(request?.expiry ?? '');
   const isAcceptedByStartup = request?.proposedIdentity !== undefined;
   if (!request || !expiry || isAcceptedByStartup) return undefined;
-  // `startedAt` does not apply if the request was staged during this startup, or if the clock was wrong when the startup began.
-  const isStagedLater = isBeforeStaging(expiry, startedAt);
-  const reason = findExpiryReason(expiry, { volume, time: isStagedLater ? time : startedAt });
+  // Use the current time if this startup began before the staging: the request arrived later, or the clock was wrong.
+  const timeToCheck = isBeforeStaging(expiry, startedAt) ? time : startedAt;
+  const reason = findExpiryReason(expiry, { volume, time: timeToCheck });
   if (reason === undefined) return undefined;
   return { request: { ...request, lost: [], discardsNewer: false, expiry: undefined }, reason };
 }

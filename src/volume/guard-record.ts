@@ -1,5 +1,5 @@
 // Reads and changes the guard record: the log that the server guard was writing, and the last transaction that it saw reach the
-// disk. A server opens a new log in every run, so the name also shows whether the last run was guarded.
+// disk. A server opens a new log in every run, so the log's name also shows whether the last run was guarded.
 //
 // The record is one line: `ZXID CHECKSUM version-2/log.ZXID`. Earlier releases write only the log's name, and read only the part
 // after the slash. With forceSync=no, the guard omits the first two fields.
@@ -42,7 +42,7 @@ export function renderGuardRecord(logName: string, loggedZxid: bigint): string {
   return `${digits} ${checksum} version-2/${logName}\n`;
 }
 
-/** True if the guard was running when the newest of these logs was written, so nothing follows a torn transaction in it. */
+/** True if the guard was running while the newest log was written. The guard stops the server after an incomplete write. */
 export function wasGuarded(dataLogDir: string, logs: readonly DataFile[]): boolean {
   const record = readGuardRecord(dataLogDir);
   return record !== undefined && record.newestLog === logs.at(-1)?.zxid;

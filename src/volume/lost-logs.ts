@@ -10,12 +10,14 @@ export function describeLostLog(history: History, volume: Volume): string | unde
   const { before, members } = history.started;
   if (isLogLost(before.newestLog, fingerprint))
     return `${logName(before.newestLog)} existed at the last startup`;
-  // A leader can truncate a member's logs or send it a snapshot, so the remaining evidence holds only without peers. A history
-  // without a volume ID, as after a restore, records no startup.
-  if (members.servers.size > 1 || history.volumeId === null) return undefined;
+  // A leader can truncate a member's logs or send it a snapshot, so the remaining evidence holds only without peers.
+  if (members.servers.size > 1) return undefined;
+  // The evidence also needs a previous startup. A null volume ID, as after a restore, means that there was none.
+  if (history.volumeId === null) return undefined;
   const record = findCurrentRecord(history, volume);
-  // A power failure can lose a new log until its first commit.
-  const wasLogCommitted = record && (record.loggedZxid ?? record.newestLog) >= record.newestLog;
+  // A power failure can lose a new log until its first commit. A record without a zxid is assumed to name a committed log.
+  const wasLogCommitted =
+    record && (record.loggedZxid === undefined || record.loggedZxid >= record.newestLog);
   if (wasLogCommitted && isLogLost(record.newestLog, fingerprint))
     return `the server last wrote to ${logName(record.newestLog)}`;
   // `logDirModifiedMs` is null if the logs share their directory with the snapshots.
@@ -24,17 +26,18 @@ export function describeLostLog(history: History, volume: Volume): string | unde
 }
 
 /**
- * Returns the last transaction that the guard has seen reach the disk. It is a lower bound, so it can prove a loss, but never
- * that nothing is lost.
- *
- * A leader can truncate the log of a server that runs without the guard, and the record is then too high. That leader is
- * normally from a later epoch, so the zxid is ignored once the volume has entered a later epoch.
+ * Returns the last transaction that the guard has seen reach the disk, or undefined if the record may be outdated. The zxid is
+ * a lower bound, so it can prove a loss, but never that nothing is lost.
  */
 export function findLastLoggedZxid(history: History, volume: Volume): bigint | undefined {
   const zxid = volume.guardRecord?.loggedZxid;
+  // Startup copies the zxid into the history after it has found that transaction in the logs.
   const wasConfirmedAtStartup = zxid === history.started.before.loggedZxid;
   if (!wasConfirmedAtStartup && !findCurrentRecord(history, volume)) return undefined;
-  return zxid && (volume.fingerprint.epoch?.value ?? 0) <= epochOf(zxid) ? zxid : undefined;
+  if (!zxid) return undefined;
+  // The leader of a later epoch may have truncated the log while the server ran without the guard. The zxid is then too high.
+  const hasEnteredLaterEpoch = (volume.fingerprint.epoch?.value ?? 0) > epochOf(zxid);
+  return hasEnteredLaterEpoch ? undefined : zxid;
 }
 
 /** A guard record from before the last startup may describe data that has since been replaced. */
@@ -56,11 +59,12 @@ function isLogLost(log: bigint | null, now: VolumeFingerprint): boolean {
 /** Without the guard, nothing records a server's first log until it restarts, so only indirect signs can show its loss. */
 function describeLostFirstLog({ started }: History, volume: Volume): string | undefined {
   const snapshot = volume.fingerprint.newestSnapshot ?? 0n;
-  if (counterOf(snapshot) > 0 && snapshot > (started.before.newestSnapshot ?? 0n))
-    return 'the server has stored writes since its last startup';
+  const isSnapshotNew = snapshot > (started.before.newestSnapshot ?? 0n);
+  // A zxid with counter 0 only marks the start of an epoch. Any other zxid is a write, which the server logs.
+  if (counterOf(snapshot) > 0 && isSnapshotNew) return 'the server has stored writes since its last startup';
   // Startup writes myid no later than `started.time`. If the file is newer, a copy has reset the times that show a deletion.
   const wereTimesReset = Math.floor(volume.myIdModifiedMs ?? 0) > Date.parse(started.time);
-  // A purge deletes nothing while the initial snapshot is the newest, so it cannot explain the deletion.
+  // A purge could also explain a deleted file, but it deletes nothing while snapshot.0 is the newest.
   const wasLogDeleted = volume.wasFileDeleted && snapshot === 0n && !wereTimesReset;
   return wasLogDeleted ? 'a file was deleted since the last startup' : undefined;
 }

@@ -176,7 +176,7 @@ function planElectionFiles(startup: Startup): readonly PlannedFile[] {
   return [...planMarker(renderMarker(startup), volume, settings.values), ...planEpochJump(startup)];
 }
 
-/** A server without data votes, unless it joins an ensemble that is already serving. */
+/** True if an empty server needs the marker to vote. It needs none to join a serving ensemble, or before ZooKeeper 3.6. */
 function votesWithoutData({ prerequisite, progress, server }: Startup): boolean {
   return server.volumeState.content !== 'data' && prerequisite !== 'none' && progress?.kind !== 'joined';
 }
@@ -217,7 +217,9 @@ function planEpochJump({ progress, server }: Startup): readonly PlannedFile[] {
   const { volume, volumeState, settings } = server;
   const identity = identityAfter(volumeState, progress);
   // Only a recovery sets `forkZxid`, the last zxid that the new ensemble inherits from the old one.
-  if (identity?.forkZxid === undefined || identity.id === volumeState.identity?.id) return [];
+  const entersRecoveredEnsemble =
+    identity?.forkZxid !== undefined && identity.id !== volumeState.identity?.id;
+  if (!entersRecoveredEnsemble) return [];
   if ((volume.fingerprint.epoch?.value ?? 0) >= identity.epoch) return [];
   return [{ path: epochPath(settings.values.dataDir, 'acceptedEpoch'), text: String(identity.epoch) }];
 }

@@ -11,8 +11,8 @@ import { type DataDirs, distinctDirs, hasData } from './volume.ts';
 const toolkitDirectory = /^(?:zk-restore|version-2)|\.(?:aside|before)-/;
 
 /**
- * @param reportIfUnreadable the usual places for data. Other unreadable directories are skipped, because a container has many
- * mounts that belong to other users.
+ * @param reportIfUnreadable directories to inspect, and to report even if they are unreadable. Other unreadable directories
+ * are skipped, because a container has many mounts that belong to other users.
  * @param roots the directories to search along with their subdirectories
  */
 export function findOtherData(
@@ -20,8 +20,8 @@ export function findOtherData(
   roots: readonly string[],
   used: DataDirs,
 ): readonly OtherDirectory[] {
-  const usual = new Set([...reportIfUnreadable, ...roots.flatMap((root) => [root, `${root}/data`])]);
-  const paths = new Set([...usual, ...roots.flatMap(listSubdirectories)]);
+  const usualPlaces = new Set([...reportIfUnreadable, ...roots.flatMap((root) => [root, `${root}/data`])]);
+  const paths = new Set([...usualPlaces, ...roots.flatMap(listSubdirectories)]);
   for (const path of distinctDirs(used)) paths.delete(path);
   // Only an unreadable directory has a `code`.
   const found = inspectDirectories([...paths].map((path) => ({ path }))).filter(
@@ -29,7 +29,7 @@ export function findOtherData(
   );
   // Data in a usual place is assumed to be this server's. Data elsewhere may belong to another server.
   return found.map((other) =>
-    usual.has(other.path) ? other : { ...other, ownerIds: findOwnerIds(other, found) },
+    usualPlaces.has(other.path) ? other : { ...other, ownerIds: findOwnerIds(other, found) },
   );
 }
 

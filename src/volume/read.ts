@@ -188,8 +188,8 @@ function readMembers(
 const clockToleranceMs = 50;
 
 /**
- * True if the last change to version-2 was a deletion, which leaves the directory newer than every file in it. Startup also
- * moves files out of it, but that changes the parent directory too, so the parent must be older as well.
+ * True if the last change to version-2 was a deletion, which leaves the directory newer than every file in it. The directory
+ * must also be newer than its parent. That rules out startup moving a file to the parent, which changes both.
  */
 export function wasFileDeleted(dataDir: string): boolean | undefined {
   const directory = `${dataDir}/version-2`;
@@ -208,15 +208,16 @@ type ReplayFacts = Pick<Volume, 'isReplayComplete' | 'isSnapshotAheadOfLogs'>;
 const notReplayed: ReplayFacts = { isReplayComplete: undefined };
 
 /**
- * Checks whether the logs make up for a corrupt or missing snapshot. Logs without transactions are ignored if a snapshot is
- * valid. If none is, their names may be the last trace of lost data.
+ * Checks whether the logs make up for a corrupt or missing snapshot. With a valid snapshot, the replay skips the logs that have
+ * no transactions. Without a valid snapshot, it includes them, because their names may be the last trace of lost data.
  */
 function inspectReplay(data: DataSet, { newestValid }: Snapshots): ReplayFacts {
   const { damage, completeZxid, last } = newestValid ? replayUsedLogs(data) : replayVolume(data);
   const losses = damage.filter(({ losesData }) => losesData);
   if (losses.length === 0) return { isReplayComplete: true };
-  // The logs have no gap, but they end before the zxid in the name of a corrupt snapshot.
-  const isAhead = completeZxid === last.zxid && losses.every(({ file }) => file.kind === 'snapshot');
+  const hasNoGap = completeZxid === last.zxid;
+  // A corrupt snapshot counts as a loss if the logs end before the zxid in its name.
+  const isAhead = hasNoGap && losses.every(({ file }) => file.kind === 'snapshot');
   return { isReplayComplete: false, ...(isAhead && { isSnapshotAheadOfLogs: true }) };
 }
 

@@ -22,26 +22,28 @@ export interface VolumeReplay extends DataState {
 /**
  * Lists the logs that ZooKeeper would open and that have no transaction, as a crash during a rollover leaves them.
  *
- * Such a log is named after a transaction that was never acknowledged, so its name proves nothing. The name is also a hazard:
- * once a lower-named log has grown past it, ZooKeeper can begin its replay at the unused log and skip the other.
+ * Such a log is named after a transaction that was never acknowledged, so its name proves nothing. The name is also a hazard.
+ * If log.9 is unused and log.5 later grows past zxid 9, ZooKeeper can begin its replay at log.9 and skip the rest of log.5.
  */
 export function findUnusedLogs(data: DataSet): readonly DataFile[] {
   const [snapshot] = validSnapshots(data);
   const isEmpty = (file: DataFile): boolean => data.readLog(file).runs.length === 0;
-  const lastUsed = data.logs.findLastIndex((file) => !isEmpty(file));
-  // Removing the first opened log makes ZooKeeper open the previous one, so look back to the nearest log with transactions.
+  const lastUsedIndex = data.logs.findLastIndex((file) => !isEmpty(file));
   const [firstOpened] = logsFrom(data.logs, snapshot?.zxid ?? 0n);
   const firstOpenedZxid = firstOpened?.zxid ?? 0n;
-  const firstUsed = data.logs.findLastIndex((file) => file.zxid <= firstOpenedZxid && !isEmpty(file));
+  // Once the unused logs are gone, the replay starts at the nearest log with transactions. Earlier logs do not matter.
+  const startIndex = data.logs.findLastIndex((file) => file.zxid <= firstOpenedZxid && !isEmpty(file));
   return data.logs.filter(
-    (file, index) => index > firstUsed && isUnused(data.readLog(file), { isAtEnd: index > lastUsed }),
+    (file, index) => index > startIndex && isUnused(data.readLog(file), { isAtEnd: index > lastUsedIndex }),
   );
 }
 
+/** @param isAtEnd true if no later log has a transaction */
 function isUnused(log: LogScan, { isAtEnd }: { readonly isAtEnd: boolean }): boolean {
   if (log.runs.length > 0) return false;
+  // The valid records after a hole can be dropped only if they belong to the last flush, which was never acknowledged.
   if (log.fault === 'hole') return isAtEnd && !isHarmfulHole(log, 'unknown');
-  // ZooKeeper never starts past a log without a header, so a later log shows that this one was emptied afterward.
+  // A log without a header stops ZooKeeper's startup. If a later log has transactions, this log was intact and then emptied.
   return log.fault === undefined || (log.fault === 'truncated-header' && isAtEnd);
 }
 
@@ -57,11 +59,12 @@ export function withoutLogs(data: DataSet, removed: readonly DataFile[]): DataSe
 export function replayVolume(data: DataSet, recordLimit?: number): VolumeReplay {
   const state = loadState(data, recordLimit);
   const { snapshot, logs, completeZxid, damage } = state;
+  // The replay is complete up to `completeZxid`. `statZxid` is the latest change to any znode in the snapshot.
   if (!snapshot || snapshot.statZxid <= completeZxid) return state;
   const lastContained = findLastContained(snapshot, completeZxid);
   if (lastContained === completeZxid) return state;
   const continued = replayFrom({ ...snapshot, zxid: lastContained }, data, recordLimit);
-  // ZooKeeper still opens the logs that the continued replay has skipped, so their damage still stops the server.
+  // The continued replay skips the logs that the snapshot covers. Their damage loses no data, but still stops ZooKeeper.
   const failures = damage
     .filter(({ stopsServer }) => stopsServer)
     .filter(({ file }) => !continued.damage.some((other) => other.file.path === file.path))
@@ -86,8 +89,9 @@ function findLastContained({ path, name }: Snapshot, zxid: bigint): bigint {
     },
   };
   scanFile(path, snapshotScanner(name, visitor));
-  let last = zxid;
   // Only a log can supply an ACL that the snapshot lacks, so such a snapshot replaces no logged transaction.
-  while (!lacksAcl && contained.has(last + 1n)) last += 1n;
+  if (lacksAcl) return zxid;
+  let last = zxid;
+  while (contained.has(last + 1n)) last += 1n;
   return last;
 }

@@ -72,8 +72,8 @@ const keepAddressesFix =
   'keep the addresses and build Curator clients with ensembleTracker(false); the addresses can be removed only while every member runs ZooKeeper 3.9 or earlier';
 
 /**
- * Warns about published loopback addresses. They are usable only if the whole ensemble runs on loopback without TLS. The
- * published port is the plaintext port, so a TLS client that switches to it cannot connect.
+ * Warns about published loopback addresses that clients cannot use. That is the case if the member's own host is not on
+ * loopback, or if clients use TLS, because the published port is the plaintext port.
  */
 export function loopbackWarnings(
   servers: Servers,

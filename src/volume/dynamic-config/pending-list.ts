@@ -47,10 +47,9 @@ function versionOf(listText = ''): bigint {
 /**
  * Returns the highest version that the stored lists account for. A logged list with a higher version is missing from them.
  *
- * The stored list's version can be one too low. ZooKeeper adopts the leader's list only if its version is higher than the
- * server's own, so a server that joins at version 9 stores version 8 (see `chooseStartList`). Version 9 in its log is then
- * not a pending change. The files do not show whether a server joined in this way, so 1 is always added. This overlooks a
- * logged reconfiguration only if it is the very next transaction after the committed reconfiguration.
+ * A server that joins at version 9 stores version 8 (see `chooseStartList`), so version 9 in its log is already committed. The
+ * files do not show whether a server joined in this way, so 1 is always added to the stored version. As a result, a logged
+ * reconfiguration is overlooked if it is the very next transaction after the committed reconfiguration.
  */
 function newestKnownVersion(storedList: MemberList, pendingVersion: bigint): bigint {
   return pendingVersion > storedList.version ? pendingVersion : storedList.version + 1n;

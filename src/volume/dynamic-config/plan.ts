@@ -58,9 +58,10 @@ export function planReplacement(
 }
 
 /**
- * Discards an abandoned pending list. A leader of a later epoch that still has an older list proves that the change was never
- * committed. Keeping the list could stop this server from rejoining, because a server with a pending list follows a leader only
- * if a quorum of that list does too. That happens if only some servers logged a reconfiguration, such as a move's cut-over.
+ * Discards a pending list that was never committed, as when only some servers logged a cut-over. The proof is a leader that was
+ * elected in a later epoch, but still has an older list.
+ *
+ * Keeping the pending list could stop this server from rejoining: it would follow a leader only if a quorum of that list did too.
  * @param reported the member list of a serving peer. It has a `leaderEpoch` only if that peer is the leader.
  */
 export function withoutAbandonedList(

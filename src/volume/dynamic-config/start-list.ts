@@ -51,9 +51,9 @@ function listForRecovery({ myServer, storedList, configured, outcome }: StartInp
 
 function findNewestList({ storedList, outcome }: StartInputs): StartList | undefined {
   const reported = outcome.configuration;
-  // At version 0, the peers' list always wins. An ensemble without reconfiguration keeps that version when its members
-  // change.
-  if (reported && (!storedList?.version || reported.version > storedList.version))
+  const storedVersion = storedList?.version ?? 0n;
+  // A stored list at version 0 may be outdated: without reconfiguration, the version stays 0 when the members change.
+  if (reported && (storedVersion === 0n || reported.version > storedVersion))
     return newList(reported.servers.values(), reported.version);
   return storedList && { configuration: storedList, isOnVolume: true };
 }

@@ -30,9 +30,10 @@ export function diagnose(server: DiagnosedServer): readonly Problem[] {
   const open = (depth: Depth) =>
     withoutLogs(openDataSet(server.dataDir, server.dataLogDir, depth), unusedLogs);
   const data = open('quick');
-  if (!mayHaveHole(server, data) && didLastRunLoadData(server, data)) {
+  const canTrustQuickScan = !mayHaveHole(server, data) && didLastRunLoadData(server, data);
+  if (canTrustQuickScan) {
     const replay = replayVolume(data, server.recordLimit);
-    // Writes after the apparent end of the last log matter only without other voters. Otherwise, the leader sends them again.
+    // A quick scan can miss writes at the end of the last log. That matters only for a sole voter: a leader would resend them.
     const mayHideWrites = server.redundancy === 'none' && replay.logs.slice(-1).some(hasDataAfterEnd);
     if (!mayHideWrites && findProblems(server, replay, unusedLogs).length === 0) return [];
   }
@@ -59,11 +60,10 @@ function findProblems(
   const loss =
     checkFirstLog(replay, logAtLastStartup, fix) ?? checkLogsForHole(replay, dataLogDir, redundancy);
   if (loss) return [...loadFailures, loss];
-  // rules/files.ts already reports logs that cannot make up for a corrupt or missing snapshot. It may accept logs that merely
-  // end before a corrupt snapshot, so those are still checked below.
-  const lacksOnlyEnd = volume.hasValidSnapshot && volume.isSnapshotAheadOfLogs;
-  const isReported = volume.isReplayComplete === false && !lacksOnlyEnd;
-  if (isReported || replay.damage.some(({ stopsServer }) => stopsServer)) return loadFailures;
+  // rules/files.ts reports an incomplete replay, but may let it pass if the logs merely end before a corrupt snapshot.
+  const mayPassFileRules = volume.hasValidSnapshot && volume.isSnapshotAheadOfLogs;
+  const isReportedByFileRules = volume.isReplayComplete === false && !mayPassFileRules;
+  if (isReportedByFileRules || replay.damage.some(({ stopsServer }) => stopsServer)) return loadFailures;
 
   const missing =
     checkLogsForGap(replay, fix) ??
@@ -75,9 +75,10 @@ function findProblems(
 const mebibyte = 1024 ** 2;
 
 /**
- * True if a log has nonzero bytes after its last valid record. A quick scan takes a zeroed block for the end of the log, and in
- * the last log no later transaction reveals the loss. ZooKeeper pads a log with 64 MiB of zeros, which normally take no disk
- * space. The search therefore ends 1 MiB after the records or after the allocated size, whichever is later.
+ * True if a log has nonzero bytes after its last valid record. A quick scan stops at the first zeroed block, and so misses them.
+ *
+ * ZooKeeper pads a log with 64 MiB of zeros, which normally take no disk space. To skip that padding, the search ends 1 MiB
+ * after the records or after the allocated size, whichever is later.
  */
 function hasDataAfterEnd({ path, validBytes }: Log): boolean {
   const allocatedBytes = statSync(path).blocks * 512;

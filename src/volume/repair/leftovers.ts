@@ -18,7 +18,7 @@ export type Cleanup =
 
 const temporarySuffix = /\.tmp$/;
 
-/** True for a snapshot from the leader that was never acknowledged, because a server first renames the temporary file. */
+/** True for the snapshot of an interrupted sync. A server renames this file before it acknowledges the snapshot. */
 export function isTemporarySnapshot({ kind, name }: DataFile): boolean {
   return kind === 'snapshot' && temporarySuffix.test(name);
 }
@@ -43,7 +43,7 @@ export function cleanUpTemporarySnapshot(file: DataFile, dirs: DataDirs): Cleanu
     : { kind: 'set-leftover-aside', file };
 }
 
-/** Without the toolkit, ZooKeeper restarts from a complete temporary snapshot, and its later logs depend on that file. */
+/** True if later logs depend on the temporary snapshot. That happens if ZooKeeper has restarted from it without the toolkit. */
 function hasServerContinuedFrom({ zxid }: DataFile, { dataDir, dataLogDir }: DataDirs): boolean {
   const data = openDataSet(dataDir, dataLogDir);
   const [snapshot] = validSnapshots(data);

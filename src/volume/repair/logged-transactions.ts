@@ -12,8 +12,9 @@ import { formatTransactions } from './lost-transactions.ts';
 import { lostWritesFixes } from './redundancy.ts';
 
 /**
- * For a member, missing transactions are only a warning: its peers probably have them, and after a live copy of every volume, a
- * refusal would stop all members. The exception is a gap in the middle, which no leader would fill.
+ * Missing transactions are an error if there are no other voters, or if they leave a gap in the middle, which no leader fills.
+ * Otherwise they are a warning, because the peers probably have them. An error would also stop every member of an ensemble whose
+ * volumes were copied while it was running.
  * @param logAtLastStartup the zxid in the name of the log that was the newest at the last startup, or 0
  */
 export function checkLoggedTransactions(
@@ -45,9 +46,10 @@ export function checkLoggedTransactions(
   return { id: 'transactions-may-be-lost', severity: 'warning', subject, message, fix };
 }
 
-/** The server had logged the transactions after `reached`, up to `missing` at least. */
 interface MissingRange {
+  /** The last transaction that is present before the range. */
   readonly reached: bigint;
+  /** The last transaction of the range that the server is known to have logged. */
   readonly missing: bigint;
 }
 
@@ -76,22 +78,24 @@ function listFromLastStartup(
   // A log is named after its first transaction.
   const zxids = [logAtLastStartup, before.loggedZxid ?? 0n];
   if (members.servers.size <= 1) return zxids;
-  // A leader may have truncated a member's log since. The member then takes a snapshot before it logs again, so a missing zxid
-  // counts only if later transactions follow it without a new snapshot.
+  // A leader may have truncated a member's log since. After a truncation, the member takes a snapshot before it logs again.
+  // A truncation is therefore ruled out if the member has logged later transactions without taking a snapshot.
   const hasNewSnapshot = snapshot !== undefined && statSync(snapshot.path).mtimeMs > Date.parse(time);
   return hasNewSnapshot ? [] : zxids.filter((zxid) => zxid < last.zxid);
 }
 
 /**
- * True if transactions follow the range, and a leader's truncation cannot explain it. A member that loses its leader right
- * after a truncation continues without the usual snapshot. Its log then ends at `reached` without padding, and the replay finds
- * no mismatch in the tree digest, ZooKeeper's checksum of all znodes.
+ * True if transactions follow the range, and the range was lost rather than truncated by a leader.
+ *
+ * A truncation can resemble a gap, because a member that loses its leader right afterward skips the usual snapshot.
  */
 function isCertainGap({ reached, missing }: MissingRange, { logs, damage, last }: VolumeReplay): boolean {
   if (missing > last.zxid) return false;
+  // A truncated log ends at `reached`, without ZooKeeper's usual padding.
   const mayBeTruncated = logs.some(
     ({ path, runs, validBytes }) => runs.at(-1)?.last.zxid === reached && statSync(path).size === validBytes,
   );
+  // A mismatch in the digest, ZooKeeper's checksum of all znodes, proves a loss even then.
   return !mayBeTruncated || damage.some(({ kind }) => kind === 'digest-mismatch');
 }
 

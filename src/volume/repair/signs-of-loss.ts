@@ -19,7 +19,7 @@ export function checkSignsOfLoss(replay: VolumeReplay, server: DiagnosedServer):
   const { history } = server.state;
   // A restore has already checked its files, and has removed their padding.
   if (history && isJustRestored(history)) return undefined;
-  // A leader sends a member the transactions that it lacks at the end, but not those that it lacks in the middle.
+  // A leader resends transactions that are missing at the end, so a sign there matters only without other voters.
   const sign =
     findSignInMiddle(replay) ?? (server.redundancy === 'none' ? findSignAtEnd(replay, server) : undefined);
   if (!sign) return undefined;
@@ -31,6 +31,7 @@ export function checkSignsOfLoss(replay: VolumeReplay, server: DiagnosedServer):
 function findSignInMiddle({ snapshot, damage, onlyInSnapshot, last }: VolumeReplay): Sign | undefined {
   const mismatch = damage.find(({ kind }) => kind === 'digest-mismatch');
   if (mismatch) return [mismatch.file.path, mismatch.description];
+  // `onlyInSnapshot` is a range of transactions that the logs lack. It is in the middle if logged transactions follow it.
   if (!snapshot || !onlyInSnapshot || onlyInSnapshot.last === last.zxid) return undefined;
   const range = `${zxidText(onlyInSnapshot.first)} to ${zxidText(onlyInSnapshot.last)}`;
   return [
@@ -42,6 +43,7 @@ function findSignInMiddle({ snapshot, damage, onlyInSnapshot, last }: VolumeRepl
 function findSignAtEnd(replay: VolumeReplay, server: DiagnosedServer): Sign | undefined {
   const { snapshot, logs } = replay;
   const lastLogged = maxZxid(snapshot?.zxid ?? 0n, ...logs.map(({ runs }) => runs.at(-1)?.last.zxid ?? 0n));
+  // `statZxid` is the latest change to any znode in the snapshot.
   if (snapshot && snapshot.statZxid > lastLogged)
     return [snapshot.path, `has later changes than the logs, which end at zxid ${zxidText(lastLogged)}`];
   const logAtLastStartup = server.state.history?.started.before.newestLog ?? 0n;
@@ -67,23 +69,27 @@ function describeEnd(
   const after = `after zxid ${zxidText(end)}`;
   if (skipped.length > 0)
     return `has a blank block ${after}, so ZooKeeper drops the ${formatTransactions(skipped.length)} that follow it`;
+  // Each record begins with an 8-byte checksum and a 4-byte length.
   const recordPrefixBytes = 12;
   const partialRecordEnd = validBytes + recordPrefixBytes + partialRecordBytes;
   const isPadded = statSync(path).size > partialRecordEnd;
   return isPadded ? undefined : `ends without its padding ${after}, as if it was cut short`;
 }
 
-/** Without the guard record, a log that was created and deleted since the last startup leaves only indirect signs. */
+/** Looks for a log that was created and deleted since the last startup. Only a volume without a guard record needs this. */
 function findSignOfDeletedLog(
   { snapshot, logs, last }: VolumeReplay,
   { volume, state: { history }, dataLogDir }: DiagnosedServer,
 ): Sign | undefined {
   const log = logs.at(-1);
-  if (!snapshot || !log || !history || volume.fingerprint.loggedZxid !== undefined) return undefined;
+  const hasConfirmedGuardRecord = volume.fingerprint.loggedZxid !== undefined;
+  if (!snapshot || !log || !history || hasConfirmedGuardRecord) return undefined;
   const { before, time } = history.started;
+  const loggedBeforeSnapshot = snapshot.zxid - log.zxid;
+  const loggedAfterSnapshot = last.zxid - snapshot.zxid;
   // A running server takes a snapshot when it closes a log, so a snapshot near the end of the last log suggests that another
   // log followed. The harmless explanation is that the server stopped before its next write.
-  const isSnapshotNearEndOfLog = last.zxid - snapshot.zxid < snapshot.zxid - log.zxid;
+  const isSnapshotNearEndOfLog = loggedAfterSnapshot < loggedBeforeSnapshot;
   const isLogNewSinceStartup = log.zxid > (before.newestLog ?? 0n);
   if (isSnapshotNearEndOfLog && isLogNewSinceStartup)
     return [log.path, `was closed for ${snapshot.name}, but no later log exists`];

@@ -17,7 +17,7 @@ import { resolveVolumeState } from '../state.ts';
 import { type DataDirs, historyPath, type Volume } from '../volume.ts';
 import { possibleLossFix } from './signs-of-loss.ts';
 
-/** Omits a log that is known to have been emptied, which is left for the other checks to report. */
+/** Lists the logs that never had a transaction. A log that was emptied later is a loss, which the other checks report. */
 export function listUnusedLogs({ dataDir, dataLogDir }: DataDirs, volume: Volume): readonly DataFile[] {
   return findUnusedLogs(openDataSet(dataDir, dataLogDir, 'quick')).filter((log) => !wasEmptied(log, volume));
 }

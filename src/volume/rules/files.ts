@@ -105,16 +105,16 @@ export function checkTornSnapshot(input: VolumeRuleInput): Problem | undefined {
  *
  * A follower applies commits without waiting for its own log, so a crash can tear a snapshot that is ahead of the log. The
  * follower has not acknowledged the transactions in between, and its leader sends them again.
- *
- * A follower acknowledges a snapshot only when it enters an epoch. If it has logged a transaction in the snapshot's epoch, it
- * has acknowledged everything later through its log, and the guard record shows whether that log is whole.
  */
 function lacksOnlyUnloggedWrites(input: VolumeRuleInput): boolean {
   const { volume, state } = input;
-  const zxid = state.history && findLastLoggedZxid(state.history, volume);
-  if (!volume.isSnapshotAheadOfLogs || zxid === undefined || findRedundancy(input) === 'none') return false;
-  const isLogWhole = volume.fingerprint.loggedZxid === zxid;
-  return isLogWhole && tornSnapshotZxids(volume).every((torn) => epochOf(torn) <= epochOf(zxid));
+  const lastLogged = state.history && findLastLoggedZxid(state.history, volume);
+  if (!volume.isSnapshotAheadOfLogs || lastLogged === undefined || findRedundancy(input) === 'none')
+    return false;
+  // The fingerprint has the guard record's zxid only if the logs still reach it.
+  const isLogWhole = volume.fingerprint.loggedZxid === lastLogged;
+  // A follower acknowledges a snapshot when it enters an epoch, so a snapshot from a later epoch may have been acknowledged.
+  return isLogWhole && tornSnapshotZxids(volume).every((torn) => epochOf(torn) <= epochOf(lastLogged));
 }
 
 /**
@@ -126,7 +126,8 @@ export function checkLogsWithoutSnapshot(input: VolumeRuleInput): Problem | unde
   const hasOnlyLogs = volume.hasTransactionLogs && !volume.hasValidSnapshot;
   if (!hasOnlyLogs || settings.values.snapshotTrustEmpty) return undefined;
   if (canReplayWithoutSnapshot(volume)) return reportCompleteLogs(input);
-  if (volume.tornSnapshots.length === 0 && !requiresSnapshot(version)) return undefined;
+  const isNormalForVersion = volume.tornSnapshots.length === 0 && !requiresSnapshot(version);
+  if (isNormalForVersion) return undefined;
   const subject = `${settings.values.dataDir}/version-2`;
   const override = hasTrustEmptySetting(version)
     ? `; ${nativeName(settings, 'snapshotTrustEmpty')}=true for one startup accepts the loss`

@@ -24,15 +24,15 @@ export function checkLogDirectory(input: VolumeRuleInput): Problem | undefined {
   };
 }
 
-/** True if only the snapshots are on a volume. Any repair that leaves the log directory in place then lasts for one container. */
+/** True if only the snapshots are on a volume. The fix must then move the logs, or the next container would lose them again. */
 function areLogsLostWithContainer({ containerMounts = [], settings: { values } }: VolumeRuleInput): boolean {
   const isOnVolume = (directory: string) => isPersistent(findMount(directory, containerMounts));
   return isOnVolume(values.dataDir) && !isOnVolume(values.dataLogDir);
 }
 
 /**
- * With the logs next to the snapshots, a volume without a history starts from its last snapshot. A volume with a history
- * shows which logs it has lost (`checkOlderLogs`), and so also needs its data replaced.
+ * Suggests storing the logs in the data directory. A volume without a history then starts from its last snapshot. With a
+ * history, `checkOlderLogs` would still report the lost logs, so the fix must also replace the data.
  */
 function suggestKeepingLogsOnVolume(input: VolumeRuleInput): string {
   const { settings, volume } = input;

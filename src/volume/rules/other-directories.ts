@@ -85,8 +85,8 @@ export function checkOtherDirectories(
   const { dataDir, ensembleState } = settings.values;
   const missing = findMissingPart(volume);
   if (missing === undefined) return [];
-  // Data that is known to belong to another server is not this server's missing data.
-  const withData = found.filter(({ ownerIds }) => ownerIds?.some((id) => id === myId) ?? true);
+  // Keep the data that may be this server's: its owner is unknown, or has this server's ID.
+  const withData = found.filter(({ ownerIds }) => !ownerIds || ownerIds.some((id) => id === myId));
   if (missing !== 'data') return checkOtherHalf(missing, withData, settings);
   if (ensembleState === 'new') return [];
   return withData.map((other) => ({
@@ -105,9 +105,10 @@ function checkOtherHalf(
   settings: Settings,
 ): readonly Problem[] {
   const needsSnapshots = missing === 'snapshots';
+  const needsLogs = !needsSnapshots;
   const setting = needsSnapshots ? 'dataDir' : 'dataLogDir';
   return withData
-    .filter(({ hasSnapshots, hasLogs }) => hasSnapshots === needsSnapshots && hasLogs !== needsSnapshots)
+    .filter(({ hasSnapshots, hasLogs }) => hasSnapshots === needsSnapshots && hasLogs === needsLogs)
     .map(({ path }) => ({
       id: 'data-in-other-folder',
       severity: 'error',

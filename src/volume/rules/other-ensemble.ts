@@ -68,9 +68,9 @@ function findUnconfirmedChange({ state, ensemble, stored }: VolumeRuleInput): Di
  */
 export function isUnlistedInPlace(stored: Servers, state: VolumeState, ensemble: Ensemble): boolean {
   const lastHost = state.history?.started.host;
-  // With data, `proposedIdentity` means an accepted recovery. A recovery records the new host name before it replaces the
-  // stored list, so a matching name proves nothing.
-  if (lastHost === undefined || state.proposedIdentity) return false;
+  // A recovery records the new host name before it replaces the stored list, so a matching name then proves nothing.
+  const hasAcceptedRecovery = state.proposedIdentity !== undefined;
+  if (lastHost === undefined || hasAcceptedRecovery) return false;
   return !stored.has(ensemble.myId) && lastHost === advertisedHost(ensemble);
 }
 
