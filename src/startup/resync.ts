@@ -31,7 +31,7 @@ const fixes = {
   noPeer: `if the data is corrupt and no other fix is shown, ${replaceDataFixes.none}`,
   neededForQuorum: `if the data is corrupt and no other fix is shown, ${replaceDataFixes.minority}`,
   noQuorum:
-    'start the other members; if a majority of the volumes is corrupt or lost, run zk-member resync --force on the corrupt ones and zk-member recover on the newest intact one, which gives up the writes that it lacks; if none is intact and no other fix is shown, restore a backup with zk-restore, which discards every write that is not in it',
+    'start the other members; if a majority of the volumes is corrupt or lost, run zk-member resync --force on the corrupt ones and zk-member recover on the newest intact one, which gives up the writes that it lacks; if none is intact and no other fix is shown, restore a backup with zk-restore, which discards every write that is not in it, or see "Accept a loss" in docs/repair.md',
 };
 
 /** Checks a resync that startup chooses automatically, because the data is corrupt. */

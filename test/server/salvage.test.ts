@@ -1,11 +1,14 @@
-// Follows the printed ways out for a single server that has lost writes, with real servers. volume-damage.test.ts salvages
-// every kind of damage.
-import { readFileSync, truncateSync } from 'node:fs';
+// Follows the documented ways out for servers that have lost writes, with real servers. volume-damage.test.ts salvages every
+// kind of damage.
+import { readFileSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { removeGuardRecord } from '../../src/volume/guard-record.ts';
 import { listDataFiles } from '../../src/zookeeper/data/files.ts';
 import { children, create } from '../support/client/clients.ts';
+import { flipped } from '../support/data-files/data-set.ts';
 import { printedIds, run } from '../support/process/run.ts';
+import { untilPersisted } from '../support/server/persistence.ts';
 import { type Pod, Pods } from '../support/server/pods.ts';
 import { current } from '../support/server/zookeeper-jars.ts';
 
@@ -15,6 +18,15 @@ async function loseLastWrite(pod: Pod): Promise<void> {
   const log = listDataFiles(pod.dataLogDir, 'log').at(-1);
   if (!log) throw new Error('expected a log');
   truncateSync(log.path, readFileSync(log.path).indexOf('/lost'));
+}
+
+/** Flips a bit in the record that creates the znode. Without the guard record, the next startup verifies every CRC. */
+function corruptRecord(pod: Pod, znode: string): void {
+  removeGuardRecord(pod.dataLogDir);
+  for (const { path } of listDataFiles(pod.dataLogDir, 'log')) {
+    const bytes = readFileSync(path);
+    if (bytes.includes(znode)) writeFileSync(path, flipped(bytes, bytes.indexOf(znode)));
+  }
 }
 
 async function restart(pod: Pod): Promise<readonly string[]> {
@@ -72,3 +84,55 @@ it('warns about the cut log of a standalone server, which has no record, and sal
   expect(await restart(pod)).toEqual(['kept', 'zookeeper']);
   expect(await restart(pod)).toEqual(['kept', 'zookeeper']);
 });
+
+it.for(['static', 'dynamic'])(
+  'replaces an ensemble whose logs are all corrupt with the salvage of one member (%s membership)',
+  async (membership) => {
+    await using pods = await Pods.create(
+      3,
+      { ZK_MEMBERSHIP: membership, ZK_AUTO_RESYNC: 'true', ZK_HOLD_ON_VOLUME_ERROR: 'true' },
+      current,
+    );
+    const source = pods.pod(1);
+    const others = pods.pods(2, 3);
+    for (const pod of pods.all) pod.start();
+    await pods.untilAllServe();
+    for (const path of ['/kept', '/lost', '/later']) await create(source.address, path);
+    await untilPersisted(pods.all, '/later');
+    await pods.killAll();
+    for (const pod of pods.all) {
+      corruptRecord(pod, pod === source ? '/lost' : '/kept');
+      pod.start();
+    }
+    for (const pod of pods.all)
+      await pod.untilPrinted(/error\[transaction-log-corrupt\].*Accept a loss.*on hold/s);
+
+    const remainingZxid = async (pod: Pod) => {
+      const { stderr } = await run('zk-restore', ['--salvage', '--dry-run'], pod.environment());
+      return BigInt(/up to zxid (\w+)/.exec(stderr)?.[1] ?? -1);
+    };
+    for (const pod of others) expect(await remainingZxid(pod)).toBeLessThan(await remainingZxid(source));
+    const status = await run('zk-member', ['status'], source.environment());
+    const ensembleId = /^ensemble ID: (\w+)/.exec(status.stdout)?.[1];
+    expect(
+      await run('zk-restore', ['--salvage', `--replace-ensemble=${ensembleId}`], source.environment()),
+    ).toMatchObject({
+      status: 0,
+      stderr: expect.stringContaining(
+        'next: run zk-member resync --force on the members that are on hold (2, 3)',
+      ),
+    });
+    for (const pod of others)
+      expect(await run('zk-member', ['resync', '--force'], pod.environment())).toMatchObject({ status: 0 });
+    await source.untilExited();
+    source.start();
+    await source.untilAlive();
+    for (const pod of others) {
+      await pod.stop();
+      pod.start();
+    }
+    await pods.untilAllServe();
+    for (const pod of pods.all)
+      expect((await children(pod.address, '/')).toSorted()).toEqual(['kept', 'zookeeper']);
+  },
+);
