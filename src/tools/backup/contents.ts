@@ -83,7 +83,8 @@ function countTransactions({ logs, last }: DataState, afterZxid: bigint): number
   // A run is a sequence of consecutive zxids in a log.
   for (const run of logs.flatMap(({ runs }) => runs)) {
     const from = maxZxid(run.first.zxid, afterZxid + 1n);
-    const to = run.last.zxid < last.zxid ? run.last.zxid : last.zxid;
+    const isCutShort = last.zxid < run.last.zxid;
+    const to = isCutShort ? last.zxid : run.last.zxid;
     if (from <= to) count += Number(to - from) + 1;
   }
   return count;

@@ -6,7 +6,7 @@
 import { logProblems } from '../../base/log.ts';
 import { deadlineAfter, poll } from '../../base/poll.ts';
 import { exitCodes, OperationalError } from '../../base/problem.ts';
-import { beginUninterruptibleWork, beginResumableWork } from '../../base/signals.ts';
+import { beginResumableWork, beginUninterruptibleWork } from '../../base/signals.ts';
 import { requestStartOver } from '../../server/runtime-files.ts';
 import { recordNotWritten, startOverRefused, writeServedRecord } from '../../server/served-record.ts';
 import type { MemberServer, Server } from '../../server/server.ts';

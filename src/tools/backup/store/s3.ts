@@ -1,7 +1,7 @@
 // Implements a store under a prefix of an S3 bucket, and translates the SDK's errors into problems.
 
 import { OperationalError } from '../../../base/problem.ts';
-import { cleanUpRemotelyOnStop, beginUninterruptibleWork } from '../../../base/signals.ts';
+import { beginUninterruptibleWork, cleanUpRemotelyOnStop } from '../../../base/signals.ts';
 import { logNote, startProgress } from '../diagnostics.ts';
 import { storeFailure } from './problems.ts';
 import type { Bucket, Chunk } from './s3-client.ts';
