@@ -11,22 +11,24 @@ import { electionProbeMs, probePeerPort } from '../zookeeper/peer-ports.ts';
 import type { StartupOutcome } from '../zookeeper/startup-outcome.ts';
 import { createPeerIo } from './survey.ts';
 
-/** @throws {OperationalError} if the list that the peers reported has this server's ID at another server's address */
+/**
+ * @throws {OperationalError} if another running server holds this server's ID or, while attaching, if the source ensemble lists
+ * any ID of this deployment at another address
+ */
 export async function rejectTakenId(server: MemberServer, { configuration }: StartupOutcome): Promise<void> {
   const { settings, ensemble, volumeState } = server;
-  const listed = toMembers(configuration?.servers.values() ?? []);
+  const reportedMembers = toMembers(configuration?.servers.values() ?? []);
   const isAttaching = settings.values.joinServers !== undefined && volumeState.content !== 'data';
-  for (const { id, host, electionPort } of ensemble.members) {
-    const holder = listed.find((member) => member.id === id);
+  const membersToCheck = ensemble.members.filter(({ id }) => isAttaching || id === ensemble.myId);
+  for (const { id, host, electionPort } of membersToCheck) {
+    const holder = reportedMembers.find((member) => member.id === id);
     if (!holder || (isSameHost(holder.host, host) && holder.electionPort === electionPort)) continue;
-    // The ID is listed at another address. While attaching to another deployment, that is always a conflict. Otherwise, the
-    // address may be an alias of this host, so the conflict requires a server that runs there under this server's ID.
-    const isConflict = isAttaching || (id === ensemble.myId && (await isRunning(server, holder)));
-    if (isConflict)
+    // Within one deployment, the other address may be an alias of this host, so a server must also be running there.
+    if (isAttaching || (await isRunning(server, holder)))
       throw new OperationalError(exitCodes.configuration, {
         id: 'member-id-taken',
         severity: 'error',
-        ...describeTakenId(settings, holder, listed),
+        ...describeTakenId(settings, holder, reportedMembers),
       });
   }
 }

@@ -8,7 +8,7 @@ import {
   scanFile,
   validSnapshots,
 } from '../zookeeper/data/files.ts';
-import { isHarmfulHole } from '../zookeeper/data/hole.ts';
+import { isUnflushedTail } from '../zookeeper/data/hole.ts';
 import type { LogScan } from '../zookeeper/data/log.ts';
 import { snapshotScanner, type ZnodeVisitor } from '../zookeeper/data/snapshot.ts';
 import { type DataState, loadState, replayFrom } from '../zookeeper/data/state.ts';
@@ -20,31 +20,40 @@ export interface VolumeReplay extends DataState {
 }
 
 /**
- * Lists the logs that ZooKeeper would open and that have no transaction, as a crash during a rollover leaves them.
+ * Lists the logs that ZooKeeper would open and that never held a transaction, as a crash during a rollover leaves them.
  *
  * Such a log is named after a transaction that was never acknowledged, so its name proves nothing. The name is also a hazard.
  * If log.9 is unused and log.5 later grows past zxid 9, ZooKeeper can begin its replay at log.9 and skip the rest of log.5.
  */
 export function findUnusedLogs(data: DataSet): readonly DataFile[] {
   const [snapshot] = validSnapshots(data);
-  const isEmpty = (file: DataFile): boolean => data.readLog(file).runs.length === 0;
-  const lastUsedIndex = data.logs.findLastIndex((file) => !isEmpty(file));
+  const isEmpty = (file: DataFile): boolean => !hasTransactions(data.readLog(file));
+  const lastNonEmptyIndex = data.logs.findLastIndex((file) => !isEmpty(file));
   const [firstOpened] = logsFrom(data.logs, snapshot?.zxid ?? 0n);
   const firstOpenedZxid = firstOpened?.zxid ?? 0n;
   // Once the unused logs are gone, the replay starts at the nearest log with transactions. Earlier logs do not matter.
   const startIndex = data.logs.findLastIndex((file) => file.zxid <= firstOpenedZxid && !isEmpty(file));
   return data.logs.filter(
-    (file, index) => index > startIndex && isUnused(data.readLog(file), { isAtEnd: index > lastUsedIndex }),
+    (file, index) =>
+      index > startIndex && isUnused(data.readLog(file), { isAtEnd: index > lastNonEmptyIndex }),
   );
 }
 
-/** @param isAtEnd true if no later log has a transaction */
+function hasTransactions(log: LogScan): boolean {
+  return log.runs.length > 0;
+}
+
+/**
+ * True if the log is empty, and shows no sign that it has lost transactions.
+ * @param isAtEnd true if no later log has a transaction
+ */
 function isUnused(log: LogScan, { isAtEnd }: { readonly isAtEnd: boolean }): boolean {
-  if (log.runs.length > 0) return false;
+  if (hasTransactions(log)) return false;
   // The valid records after a hole can be dropped only if they belong to the last flush, which was never acknowledged.
-  if (log.fault === 'hole') return isAtEnd && !isHarmfulHole(log, 'unknown');
-  // A log without a header stops ZooKeeper's startup. If a later log has transactions, this log was intact and then emptied.
-  return log.fault === undefined || (log.fault === 'truncated-header' && isAtEnd);
+  if (log.fault === 'hole') return isAtEnd && isUnflushedTail(log);
+  // A crash can leave only the newest log without a header. An earlier log without one was emptied later, which is damage.
+  if (log.fault === 'truncated-header') return isAtEnd;
+  return log.fault === undefined;
 }
 
 export function withoutLogs(data: DataSet, removed: readonly DataFile[]): DataSet {
@@ -65,12 +74,18 @@ export function replayVolume(data: DataSet, recordLimit?: number): VolumeReplay 
   if (lastContained === completeZxid) return state;
   const continued = replayFrom({ ...snapshot, zxid: lastContained }, data, recordLimit);
   // The continued replay skips the logs that the snapshot covers. Their damage loses no data, but still stops ZooKeeper.
-  const failures = damage
+  const damageInSkippedLogs = damage
     .filter(({ stopsServer }) => stopsServer)
     .filter(({ file }) => !continued.damage.some((other) => other.file.path === file.path))
     .map((failure) => ({ ...failure, losesData: false }));
   const onlyInSnapshot = { first: completeZxid + 1n, last: lastContained };
-  return { ...continued, snapshot, logs, damage: [...failures, ...continued.damage], onlyInSnapshot };
+  return {
+    ...continued,
+    snapshot,
+    logs,
+    damage: [...damageInSkippedLogs, ...continued.damage],
+    onlyInSnapshot,
+  };
 }
 
 export function replayUsedLogs(data: DataSet): VolumeReplay {

@@ -13,22 +13,25 @@ export interface MaxBuffer {
   readonly sourceFlag?: JvmFlag;
 }
 
+/** ZK_MAX_BUFFER is passed on the command line, so it overrides a flag in these variables. Any other flag overrides it. */
+const weakerSources = ['JAVA_TOOL_OPTIONS', 'JDK_JAVA_OPTIONS'];
+
 /**
  * Returns undefined if nothing sets the limit.
  * @param jvmFlags the operator's JVM flags from every source
  */
 export function resolveMaxBuffer(settings: Settings, jvmFlags: readonly JvmFlag[]): MaxBuffer | undefined {
   const { maxBuffer } = settings.values;
-  // ZK_MAX_BUFFER is passed on the command line, so it overrides these two variables. Flags from all other sources override it.
-  const strongerFlags = jvmFlags.filter(
-    ({ from }) => !['JAVA_TOOL_OPTIONS', 'JDK_JAVA_OPTIONS'].includes(from),
-  );
-  const overriding = findProperty([...maxBufferEntries(settings), ...strongerFlags], maxBufferProperty);
-  if (!overriding && maxBuffer !== undefined) return { bytes: maxBuffer };
-  const sourceFlag = overriding ?? findProperty(jvmFlags, maxBufferProperty);
-  return (
-    sourceFlag && { bytes: decodeJavaInt(splitProperty(sourceFlag).value) ?? defaultMaxBuffer, sourceFlag }
-  );
+  const strongerFlags = jvmFlags.filter(({ from }) => !weakerSources.includes(from));
+  const strongerFlag = findProperty([...maxBufferEntries(settings), ...strongerFlags], maxBufferProperty);
+  if (strongerFlag) return limitFromFlag(strongerFlag);
+  if (maxBuffer !== undefined) return { bytes: maxBuffer };
+  const weakerFlag = findProperty(jvmFlags, maxBufferProperty);
+  return weakerFlag && limitFromFlag(weakerFlag);
+}
+
+function limitFromFlag(sourceFlag: JvmFlag): MaxBuffer {
+  return { bytes: decodeJavaInt(splitProperty(sourceFlag).value) ?? defaultMaxBuffer, sourceFlag };
 }
 
 /** Returns the flags that jute.maxbuffer entries in ZK_EXTRA_CONFIG become. */

@@ -4,7 +4,7 @@
 export const testedReleases = [8, 11, 17, 21, 25, 26];
 
 /** The names of removed -XX flags, as whitespace-separated patterns. */
-export const removedXxNames: Readonly<Record<number, string>> = {
+export const xxNamesRemovedAfter: Readonly<Record<number, string>> = {
   8: `
     AdaptiveSizePausePolicy AdjustConcurrency AutoGCSelectPauseMillis BackEdgeThreshold
     CMSCompactWhenClearAllSoftRefs CMSDumpAtPromotionFailure CMSFullGCsBeforeCompaction
@@ -81,14 +81,14 @@ export const removedXxNames: Readonly<Record<number, string>> = {
 };
 
 /** Other flags that later releases do not recognize. */
-export const removedOptions: Readonly<Record<number, RegExp>> = {
+export const otherFlagsRemovedAfter: Readonly<Record<number, RegExp>> = {
   8: /^-(?:Xincgc|Xoptimize|d64)$/,
   11: /^-Xconcgc$/,
   21: /^-(?:Xfuture|Xnoagent)$/,
 };
 
 /** Flags that later releases recognize but reject, even with -XX:+IgnoreUnrecognizedVMOptions. */
-export const rejectedFlags: Readonly<Record<number, RegExp>> = {
+export const rejectedAfter: Readonly<Record<number, RegExp>> = {
   8: /^-(?:D(?:java\.(?:ext|endorsed)\.dirs=)|Xbootclasspath(?:\/p)?:|(?:Xrun|agentlib:)hprof\b)/,
   21: /^-Djava\.security\.manager(?:$|=(?!disallow$))/,
 };

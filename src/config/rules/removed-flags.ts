@@ -2,7 +2,12 @@
 // unknown -XX flags (see IgnoreUnrecognizedXXColonOptions in its documentation) and has different -X flags.
 import type { Java } from '../../zookeeper/installation.ts';
 import type { JvmFlag } from '../jvm/flags.ts';
-import { rejectedFlags, removedOptions, removedXxNames, testedReleases } from './removed-flags-table.ts';
+import {
+  otherFlagsRemovedAfter,
+  rejectedAfter,
+  testedReleases,
+  xxNamesRemovedAfter,
+} from './removed-flags-table.ts';
 import type { Finding } from './rule.ts';
 
 /** @param jvmFlags only flags that the JVM is certain to receive, because each finding prevents startup */
@@ -30,16 +35,16 @@ function isKnownToFail(release: number, lastAccepting: number): boolean {
 function lastAcceptingRelease(flag: string, ignoresUnrecognized: boolean): number | undefined {
   const name = /^-XX:[+-]?(\w+)/.exec(flag)?.[1];
   const isUnrecognizedAfter = (release: number) =>
-    removedOptions[release]?.test(flag) ||
+    otherFlagsRemovedAfter[release]?.test(flag) ||
     (name !== undefined && buildRemovedNamesPattern(release).test(name));
   return testedReleases.find(
-    (release) => rejectedFlags[release]?.test(flag) || (!ignoresUnrecognized && isUnrecognizedAfter(release)),
+    (release) => rejectedAfter[release]?.test(flag) || (!ignoresUnrecognized && isUnrecognizedAfter(release)),
   );
 }
 
 /** Returns a pattern for the names of the -XX flags that were removed after this release. */
 function buildRemovedNamesPattern(release: number): RegExp {
-  return new RegExp(`^(?:${(removedXxNames[release] ?? '').trim().split(/\s+/).join('|')})$`);
+  return new RegExp(`^(?:${(xxNamesRemovedAfter[release] ?? '').trim().split(/\s+/).join('|')})$`);
 }
 
 function describeRemoval({ flag, from }: JvmFlag, lastAccepting: number, release: number): Finding {

@@ -22,8 +22,8 @@ export interface ServingEnsemble extends DataProvenance {
 }
 
 /**
- * True if either server's data belongs to the other's ensemble, or if neither has an identity. If only one has an identity,
- * `belongsTo` checks the epoch or the age of the other's data.
+ * True if either server's data belongs to the other's ensemble, or if neither has an identity. Data without an identity
+ * belongs to a restored or recovered ensemble if it has reached its starting epoch, and to a bootstrapped one unless it is older.
  */
 export function isSameEnsemble(self: LocalState, peer: DataProvenance): boolean {
   if (!self.identity && !peer.identity) return true;
@@ -56,7 +56,7 @@ export function isInSuccessor({ identity, epoch: peerEpoch = 0 }: DataProvenance
   return isLater(identity, self.identity) && startedAboveLocalEpoch && hasElectedLeader;
 }
 
-/** True if `ensemble` was recovered from the server's ensemble, at or after its last write. The server may be this one. */
+/** True if `ensemble` was recovered from the ensemble of `server` (local or a peer), at or after that server's last write. */
 export function hasInheritedAllWrites(ensemble: EnsembleIdentity | undefined, server: WaitingPeer): boolean {
   if (ensemble?.forkZxid === undefined || server.lastWrite === undefined) return false;
   // The zxids of a standalone server cannot be compared with an ensemble's.

@@ -50,8 +50,8 @@ export const leave = defineSubcommand({
 });
 
 /**
- * True if another deployment has all votes, as during a move, and its ensemble does not list this server. Version 0 means that
- * the ensemble has reconfiguration disabled, so any line for this server exists only in the local copy of the list.
+ * True if another deployment has all votes, as during a move, and its ensemble does not list this server. A stored list with
+ * version 0 comes from an ensemble without reconfiguration, which cannot have added this server.
  */
 function isOutsideEnsemble({ instance, myId }: LocalMember): boolean {
   const { storedList } = readDynamicConfig(instance.settings.values.dataDir);
@@ -62,6 +62,7 @@ function isOutsideEnsemble({ instance, myId }: LocalMember): boolean {
 async function leaveUnlessDesired(local: LocalMember, deadlineMs: number): Promise<number> {
   const atMost = (timeoutMs: number) => Math.min(deadlineMs, deadlineAfter(timeoutMs));
   const desired = await waitForDesiredMembers(local, atMost(apiServerTimeoutMs));
+  // `none` means that there is nothing to query. The other kinds without members carry their own reason.
   if (desired.kind === 'none') return stay(local, 'the desired number of replicas is unknown');
   if (desired.kind !== 'members') return stay(local, desired.why);
   const isDesired = (id: number) => desired.members.some((member) => member.id === id);
@@ -124,9 +125,9 @@ async function leaveEnsemble(local: LocalMember, deadlineMs: number): Promise<nu
 }
 
 async function mayBeMember(local: LocalMember): Promise<boolean> {
-  // A server that is still joining lists itself too, but as an observer.
+  // Being listed is not enough: a joining server lists itself as an observer until it is added with its configured role.
   const isListedWithFinalRole = readStoredServers(local).get(local.myId)?.role === local.role;
-  // A peer can add a serving server at any moment.
+  // A serving server counts too, because a peer can add it at any moment.
   return isListedWithFinalRole || (await queryLocalServing(local)) !== undefined;
 }
 

@@ -24,7 +24,7 @@ export function isHarmfulHole(log: LogScan, continuity: Continuity): boolean {
  * failure can persist the later sectors of a flush and lose the earlier sectors, on all members at the same time. A
  * failed write looks different: it leaves no blank sector, and the server keeps appending for much longer.
  */
-function isUnflushedTail({ endsAtBlankSector, skipped }: LogScan): boolean {
+export function isUnflushedTail({ endsAtBlankSector, skipped }: LogScan): boolean {
   const [first] = skipped;
   return (
     endsAtBlankSector &&

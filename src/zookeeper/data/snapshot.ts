@@ -135,7 +135,9 @@ function* parseAcls(
         saslUsers.add(id);
       if (keepsAcls) acl.push(entry);
     };
-    yield* parseAcl(input, visit, keepsAcls ? Number.POSITIVE_INFINITY : undefined);
+    // An ACL that is kept needs its whole ID. Otherwise, the parser's default limit cuts long IDs.
+    const maxIdBytes = keepsAcls ? Number.POSITIVE_INFINITY : undefined;
+    yield* parseAcl(input, visit, maxIdBytes);
   }
   return { acls, saslUsers: [...saslUsers] };
 }
@@ -205,7 +207,9 @@ function decodeMode(ephemeralOwner: bigint): ZnodeMode {
  * number of remaining bytes shows which are present.
  */
 function* parseTrailer(input: Input): Parser<Pick<ValidSnapshot, 'digestZxid' | 'processedZxid'>> {
-  if (yield* input.fill(maxTrailerBytes)) throw new FormatError('it has data after its end');
+  // This buffers the rest of the file, because a valid trailer ends before the limit.
+  const hasReachedLimit = yield* input.fill(maxTrailerBytes);
+  if (hasReachedLimit) throw new FormatError('it has data after its end');
   const { view, at, end } = input;
   const trailerBytes = end - at;
   const hasBoth = trailerBytes === digestBytes + processedBytes;

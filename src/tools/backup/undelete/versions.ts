@@ -7,10 +7,12 @@ import { type ReadonlyRowSet, type Row, RowSet } from './columns.ts';
 import type { Original, Plan, Survey, Tree } from './plan.ts';
 
 export interface VersionLimits {
+  /** The budget: the most increments for all znodes together. */
   readonly maxIncrements: number;
   readonly maxRequestBytes: number;
-  /** The largest `versionBytes` that this process has the memory for. */
+  /** The largest size of one znode's increments (its `versionBytes`) that this process has the memory for. */
   readonly maxVersionBytes: number;
+  /** True if the znode's ACL allows the setData operations that raise its version. */
   mayWrite(row: Row): boolean;
 }
 
@@ -45,12 +47,12 @@ export function planVersions(tree: Tree, survey: Survey, plan: Plan, limits: Ver
   };
   for (const row of tree.rows) {
     const original = tree.original(row);
-    // A value that is set in a second request reaches version 1 without increments.
+    // A value that does not fit in the create request follows in its own setData, which already gives version 1.
     const versionWithoutIncrements = plan.setData.has(row) ? 1 : 0;
     if (original.version <= versionWithoutIncrements) continue;
     const live = survey.get(row);
-    if (typeof live === 'object' && live.creator === 'undelete' && live.hasLowerVersion)
-      lower(row, 'already-restored');
+    const exists = typeof live === 'object';
+    if (exists && live.creator === 'undelete' && live.hasLowerVersion) lower(row, 'already-restored');
     if (!plan.create.has(row)) continue;
     if (isTooLarge(original, limits)) lower(row, 'too-large');
     else if (limits.mayWrite(row)) restored.add(row);

@@ -37,7 +37,7 @@ interface Listener {
 /**
  * Chooses and claims the ports of `serverCount` servers. Server `zk-N` gets each of `firstPorts` plus N. If the first
  * client port is 0, the servers get any free ports instead.
- * @param listen the address for the client port; all other ports are bound to loopback
+ * @param listen the address for the client port, or for the TLS client port if there is one; all other ports are bound to loopback
  * @param firstServerIndex the N of the first server to choose ports for, which is above 0 when scaling up
  * @throws {OperationalError} listing every port that is unavailable
  */
