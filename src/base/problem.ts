@@ -81,8 +81,11 @@ export function errorCode(error: unknown): string {
 const secretKey =
   '[\\w.-]{0,200}?(?:password|passwd|passphrase|(?:key|store)pass|secret|token|superdigest|credential|(?:api|access|license)[._-]?key)[\\w.-]{0,200}';
 
-/** Matches a whole JVM flag. Quotes around the flag or around a value in it can enclose spaces. */
-const jvmFlag = String.raw`(?<!\S)(?:"-[a-z][^"\n]*"|'-[a-z][^'\n]*')\S*|(?<![^\s"'=(])-[a-z](?:=\\?"[^"\n]*"|='[^'\n]*'|\S)*`;
+/** Matches a JVM flag in quotes, such as `"-Dkey=two words"`. */
+const quotedFlag = String.raw`(?<!\S)(?:"-[a-z][^"\n]*"|'-[a-z][^'\n]*')\S*`;
+/** Matches a JVM flag up to the next space outside a quoted value, such as `-Dkey="two words"`. */
+const bareFlag = String.raw`(?<![^\s"'=(])-[a-z](?:=\\?"[^"\n]*"|='[^'\n]*'|\S)*`;
+const jvmFlag = `${quotedFlag}|${bareFlag}`;
 /**
  * Matches a property or variable anywhere in a line, such as a comment. A dotted key can also end at a space, as in a
  * Properties file. The value is the rest of the line, including spaces and continuation lines. The one capture group holds the
@@ -136,6 +139,7 @@ export function redactProblem({ id, severity, subject, message, fix }: Problem):
 export function visiblePart(input: string, part = input): string {
   // This part includes the secret's key, so `quote` redacts it later.
   if (hasSecret(part)) return part;
+  // A part that disappears when the whole input is redacted belongs to a secret's value.
   const isSecretFragment = hasSecret(input) && !redact(input).includes(part);
   return isSecretFragment ? '[hidden]' : part;
 }

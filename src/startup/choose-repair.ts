@@ -148,12 +148,12 @@ function chooseResyncOrReport(
   request: ResyncRequest | undefined,
 ): Repair | undefined {
   const { settings, volume, version } = server;
-  // Diagnose the files if there are no errors, or only a torn snapshot. A full disk can truncate a log along with the
-  // snapshot, and the log's diagnosis may offer a fix that needs no peer.
-  const shouldDiagnose = errors.every(({ id }) => id === 'snapshot-torn');
-  const dataProblems = [...errors, ...(shouldDiagnose ? diagnoseVolume(server) : [])];
+  // A known error makes the diagnosis unnecessary, with one exception. The full disk that tore a snapshot may also have
+  // truncated a log, and the log's diagnosis may offer a fix that needs no peer.
+  const skipsDiagnosis = errors.some(({ id }) => id !== 'snapshot-torn');
+  const dataProblems = [...errors, ...(skipsDiagnosis ? [] : diagnoseVolume(server))];
   const hasErrors = dataProblems.some(({ severity }) => severity === 'error');
-  // An unused log has no transactions. After an error it stays in place, because the operator may need it as evidence.
+  // A log that never had a transaction can mislead ZooKeeper's replay. After an error, it stays in place as evidence.
   const log = hasErrors ? undefined : listUnusedLogs(settings.values, volume).at(-1);
   if (log) return { kind: 'set-unused-log-aside', log };
 
@@ -163,11 +163,12 @@ function chooseResyncOrReport(
   ];
   if (request) return { kind: 'resync-on-request', problems, request };
   const isCorrupt = dataProblems.length > 0 && dataProblems.every(isCorruption);
-  // A resync needs a quorum of the other voters. After an error it is tried regardless, so that the report says why it was
-  // rejected. After only warnings, the server can start without it.
+  // An error prevents startup, so a resync is always tried, and the report then explains any rejection. Warnings allow startup,
+  // so they lead to a resync only if the other voters can form the quorum that it needs.
   const canOthersFormQuorum = () => findRedundancy(server) === 'quorum';
   const triesResync = settings.values.autoResync && (hasErrors || canOthersFormQuorum());
   if (isCorrupt && triesResync) return { kind: 'resync-corrupt-data', problems };
+  // Validation reports `errors` by itself, so a report is needed only for additional problems.
   const hasFoundMoreThanValidation = problems.length > errors.length;
   return hasFoundMoreThanValidation ? { kind: 'report-problems', problems } : undefined;
 }

@@ -1,4 +1,4 @@
-// Tells zk-ok --all which servers to query, from the local server's settings and volume, as startup sees them. A deployment is
+// Lists the servers for zk-ok --all to query. It reads the local server's settings and volume as startup does. A deployment is
 // the servers of one StatefulSet or configured list. During a move (docs/moving.md), an ensemble spans two deployments.
 //
 // This is a separate bundle, so that probes do not load it.
@@ -50,6 +50,7 @@ export async function loadDeployment(environment: NodeJS.ProcessEnv): Promise<Lo
         ? entries
         : entries.set('secureClientPort', String(secureClientPort));
     },
+    // Attached servers have no vote, so they are listed as observers.
     attachedEntries: toEntries(toList(attached.map((member) => ({ ...member, role: 'observer' })))),
     // With TLS, startup's network client tries the plaintext port and then the TLS port.
     queryEitherPort:

@@ -94,7 +94,8 @@ export function expireRecoveryFlags(
   const expiry = parseExpiry(request?.expiry ?? '');
   const isAcceptedByStartup = request?.proposedIdentity !== undefined;
   if (!request || !expiry || isAcceptedByStartup) return undefined;
-  // Use the current time if this startup began before the staging: the request arrived later, or the clock was wrong.
+  // `startedAt` precedes the staging if the request arrived during this startup, or if the clock was wrong then. It says
+  // nothing about the deadline in either case, so the current time is checked instead.
   const timeToCheck = isBeforeStaging(expiry, startedAt) ? time : startedAt;
   const reason = findExpiryReason(expiry, { volume, time: timeToCheck });
   if (reason === undefined) return undefined;
@@ -113,7 +114,8 @@ export function findOverdueReason({
   if (!request || !history || !isJustRestored(history)) return undefined;
   const stagedAt = history.started.time;
   // Earlier releases recorded no deadline. If such a restore replaces an ensemble, it gets the default lifetime.
-  const defaultDeadline = request.replaces === undefined ? undefined : addTime(stagedAt, defaultLifetimeMs);
+  const replacesEnsemble = request.replaces !== undefined;
+  const defaultDeadline = replacesEnsemble ? addTime(stagedAt, defaultLifetimeMs) : undefined;
   const deadline = history.restoreDeadline ?? defaultDeadline;
   return deadline === undefined ? undefined : findTimeReason({ stagedAt, deadline }, time);
 }
@@ -150,8 +152,9 @@ export function renderExpiry({ stagedAt, deadline, epoch }: Expiry): string {
 /** Finds the result of `renderExpiry` anywhere in the text. Returns undefined if it is missing or has an invalid time. */
 export function parseExpiry(text: string): Expiry | undefined {
   const [, deadline = '', epoch, stagedAt] = /expires=(\S+),epoch=(-?\d+)(?:,staged=(\S*))?/.exec(text) ?? [];
-  const hasInvalidTime = [deadline, stagedAt ?? deadline].some((time) => Number.isNaN(Date.parse(time)));
-  return hasInvalidTime ? undefined : { stagedAt, deadline, epoch: Number(epoch) };
+  const isTime = (time: string) => !Number.isNaN(Date.parse(time));
+  const isValid = isTime(deadline) && (stagedAt === undefined || isTime(stagedAt));
+  return isValid ? { stagedAt, deadline, epoch: Number(epoch) } : undefined;
 }
 
 export function requestExpired(

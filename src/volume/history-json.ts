@@ -14,7 +14,7 @@ interface StoredFingerprint {
   readonly newestLog: string | null;
   readonly newestSnapshot: string | null;
   readonly logFolderMs: number | null;
-  /** Earlier releases drop it when they write. */
+  /** Optional, because earlier releases drop this key when they rewrite the file. */
   readonly loggedZxid?: string | undefined;
 }
 

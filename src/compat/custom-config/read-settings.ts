@@ -65,22 +65,19 @@ function collectLines(
   ];
 }
 
-/**
- * True for every entry except these:
- * - An entry with unusual characters, which the parser of ZK_EXTRA_CONFIG would reject.
- * - db.autocreate, which is passed as a JVM flag.
- * - `version`, which ZooKeeper writes to number a dynamic configuration.
- */
 function canBecomeSetting([key, text]: ConfigEntry): boolean {
+  // The parser of ZK_EXTRA_CONFIG accepts only plain keys, and values without control characters other than tabs.
   const isRepresentable = /^[A-Za-z0-9][\w.-]{0,199}$/.test(key) && /^(?:\t|\P{Cc})*$/u.test(text);
+  // db.autocreate is passed as a JVM flag. `version` is ZooKeeper's own number for a dynamic configuration.
   return isRepresentable && key !== 'db.autocreate' && key !== 'version';
 }
 
 /** Returns a name such as `tickTime in /conf/zoo.cfg`, or only the path if several lines make up one setting. */
 function entryDisplayName(entry: ConfigEntry, path: string): string {
   const [key] = entry;
-  const isMerged = isMembershipEntry(entry) || findOwningSetting(key) === undefined;
-  return isMerged ? path : `${key} in ${path}`;
+  // The membership entries form the member list, and all keys without a dedicated setting form `extraConfig`.
+  const sharesSetting = isMembershipEntry(entry) || findOwningSetting(key) === undefined;
+  return sharesSetting ? path : `${key} in ${path}`;
 }
 
 /** Adds the defaults that `defaultEntries` cannot express as a fixed line. */

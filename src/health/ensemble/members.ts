@@ -134,8 +134,8 @@ function withClientPort(line: ServerLine, port: number | undefined): ServerLine 
 }
 
 /**
- * A server's own zoo.cfg sets the client port of that server only, so for its peers the default port is a guess. A
- * zoo.cfg that belongs to no local server is taken to describe all servers alike.
+ * A server line without a client port defaults to the port in zoo.cfg. That port belongs to the local server, so it is only a
+ * guess for a peer. Without a local server, the port is trusted for every server.
  */
 function findAssumedPort(
   server: ConfiguredServer,

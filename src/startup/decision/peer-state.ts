@@ -19,7 +19,9 @@ export type PeerState =
 /** ZooKeeper is running without a quorum. The peer may have data, but does not report its last write. */
 interface RunningPeer extends StartedPeer {
   readonly kind: 'running-without-quorum';
+  /** `new` if the peer started without data. With data, whether its member list was the `same` as before, or had `changed`. */
   readonly startedAs?: StartedAs | undefined;
+  /** The version of the peer's stored list in `kept` mode. */
   readonly keptVersion?: bigint | undefined;
   /** Set if the peer is up, but does not answer the query. It may then even be serving, in any ensemble. */
   readonly queryFailure?: string;
@@ -102,7 +104,7 @@ export function isWaitingWithData(state: PeerState | undefined): boolean {
   return state?.kind === 'waiting' && state.peer.content === 'data';
 }
 
-/** False for a volume that has lost its data, because that volume shows that an ensemble exists. */
+/** An `empty` volume has no data and no sign of an ensemble, unlike a `lost` volume. */
 export function isWaitingWithEmptyVolume(state: PeerState | undefined): boolean {
   return state?.kind === 'waiting' && state.peer.content === 'empty';
 }

@@ -68,10 +68,11 @@ export interface LocalState extends WaitingPeer, KnownPeers {
   readonly membershipMode: MembershipMode;
   /** The modes that the server may switch to, depending on its peers. */
   readonly modes: ModeChoices;
-  /** The first two values apply if the volume has a stored list, and the last two if it has none. */
   readonly memberStatus:
+    // The volume has a stored list.
     | 'in-stored-list'
     | 'outside-stored-list'
+    // The volume has no stored list.
     | 'in-configured-list'
     | 'needs-list-from-peer';
   /** The member list of an interrupted reconfiguration, which the ensemble may or may not have committed. */
@@ -84,7 +85,7 @@ export interface LocalState extends WaitingPeer, KnownPeers {
   readonly isVotingForPeer?: boolean | undefined;
   /** True if ZK_RESTORE_FROM names a backup to restore instead of bootstrapping. */
   readonly isRestoreFromSet?: boolean | undefined;
-  /** True if a served record is configured. Becomes false once the record has been read and allows a bootstrap. */
+  /** True while the served record may forbid a bootstrap: the record is unread, or suggests that an ensemble has served. */
   readonly mayHaveServed?: boolean | undefined;
   /** True if the data is a restored backup, and the deadline of that restore has passed. */
   readonly isRestoreOverdue?: boolean | undefined;

@@ -4,7 +4,7 @@
 // connection instead, and is then queried with the four-letter commands `srvr` for its role, `envi` for how it was started,
 // and `conf` for its member list.
 //
-// Invariant: only an answer is evidence. ZooKeeper answers every one of these commands, even if it does not allow it. A
+// Invariant: only an answer is evidence. ZooKeeper replies even to a command that is missing from its whitelist. A
 // connection that closes without a reply may come from a proxy whose backend is down, but also from a live ZooKeeper that is
 // at `maxClientCnxns` or expects TLS.
 
@@ -27,7 +27,7 @@ import { decodeHello, toWaitingPeer } from './hello.ts';
 export type PortResult =
   | PeerState
   | { readonly kind: 'other-server'; readonly id: number; readonly electionPort?: number | undefined }
-  /** A process accepted the connection, but did not answer. `cause` applies if no ZooKeeper is running there. */
+  /** A process accepted the connection, but did not answer. `cause` is reported if the peer turns out to be absent. */
   | { readonly kind: 'unanswered'; readonly cause: AbsenceCause; readonly reason: string };
 
 /** A process answered `srvr`, but closed the connection on a later command. */
@@ -38,8 +38,8 @@ type Attempt = PortResult | typeof incomplete;
 export type Send = (command: string) => Promise<Reply>;
 
 /**
- * An incomplete attempt is repeated, because its commands may have reached different processes. Behind a proxy, a peer that
- * opens its port between the hello and `srvr` would otherwise pass for a running server without an identity.
+ * Repeats an incomplete attempt once, because the peer may have opened its port in the middle of the attempt. In that case, a
+ * proxy closed the hello connection, and the waiting peer then answered only `srvr`. The second hello reaches the peer.
  */
 export async function queryClientPort(send: Send, id: number, helloCommand: string): Promise<PortResult> {
   const attempt = async (): Promise<Attempt> => {
@@ -123,6 +123,7 @@ async function addMemberList(
     return { ...peer, configuration, reportedVoters: { voters: toQuorumConfig(configuration, id).voters } };
   // `conf` returned no members. Either the command is not allowed, or the server has lost its quorum since `srvr`.
   const { identity, membershipMode } = peer;
+  // Outside static mode, the toolkit always whitelists `conf`, so the cause must be a lost quorum.
   const alwaysAllowsConf = membershipMode !== undefined && membershipMode !== 'static';
   if (alwaysAllowsConf)
     return { kind: 'running-without-quorum', reportedVoters: undefined, identity, membershipMode };

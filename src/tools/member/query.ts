@@ -120,8 +120,8 @@ function queryLocal({ host, port, sendCommand }: LocalMember, word: string): Pro
 }
 
 /**
- * Queries the configured address, and then the stored address if the member has moved. Returns undefined if the member has
- * neither.
+ * Queries the member at the host in the settings. Without an answer, it tries the host in the stored list, if that host
+ * differs. Returns undefined if neither host is known.
  */
 export async function queryMember(
   local: LocalMember,
@@ -129,14 +129,15 @@ export async function queryMember(
   word: string,
 ): Promise<Reply | undefined> {
   if (target.id === local.myId) return queryLocal(local, word);
-  const member = findConfiguredMember(local, target);
-  const { endpoints } = target;
-  const port = member?.clientPort ?? endpoints?.client?.port ?? local.port;
+  const configured = findConfiguredMember(local, target);
+  const stored = target.endpoints;
+  const port = configured?.clientPort ?? stored?.client?.port ?? local.port;
   const send = (host: string, clientPort: number) =>
     local.sendCommand({ host, port: clientPort, word, timeoutMs: queryTimeoutMs });
-  const reply = member && (await send(member.host, port));
-  const hasMoved = endpoints !== undefined && endpoints.host !== member?.host;
-  return hasMoved && reply?.kind !== 'answer' ? send(endpoints.host, endpoints.client?.port ?? port) : reply;
+  const reply = configured && (await send(configured.host, port));
+  if (reply?.kind === 'answer') return reply;
+  const hasOtherHost = stored !== undefined && stored.host !== configured?.host;
+  return hasOtherHost ? send(stored.host, stored.client?.port ?? port) : reply;
 }
 
 /** Looks in ZK_JOIN_SERVERS first, and then in this deployment. */

@@ -47,10 +47,10 @@ export function checkIncompleteBootstrap(input: VolumeRuleInput): Problem | unde
 
 /**
  * While a static member list changes, every quorum that can form under the new list must overlap every old quorum.
- * Otherwise servers with the old list and servers with the new list could each elect a leader (split brain). Adding
- * several voters is allowed, because startup limits how many may vote without data. When 3 voters grow to 5, server 4 may
- * vote immediately, but server 5 must copy the data first. Otherwise 3, 4 and 5 could elect a leader while 1 and 2 still
- * serve with the old list (see `emptyVotersAllowed`).
+ * Otherwise servers with the old list and servers with the new list could each elect a leader (split brain).
+ *
+ * Adding several voters at once is safe, because startup lets only some of them vote before they have copied the data (see
+ * `emptyVotersAllowed`).
  */
 export function checkMembershipChange(input: VolumeRuleInput): Problem | undefined {
   const { state, ensemble, settings } = input;
@@ -95,9 +95,10 @@ export function checkChangedHosts({ state, ensemble, settings }: VolumeRuleInput
   const hosts = listHosts(toMemberList(ensemble).servers);
   const unlisted = before.filter((host) => !hosts.includes(host));
   const change = findQuorumChange(state, ensemble);
-  // Report only a partial renaming of the same voters. Other rules cover changed voters and entirely different hosts.
-  if (!change || distance(change.before.voters, change.current.voters) > 0) return undefined;
-  if (unlisted.length === 0 || unlisted.length === before.length) return undefined;
+  const hasSameVoters = change !== undefined && distance(change.before.voters, change.current.voters) === 0;
+  const isPartialRename = unlisted.length > 0 && unlisted.length < before.length;
+  // Other rules cover changed voters and entirely different hosts.
+  if (!hasSameVoters || !isPartialRename) return undefined;
   const subject = membersSettingName(settings);
   return {
     id: 'member-hosts-changed',

@@ -85,12 +85,12 @@ const prefixBytes = 12;
 const endOfRecord = 0x42;
 const sectorBytes = 512;
 const zeros = Buffer.alloc(4096);
-/** This exceeds any jute.maxbuffer in practical use, so an incomplete record of this length is not blamed on a crash. */
+/** Exceeds any jute.maxbuffer in practical use. An incomplete record that claims to be longer has a corrupt length field. */
 const maxPartialRecordBytes = 256 * 1024 ** 2;
 
 /**
- * @param depth a `Depth`, or a range of zxids. With a range, the scan is quick except for those transactions. It
- * searches the space after the last record only if the records stop before the end of the range.
+ * @param depth a `Depth`, or a range of zxids. A range selects a quick scan that also validates the transactions in the
+ * range. If the log ends before the range does, the scan searches the rest of the file for records after a hole.
  * @param visit receives every transaction that is validated
  * @param detail how much of each transaction to decode. Without a visitor, the default is a summary.
  */
@@ -129,7 +129,7 @@ class LogParser {
   readonly #runs: Run[] = [];
   readonly #sizes = { validBytes: 0, largestRecordBytes: 0, partialRecordBytes: 0 };
   #skipped: LogScan['skipped'] = [];
-  /** The search for skipped records, if an incomplete large record has already started it. */
+  /** The search for records after a hole, if `#parseLargeRecord` has begun it. `#searchAfterEnd` finishes it. */
   #startedSearch: Scanner<LogScan['skipped']> | undefined;
   #config: string | undefined;
   #largestRecordPath: string | undefined;
@@ -201,8 +201,9 @@ class LogParser {
   }
 
   /**
-   * Parses a record that is too large to buffer, as a stream. Its length field may be corrupt, in which case the supposed
-   * body really holds later records. A stream cannot be read twice, so the search for skipped records receives the body too.
+   * Parses a record that is too large to buffer, as a stream. If its length field is corrupt, these bytes may hold later
+   * records instead. A stream cannot be read twice, so the bytes go to two scanners: `body` decodes them as one transaction,
+   * and `search` looks for valid records among them.
    */
   *#parseLargeRecord(length: number): Parser<LogFault | 'added' | 'incomplete'> {
     const input = this.#input;
@@ -341,14 +342,13 @@ function isInRequestedRange(zxid: bigint, depth: Depth | ZxidRange): boolean {
   return isRange(depth) && zxid >= depth.first && zxid <= depth.last;
 }
 
-/**
- * Returns how far the search can advance: almost a whole block if the block is all zeros, or else one byte. A record starts
- * with zeros too, so the search resumes at the first position whose prefix would extend beyond the block.
- */
+/** Returns how far the search can advance: almost a whole block if the block is all zeros, or else one byte. */
 function distanceOverZeros({ bytes, at, end }: Input): number {
   const blockBytes = Math.min(zeros.length, end - at);
   const isAllZeros = zeros.compare(bytes, at, at + blockBytes, 0, blockBytes) === 0;
-  return isAllZeros ? blockBytes - prefixBytes + 1 : 1;
+  // A record's prefix starts with zeros too, so the last bytes of the block may belong to a record.
+  const maxPrefixBytesInBlock = prefixBytes - 1;
+  return isAllZeros ? blockBytes - maxPrefixBytesInBlock : 1;
 }
 
 /**
@@ -356,8 +356,9 @@ function distanceOverZeros({ bytes, at, end }: Input): number {
  * read position is ignored.
  */
 function* isInBlankSector(input: Input, distance: number): Parser<boolean> {
+  const offsetInSector = (input.offset + distance) % sectorBytes;
   // The start of the sector, relative to the read position. It can be negative.
-  const start = distance - ((input.offset + distance) % sectorBytes);
+  const start = distance - offsetInSector;
   yield* input.fill(start + sectorBytes);
   const sector = input.bytes.subarray(input.at, input.end).subarray(Math.max(0, start), start + sectorBytes);
   return sector.every((byte) => byte === 0);

@@ -64,16 +64,20 @@ export async function saveArchive(archive: Archive, output: Output): Promise<voi
       bytes += chunk.length;
       return write(chunk);
     });
+  const logSaved = (label: string): void =>
+    logInfo(name, `${label}: ${formatSummary(description.manifest, bytes)}`);
   if (output.kind === 'stdout') {
     await beginResumableWork(() => 'discard the archive on standard output, and run the command again');
     await writeAndCount(writeToStdout);
-    return logInfo(name, `backup: ${formatSummary(description.manifest, bytes)}`);
+    return logSaved('backup');
   }
-  if (output.kind === 'file') await output.file.store.write(output.file.name, writeAndCount);
-  const backup =
-    output.kind === 'file' ? output.file : await addBackup(output.store, description, writeAndCount);
-  logInfo(name, `${backup.location}: ${formatSummary(description.manifest, bytes)}`);
-  if (output.kind !== 'destination' || output.keep === undefined) return;
+  if (output.kind === 'file') {
+    await output.file.store.write(output.file.name, writeAndCount);
+    return logSaved(output.file.location);
+  }
+  const backup = await addBackup(output.store, description, writeAndCount);
+  logSaved(backup.location);
+  if (output.keep === undefined) return;
   await beginResumableWork(
     () => `${backup.location} is stored but not verified, and no older backup was removed`,
   );

@@ -43,14 +43,18 @@ function tallyNewestValidSnapshot(files: ScannedFiles, selection: Selection): Ta
   for (const snapshot of files.snapshots.toReversed()) {
     const tally = new Tally(selection);
     const changes = files.readChangesAfter(snapshot.zxid);
-    if (files.visitZnodes(snapshot, changes.applyTo(tally.add)).isValid) return tally;
+    const countWithChanges = changes.applyTo(tally.add);
+    const scan = files.visitZnodes(snapshot, countWithChanges);
+    if (scan.isValid) return tally;
   }
+  // Without a valid snapshot, all logged changes apply to the initial tree.
   const tally = new Tally(selection);
-  builtInZnodes.forEach(files.readChangesAfter(0n).applyTo(tally.add));
+  const countWithChanges = files.readChangesAfter(0n).applyTo(tally.add);
+  builtInZnodes.forEach(countWithChanges);
   return tally;
 }
 
-/** Remembers each scan, so that the check covers exactly what was counted, even if the server has written more since. */
+/** Remembers each scan, so that the completeness check covers exactly what was counted, even if the files have grown since. */
 class ScannedFiles implements DataSet {
   readonly snapshots: readonly DataFile[];
   readonly logs: readonly DataFile[];

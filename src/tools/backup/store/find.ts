@@ -1,7 +1,7 @@
 // Resolves an s3:// URL to one backup. This file does the I/O: it reads the metadata of the backups, lets select.ts choose
 // among them, and turns that choice into a backup or an error.
 //
-// A destination is the prefix that zk-backup writes to. It has one further prefix per ensemble: DESTINATION/ID/NAME.tar.
+// A destination is the prefix that zk-backup writes to. Each ensemble has its own prefix below it: DESTINATION/ID/NAME.tar.
 import { exitCodes, OperationalError } from '../../../base/problem.ts';
 import { groupOf } from '../archive/description.ts';
 import { logNote, logWarnings } from '../diagnostics.ts';
@@ -26,12 +26,14 @@ export function findBackup(url: string, request: Request): Promise<StoredBackup>
   return isObjectUrl(url) ? findObject(url, request) : findUnderPrefix(url, request);
 }
 
-/** The URL names the backup. Only a startup, which no operator watches, checks the destination for newer data. */
+/** Returns the backup that the URL names. A startup is unattended, so it also checks the destination for newer data. */
 async function findObject(url: string, request: Request): Promise<StoredBackup> {
   const object = await backupAt(url);
   const description = request.isForStartup ? await describeBackup(object) : undefined;
   if (!description) return object;
-  const destination = isFiledUnder(object, groupOf(description)) ? object.store.parent() : object.store;
+  const ensembleId = groupOf(description);
+  const isUnderEnsemblePrefix = isFiledUnder(object, ensembleId);
+  const destination = isUnderEnsemblePrefix ? object.store.parent() : object.store;
   const catalog = await describeBackups(await listDestination(destination));
   // The object's size is unknown here, and the check does not use it.
   return resolveSelection(url, checkObjectForStartup({ ...object, bytes: 0, description }, catalog), request);
@@ -44,8 +46,9 @@ async function findUnderPrefix(url: string, request: Request): Promise<StoredBac
   if (!latest) throw new OperationalError(exitCodes.files, backupNotFound(url));
   const catalog = [...entries, ...(await readOtherPrefixes(store, entries, request))];
   const selection = selectBackup(store.location, catalog, request);
-  // If no backup has readable metadata, return the latest. Reading it then shows why, or succeeds if another tool wrote it.
-  return selection.kind === 'none-readable' ? latest : resolveSelection(url, selection, request);
+  // An archive from another tool has no metadata, but may be usable. If it is not, the caller's read reports the cause.
+  if (selection.kind === 'none-readable') return latest;
+  return resolveSelection(url, selection, request);
 }
 
 /** If the URL names one ensemble's prefix, returns the backups of the other ensembles in the same destination. */

@@ -83,8 +83,8 @@ export function selectBackup(prefix: string, catalog: readonly CatalogEntry[], r
 
   const backup = request.timeMs === undefined ? latest.newest : selectByTime(latest, request.timeMs);
   const line = candidates.map(({ id }) => id).reverse();
-  // With a target time, check every backup for a fork: the time can fall into either history, even if the newest backup
-  // has since passed both.
+  // A fork matters to a point-in-time restore even if the newest backup is ahead of both branches, because the target time
+  // can fall into either branch. Such a restore therefore checks every backup.
   const backupsToCheck = request.timeMs === undefined ? [backup] : latest.backups;
   const fork = findFork(backupsToCheck, latest.backups);
   if (!request.isForStartup) return fork ?? checkUnreadable(backup, line, catalog.filter(isUnderPrefix));
@@ -102,8 +102,9 @@ export function checkObjectForStartup(object: ReadableBackup, catalog: readonly 
   const corrected = ensembles
     .flatMap(({ backups }) => backups)
     .find(({ location }) => location === object.location);
-  const elsewhere = catalog.filter((entry) => !isFiledUnder(entry, groupOf(object.description)));
-  return checkDescendants(corrected ?? object, ensembles) ?? checkUnreadable(object, [], elsewhere);
+  const ensembleId = groupOf(object.description);
+  const underOtherPrefixes = catalog.filter((entry) => !isFiledUnder(entry, ensembleId));
+  return checkDescendants(corrected ?? object, ensembles) ?? checkUnreadable(object, [], underOtherPrefixes);
 }
 
 /** The last ensemble of a line of descent is normally the one to restore. Returns a reason to doubt that, if there is one. */
@@ -131,19 +132,18 @@ function findFork(
     .sort((a, b) => b.writeMs - a.writeMs);
   for (const candidate of candidates) {
     const zxid = lastZxidOf(candidate.description);
-    const other = latestWriteFirst.find((write) => write.zxid <= zxid);
+    const latestUpToZxid = latestWriteFirst.find((write) => write.zxid <= zxid);
     // If the time of the candidate's last write is unknown (NaN), the time of the backup is an upper bound.
     const writtenByMs = lastWriteMs(candidate) || takenAtMs(candidate);
-    if (other && other.writeMs > writtenByMs)
-      return { kind: 'forked', higherZxid: candidate, laterWrite: other.backup };
+    if (latestUpToZxid && latestUpToZxid.writeMs > writtenByMs)
+      return { kind: 'forked', higherZxid: candidate, laterWrite: latestUpToZxid.backup };
   }
   return undefined;
 }
 
 /**
- * Returns the first backup that was taken at or after the time. An earlier backup lacks the last transactions before that
- * time, and a later backup may start after it. If there is no such backup, returns the newest, whose restorable range the
- * restore then reports.
+ * Returns the first backup that was taken at or after `timeMs`, and is not stale. An earlier backup may end too early, and a
+ * later backup may begin too late. Falls back to the newest backup, so that the restore can report its restorable range.
  */
 function selectByTime({ backups, newest }: BackedUpEnsemble, timeMs: number): ReadableBackup {
   const [first = newest] = backups

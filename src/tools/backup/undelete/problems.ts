@@ -228,7 +228,10 @@ export function serverUnavailable(reason: string): Problem {
   };
 }
 
-/** @param parents the znodes whose sequence counters are left too low */
+/**
+ * @param count the number of znodes that are left out; 0 if only sequence counters are
+ * @param parents the znodes whose sequence counters are left too low
+ */
 export function znodesWithheld(count: number, parents: readonly string[]): Problem {
   const subject = count > 0 ? `${count} of the znodes` : `the sequence counters of ${formatPaths(parents)}`;
   return {
@@ -265,7 +268,10 @@ export function deletedRepeatedly(paths: readonly string[], firstZxid: bigint): 
 /** Returns the paths that a message names, and one more, so that `formatPaths` knows when to add "and others". */
 export function samplePaths(index: PathIndex, rows: Iterable<Row>): readonly string[] {
   const paths: string[] = [];
-  for (const row of rows) if (paths.push(index.path(row)) > maxNamedPaths) break;
+  for (const row of rows) {
+    paths.push(index.path(row));
+    if (paths.length > maxNamedPaths) break;
+  }
   return paths;
 }
 

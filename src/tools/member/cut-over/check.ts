@@ -33,15 +33,15 @@ const silent: ServerReport = { mode: undefined, list: undefined, startup: undefi
 /** Returns one problem for each server that prevents the cut-over. */
 export function checkCutOver(cutOver: CutOver): readonly Problem[] {
   const { current, target, reports } = cutOver;
-  // Version 0 means that the source has reconfiguration disabled, which `checkVoter` reports. The future voters can then only
-  // be observers, so checking them would add errors with the same cause.
-  const checksFutureVoters = current.version > 0n;
+  // Version 0 means that the source ensemble has reconfiguration disabled, which `checkVoter` reports. That also forces the
+  // future voters to be observers, so they are skipped to avoid more errors with the same cause.
+  const canReconfigure = current.version > 0n;
   return listServers(cutOver).flatMap((server) => {
     const report = reports.get(server.id) ?? silent;
     const obstacle =
       checkToolkit(report) ??
       (isVoterIn(current.servers, server) ? checkVoter(report, current) : undefined) ??
-      (isVoterIn(target, server) && checksFutureVoters ? checkFutureVoter(report, cutOver) : undefined);
+      (isVoterIn(target, server) && canReconfigure ? checkFutureVoter(report, cutOver) : undefined);
     return obstacle ? [cutOverRefused(nameOf(server), ...obstacle)] : [];
   });
 }
