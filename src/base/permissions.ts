@@ -75,7 +75,8 @@ export function findInaccessibleAncestor(path: string): string {
   const directory = dirname(path);
   if (directory === path) return path;
   const outerAncestor = findInaccessibleAncestor(directory);
-  if (outerAncestor !== directory) return outerAncestor;
+  const isBlockedAboveDirectory = outerAncestor !== directory;
+  if (isBlockedAboveDirectory) return outerAncestor;
   try {
     accessSync(directory, constants.X_OK);
     return path;

@@ -47,7 +47,7 @@ export function classifyExtraKeys(settings: Settings, version: string | undefine
   return { lines, jvmFlags, problems };
 }
 
-/** More unknown keys than this must belong to a plugin, and searching for similar names would take seconds. */
+/** Only this many unknown keys are checked for typos, because the search is slow. So many keys probably belong to a plugin. */
 const maxSuggestions = 100;
 
 function lookUpEntries(settings: Settings, version: string | undefined): readonly Entry[] {

@@ -22,8 +22,8 @@ const minRetryDelayMs = 10_000;
 const maxRetryDelayMs = 300_000;
 
 /**
- * Makes one attempt. After a failure, it logs the reason and pauses. Either way, the caller must start over, and so queries
- * the peers again before the next attempt.
+ * Tries once to restore the backup. After a failure, logs the reason and pauses. The caller must then rerun the startup
+ * pipeline, whatever the result, so that the peers are queried again before any retry.
  * @param flags the server's command-line flags, from which zk-restore resolves the same settings
  */
 export async function restoreBackup(

@@ -99,9 +99,12 @@ function collectMemberSources(
   desired: DesiredMembers | undefined,
 ): MemberSources {
   const { ensemble, settings, volumeState } = server;
-  // During a move, the stored list may have only the other deployment's addresses, although this server has kept its own.
-  const isInPlace = storedList !== undefined && isUnlistedInPlace(storedList.servers, volumeState, ensemble);
-  const hasNewAddresses = !isInPlace && findDisjointAddresses(lastServed?.servers, ensemble) !== undefined;
+  // If the last served list shares no address with the settings, the volume was copied or the servers were renamed. A move
+  // is the exception: the stored list may name only the other deployment, while this server keeps its host name.
+  const isUnlistedByMove =
+    storedList !== undefined && isUnlistedInPlace(storedList.servers, volumeState, ensemble);
+  const hasNewAddresses =
+    !isUnlistedByMove && findDisjointAddresses(lastServed?.servers, ensemble) !== undefined;
   const isCopiedOrRenamed = storedList !== undefined && hasNewAddresses;
   return {
     stored: storedList && toMembers([...storedList.servers.values(), ...(pending?.servers.values() ?? [])]),
@@ -120,9 +123,11 @@ function findForeignIds(
   sources: MemberSources,
 ): readonly number[] | undefined {
   const ids = toIds(selectForeignMembers(server, sources));
-  // Without a stored list, any foreign members come from ZK_JOIN_SERVERS, and are assumed to hold all the votes.
-  const voters = storedList ? toQuorumConfig(storedList, server.ensemble.myId).voters : [];
-  return ids.length > 0 && voters.every((id) => ids.includes(id)) ? ids : undefined;
+  if (ids.length === 0) return undefined;
+  // Without a stored list, the voters are unknown, so the foreign members are assumed to hold all the votes.
+  if (storedList === undefined) return ids;
+  const { voters } = toQuorumConfig(storedList, server.ensemble.myId);
+  return voters.every((id) => ids.includes(id)) ? ids : undefined;
 }
 
 function describeVolume(server: MemberServer) {
@@ -137,8 +142,7 @@ function describeVolume(server: MemberServer) {
     modes: server.modes,
     hasStoredList: state.hasStoredList,
     hasOnlyInitialSnapshot: state.hasOnlyInitialSnapshot,
-    // An empty server that starts in order to vote for a peer records the origin `joined`. That vote lasts until the server
-    // logs its first write.
+    // An empty server that starts in order to vote for a peer records the origin `joined`, and has no writes yet.
     isVotingForPeer: state.hasOnlyInitialSnapshot && history?.origin === 'joined',
     identity: state.identity,
     proposedIdentity: state.proposedIdentity,
@@ -147,6 +151,7 @@ function describeVolume(server: MemberServer) {
     isRecoverySource: state.isRecoverySource,
     holdsRestoredBackup: holdsRestoredBackup(server),
     isRestoreFromSet: server.settings.values.restoreFrom !== undefined,
+    // Assumed until the served record has been read.
     mayHaveServed: server.settings.values.servedRecord !== undefined && !acceptsDataLoss(server),
     isRestoreOverdue: isRestoreOverdue(server),
     discardsNewer: request?.discardsNewer,
@@ -172,6 +177,7 @@ function classifyContent(server: MemberServer, desired: DesiredMembers | undefin
   } = server;
   if (content === 'data' || settings.values.joinServers) return content;
   const { ensembleState, restoreFrom } = settings.values;
+  // ZK_RESTORE_FROM needs an `empty` volume, so it overrides `existing`.
   const mayRestore = restoreFrom !== undefined && areMembersCertain(server, desired);
   if (ensembleState === 'existing' && !mayRestore) return 'lost';
   return acceptsDataLoss(server) ? 'empty' : content;
@@ -203,23 +209,23 @@ function describeMemberLists(server: MemberServer, { lastServed, storedList, pen
 }
 
 function findMemberStatus(
-  { ensemble: { myId, members, isJoining }, volumeState, settings }: MemberServer,
+  { ensemble: { myId, members, isJoining: isAddedPod }, volumeState, settings }: MemberServer,
   storedList: QuorumConfig | undefined,
   pending: QuorumConfig | undefined,
 ): LocalState['memberStatus'] {
   if (storedList === undefined) {
-    // `isJoining` marks a pod that was added after the bootstrap.
     const isAttaching = findSourceServers(settings, volumeState, undefined).length > 0;
     const hasLostStoredList = volumeState.hasStoredList;
-    const needsListFromPeer = isJoining || isAttaching || hasLostStoredList;
+    const needsListFromPeer = isAddedPod || isAttaching || hasLostStoredList;
     return needsListFromPeer ? 'needs-list-from-peer' : 'in-configured-list';
   }
   if (storedList.voters.includes(myId) || pending?.voters.includes(myId)) return 'in-stored-list';
-  // A future voter first joins as an observer, and is not a member until it has been promoted.
-  const staysObserver = !isJoining && members.some(({ id, role }) => id === myId && role === 'observer');
+  // A stored observer counts as listed only if it is meant to stay an observer. An added pod is awaiting promotion.
+  const staysObserver = !isAddedPod && members.some(({ id, role }) => id === myId && role === 'observer');
   return staysObserver && storedList.observers.includes(myId) ? 'in-stored-list' : 'outside-stored-list';
 }
 
+/** Describes which forms of a `server.N` line this ZooKeeper cannot parse. */
 function describeLineParser({ version, settings, allJvmFlags }: Server) {
   const multiAddress = findKeyOrFlag(settings, allJvmFlags, 'multiAddress.enabled');
   return {
@@ -269,7 +275,7 @@ function explainWait(
   const isSoleMember = self.requiredIds.every((id) => id === self.id);
   const hasLostOnlyCopy = isSoleMember && self.content === 'lost';
   const needsMemberList = self.memberStatus === 'needs-list-from-peer' && !self.isRecoverySource;
-  // `waitingForMembers` also suits `hasLostOnlyCopy`: without other servers, its fix is to restore a backup.
+  // This note's fix covers all three cases: start the other servers or, if there are none, restore a backup.
   if (!self.knowsDesiredMembers || hasLostOnlyCopy || needsMemberList)
     return [waitingForMembers(desired, peers)];
   if (desired.kind !== 'members' || self.content !== 'empty') return [];

@@ -41,8 +41,8 @@ export function parseBootstrapMarker(marker: string | undefined): BootstrapMarke
   if (!marker?.startsWith(bootstrapKeyword)) return undefined;
   const [, preparedVoters, voters] = /^bootstrap((?: \d+)*)(?: of((?: \d+)*))?\s*$/m.exec(marker) ?? [];
   return {
-    voters: voters === undefined ? undefined : parseIds(voters),
-    preparedVoters: parseIds(preparedVoters),
+    voters: voters === undefined ? undefined : parseNumbers(voters),
+    preparedVoters: parseNumbers(preparedVoters),
     proposedIdentity: parseIdentity(findField(marker, 'ensemble')),
   };
 }
@@ -59,7 +59,7 @@ export interface RecoveryRequest {
   readonly discardsNewer?: boolean | undefined;
   /** From --lost: the IDs of the members that startup must not wait for. */
   readonly lost?: readonly number[] | undefined;
-  /** When --discard-newer and --lost expire, from `renderExpiry()`. The rest stays valid. Only `zk-member recover` sets it. */
+  /** From `zk-member recover`: the deadline of --discard-newer and --lost (`renderExpiry()`). Only those flags expire. */
   readonly expiry?: string | undefined;
   /**
    * Identifies this server's last sync with a leader before the request (`lastSyncToken()`). A later sync shows that the
@@ -71,11 +71,11 @@ export interface RecoveryRequest {
 
   // Added by startup:
 
-  /** The identity of the new ensemble. Recording it is what accepts the request. */
+  /** The identity of the new ensemble. Startup accepts the request by recording this field. */
   readonly proposedIdentity?: EnsembleIdentity | undefined;
-  /** With `replaces`: the highest epoch among those members at acceptance. Writes of a later epoch must not be discarded. */
+  /** The replaced ensemble's highest epoch when startup accepted the request. Writes of a later epoch must be kept. */
   readonly replacedEpoch?: number | undefined;
-  /** With static membership, this server needs a quorum to be elected. These empty servers may vote to complete it. */
+  /** With static membership: the empty servers that may vote, so that this server has a quorum to elect it. */
   readonly authorizedVoters?: readonly number[] | undefined;
 }
 
@@ -104,13 +104,13 @@ export function parseRequest(marker: string | undefined): RecoveryRequest | unde
   const [, voters] = /^chosen of((?: \d+)+)/.exec(marker) ?? [];
   const authorized = findField(marker, 'authorized');
   return {
-    voters: voters === undefined ? undefined : parseIds(voters),
-    authorizedVoters: authorized === undefined ? undefined : parseIds(authorized),
+    voters: voters === undefined ? undefined : parseNumbers(voters),
+    authorizedVoters: authorized === undefined ? undefined : parseNumbers(authorized),
     discardsNewer: marker.includes(discardsNewerPhrase),
-    lost: parseIds(findField(marker, 'lost')),
+    lost: parseNumbers(findField(marker, 'lost')),
     expiry: findField(marker, 'expiry'),
     replaces: findField(marker, 'replaces'),
-    replacedEpoch: parseIds(findField(marker, 'replaced-epoch'))[0],
+    replacedEpoch: parseNumbers(findField(marker, 'replaced-epoch'))[0],
     lastSync: findField(marker, 'synced'),
     proposedIdentity: parseIdentity(findField(marker, 'ensemble')),
   };
@@ -128,6 +128,6 @@ function findField(marker: string, key: string): string | undefined {
   return new RegExp(`^${key} (.+)$`, 'm').exec(marker)?.[1];
 }
 
-function parseIds(text = ''): readonly number[] {
+function parseNumbers(text = ''): readonly number[] {
   return (text.match(/\d+/g) ?? []).map(Number);
 }

@@ -39,7 +39,7 @@ export interface EnsembleHealth {
 interface Finding {
   readonly condition: EnsembleCondition;
   readonly text: string;
-  /** Overrides the count in `Votes`, which is wrong for a single server, and if some voters cannot be queried. */
+  /** Set if `Votes.serving` does not apply: there is a single server, or some voters cannot be queried. */
   readonly serving?: number;
   readonly leader?: MemberState;
 }

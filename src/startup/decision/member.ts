@@ -43,8 +43,8 @@ function decideWithServingPeers(self: LocalState, peers: PeerStates): Decision |
 }
 
 /**
- * Suppose that an ensemble in `kept` mode has the stored voters 1 to 3, and the settings now list 1 to 4. Server 4 must not
- * join, because nothing would ever add it to the stored list.
+ * In `kept` mode, the stored list cannot change, so a new server may join only if its configured voters match that list.
+ * Suppose that the stored voters are 1 to 3, and the settings now list 1 to 4. Nothing would ever add server 4.
  */
 function needsImpossibleReconfiguration(self: LocalState, storedVoters: readonly number[]): boolean {
   if (self.membershipMode !== 'kept' || self.memberStatus === 'in-stored-list') return false;
@@ -67,7 +67,7 @@ function decideByMemberStatus(self: LocalState, peers: PeerStates): Decision {
       return waitForAllPeers();
     case 'in-configured-list': {
       const decision = decideWithConfiguredList(self, peers);
-      // If this server is the only configured member, the decision names no peer for the log.
+      // If this server is the only configured member, `waitingFor` is empty. Name the expected peers in the log instead.
       if (decision.kind === 'wait' && decision.waitingFor.length === 0) return waitForAllPeers();
       return isBootstrapStep(self, decision) ? (waitForAddedServers(self, peers) ?? decision) : decision;
     }

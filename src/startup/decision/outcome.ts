@@ -87,15 +87,16 @@ function inheritIdentity(self: LocalState, peers: PeerStates): EnsembleIdentity 
 
 /** A volume with writes adopts only the identity of an ensemble that it has synced with, or that has its writes. */
 function mayAdopt(self: LocalState, identity: EnsembleIdentity): boolean {
-  if (identity.id === self.identity?.id) return false;
+  const isAlreadyAdopted = identity.id === self.identity?.id;
+  if (isAlreadyAdopted) return false;
   return !hasWrites(self) || belongsTo(self, identity) || hasInheritedAllWrites(identity, self);
 }
 
 /** A server without writes must copy a full snapshot, so it takes the largest `initLimit` among the serving peers. */
 function inheritInitLimit(self: LocalState, peers: PeerStates): Pick<StartupOutcome, 'initLimit'> {
   if (hasWrites(self)) return {};
-  const limits = [...peers.values()].flatMap(
-    (peer) => (peer.kind === 'serving' && peer.configuration?.initLimit) || [],
+  const limits = [...peers.values()].flatMap((peer) =>
+    peer.kind === 'serving' && peer.configuration?.initLimit ? [peer.configuration.initLimit] : [],
   );
   return limits.length > 0 ? { initLimit: Math.max(...limits) } : {};
 }

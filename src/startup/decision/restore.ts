@@ -3,12 +3,12 @@
 //
 // 1. The source waits until every other member has restarted and is waiting too. All of them still have their data. If the
 //    restore's deadline (`--expire-after`) passes first, the source undoes the restore.
-// 2. The source "accepts" the restore, which means that it commits to it. It durably records an identity for the new
-//    ensemble (recovery.ts), and `replacedEpoch`, the highest epoch among those members.
-// 3. Each member sees the acceptance, and sets its data aside if the acceptance "covers" it: its epoch is no higher.
+// 2. The source accepts the restore by durably recording two values: an identity for the new ensemble (recovery.ts), and
+//    `replacedEpoch`, the highest epoch among the waiting members.
+// 3. The acceptance covers each member whose epoch is at most `replacedEpoch`. A covered member sets its data aside.
 //
 // Suppose that server 1 accepts with epoch 7, and crashes before servers 2 and 3 see that. They resume the old ensemble, and
-// acknowledge new writes in epoch 8. When server 1 returns, its acceptance does not cover them, so it goes back to step 1.
+// acknowledge new writes in epoch 8. The acceptance does not cover that epoch, so server 1 restarts at step 1.
 //
 // Invariant: a restore discards only the writes that the operator intended, and is either completed on all members or undone
 // without a loss. The source undoes it only in step 1, when a quorum of the old ensemble still has its data.
@@ -51,7 +51,7 @@ function findReplacedMembers(source: WaitingPeer, peers: PeerStates): readonly W
   );
 }
 
-/** Keeps a member from reviving its ensemble while a peer replaces that ensemble with a backup: it waits, then takes step 3. */
+/** If a peer is replacing this server's ensemble with a backup, this server waits for the acceptance, and then takes step 3. */
 export function yieldToRestore(self: LocalState, peers: PeerStates): Decision | undefined {
   for (const [id, state] of peers) {
     if (state.kind !== 'waiting' || !isReplacedBy(self, state.peer)) continue;
@@ -83,7 +83,7 @@ export function rememberRestore(self: LocalState, previous: PeerStates, current:
 
 /** True if `source` has accepted its restore, and the member has not taken part in an election since. */
 export function isCoveredByAcceptance({ epoch = 0 }: WaitingPeer, source: WaitingPeer): boolean {
-  // A source that runs an earlier toolkit release reports no epoch, and never accepts a second time.
+  // A source from an earlier toolkit release reports no epoch and accepts only once, so its acceptance covers every member.
   const { replacedEpoch = Number.POSITIVE_INFINITY } = source;
   return hasAcceptedRecovery(source) && epoch <= replacedEpoch;
 }

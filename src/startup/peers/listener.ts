@@ -11,10 +11,10 @@ import { notServing, waitReasonCommand } from '../../zookeeper/status.ts';
 /** Precedes every hello request. ZooKeeper reads these four bytes as an invalid packet length, and closes the connection. */
 export const helloPrefix = 'zkbf';
 
-/** The SNI name that peers send. Node's TLS server trusts an intermediate CA only for clients that send a server name. */
+/** The SNI name that peers send. Node calls the `SNICallback` in `createTlsServer` only if the client sends a name. */
 export const helloServerName = 'zk-bootstrap';
 
-/** What ZooKeeper replies to these four-letter commands when it has no quorum. `listen` answers two more. */
+/** What ZooKeeper replies to these four-letter commands when it has no quorum. `listen` adds `srvr` and `waitReasonCommand`. */
 const probeReplies: Readonly<Record<string, string>> = {
   ruok: 'imok',
   stat: notServing,
@@ -149,7 +149,8 @@ function createTlsServer(credentials: PeerCredentials, onConnection: (socket: TL
     requestCert: true,
     rejectUnauthorized: true,
     handshakeTimeout: timeoutMs,
-    // createServer ignores allowPartialTrustChain, which trusts an intermediate CA. A context from this callback keeps it.
+    // The credentials set allowPartialTrustChain, so that an intermediate CA is trusted without its root. createServer ignores
+    // that option, but createSecureContext honors it, so this callback supplies the context.
     SNICallback: (_name, done) => done(null, context),
   };
   return tls.createServer(options, onConnection);

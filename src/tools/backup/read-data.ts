@@ -65,9 +65,10 @@ async function withVolumeFiles<Result>(
 ): Promise<Result> {
   const { dataDir, dataLogDir } = dirs;
   try {
-    // The log directory is passed for the snapshots too, so that the data directory is not read.
-    if (needed === 'logs') return await read(dataLogDir, openDataSet(dataLogDir, dataLogDir));
-    return await read(formatDirs(dirs), openDataSet(dataDir, dataLogDir));
+    if (needed === 'snapshots and logs')
+      return await read(formatDirs(dirs), openDataSet(dataDir, dataLogDir));
+    // Only the logs are needed, so leave `dataDir` unread: `dataLogDir` stands in for the snapshot directory.
+    return await read(dataLogDir, openDataSet(dataLogDir, dataLogDir));
   } catch (error) {
     // A file can be private, or the running server can purge it.
     const isFileError = error instanceof Error && 'path' in error;

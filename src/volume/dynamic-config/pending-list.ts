@@ -1,7 +1,8 @@
 // Compares a server's pending list with its transaction log, and corrects the list if they disagree.
 //
 // A pending list is the result of a reconfiguration that may not be committed yet. ZooKeeper records it both in the log and
-// in the file zoo.cfg.dynamic.next, and a failure can leave it in only one of them.
+// in the file zoo.cfg.dynamic.next, and a failure can leave it in only one of them. ZooKeeper deletes that file at startup,
+// so the toolkit keeps a copy (`pendingListCopy`). A list's version is the zxid of its reconfiguration.
 
 import { type DataSet, openDataSet, readLog, validSnapshots } from '../../zookeeper/data/files.ts';
 import type { MemberList } from '../../zookeeper/member-list.ts';
@@ -32,8 +33,8 @@ export function reconcileWithLog(
     return { ...state, isPendingListDiscarded: true };
 
   // Case 2: the log has a list that the file lacks. If ZooKeeper cannot write the file, as on a full volume, it keeps
-  // running, and other servers may commit the change. Startup rewrites a missing file from the copy. So put the logged
-  // list in the copy, and drop the outdated file, which would take precedence.
+  // running, and other servers may commit the change. Clearing `pendingList` makes startup rewrite the file from
+  // `pendingListCopy`, which therefore gets the logged list.
   if (versionOf(log.listText) > newestKnownVersion(storedList, pendingVersion))
     return { ...state, pendingList: undefined, pendingListCopy: log.listText };
   return state;
@@ -45,11 +46,11 @@ function versionOf(listText = ''): bigint {
 }
 
 /**
- * Returns the highest version that the stored lists account for. A logged list with a higher version is missing from them.
+ * Returns the highest version that the stored list or the pending list accounts for.
  *
- * A server that joins at version 9 stores version 8 (see `chooseStartList`), so version 9 in its log is already committed. The
- * files do not show whether a server joined in this way, so 1 is always added to the stored version. As a result, a logged
- * reconfiguration is overlooked if it is the very next transaction after the committed reconfiguration.
+ * The stored version can be one too low: a server that joins at version 9 stores version 8 (`addAsObserver` in start-list.ts).
+ * The files do not show whether that happened, so the next version always counts as known. The cost is that startup overlooks
+ * a logged reconfiguration that is the very next transaction after the committed one.
  */
 function newestKnownVersion(storedList: MemberList, pendingVersion: bigint): bigint {
   return pendingVersion > storedList.version ? pendingVersion : storedList.version + 1n;

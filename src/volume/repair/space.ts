@@ -53,7 +53,10 @@ export function findFullVolume(
     .find((space) => space && (space.freeBytes < minFreeBytes || !space.hasInodes));
 }
 
-/** Returns how many bytes are missing for another snapshot. Measures several, because the newest may be truncated. */
+/**
+ * Returns how much more free space another snapshot needs. Its size is estimated from the largest recent snapshot, because
+ * the newest may be truncated.
+ */
 export function measureSnapshotShortfall(dataDir: string): number {
   const recent = listDataFiles(dataDir, 'snapshot').slice(-minRetainCount);
   const neededBytes = minFreeBytes + Math.max(0, ...recent.map(({ path }) => statSync(path).size));
@@ -66,8 +69,8 @@ export function exceedFreeSpace(paths: readonly string[], directory: string): bo
 }
 
 /**
- * Selects files as ZooKeeper's PurgeTxnLog does, except that only snapshots with a valid checksum count as retained.
- * Snapshots are listed first, so an interrupted purge leaves no snapshot without its logs.
+ * Selects files as ZooKeeper's PurgeTxnLog does, except that only snapshots with a valid checksum count toward `retainCount`.
+ * The result lists the snapshots first, so an interrupted purge leaves no snapshot without its logs.
  */
 export function selectPurgeableFiles(data: DataSet, retainCount: number): readonly DataFile[] {
   const retained: bigint[] = [];
@@ -77,9 +80,10 @@ export function selectPurgeableFiles(data: DataSet, retainCount: number): readon
   }
   const oldest = retained.at(-1);
   if (oldest === undefined) return [];
+  const retainedLogCount = logsFrom(data.logs, oldest).length;
   return [
     ...data.snapshots.filter(({ zxid }) => zxid < oldest),
-    ...data.logs.slice(0, data.logs.length - logsFrom(data.logs, oldest).length),
+    ...data.logs.slice(0, data.logs.length - retainedLogCount),
   ];
 }
 

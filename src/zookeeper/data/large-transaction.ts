@@ -50,8 +50,9 @@ export function* parseLargeTransaction(input: Input, record: RecordOptions): Par
   } catch (error) {
     if (!(error instanceof FormatError)) throw error;
   }
-  // The checksum covers the whole transaction, so skip what was not decoded, and wait until those bytes have arrived.
-  input.at += record.length - input.offset;
+  // The checksum covers the whole transaction. Move the read position to its end; `fill(0)` waits for the input to catch up.
+  const undecodedBytes = record.length - input.offset;
+  input.at += undecodedBytes;
   yield* input.fill(0);
   return { transaction, checksum: input.checksum() };
 }
@@ -72,8 +73,10 @@ function* decode(input: Input, record: RecordOptions): Parser<Transaction> {
       operations: transaction.operations.map((operation) => ({ ...operation, ...size })),
     };
   }
-  // These two types hold a list, which is decoded here. transaction.ts gets an empty list, and decodes the header and digest.
-  const operations = yield* (type === opCodes.multi ? parseMulti : parseCloseSession)(input, record);
+  // The body of a multi or closeSession is a list, which is decoded here. With an empty list in its place, `parseWithBody`
+  // decodes only the header and the digest.
+  const parseList = type === opCodes.multi ? parseMulti : parseCloseSession;
+  const operations = yield* parseList(input, record);
   return { ...parseWithBody(emptyList, yield* takeTail(input, length)), operations };
 }
 
@@ -115,8 +118,8 @@ function addOperation(operations: Operation[], operation: Operation, isSummary =
 }
 
 /**
- * Consumes an operation up to the offset `end`, and encodes it again without the data and the ACL, unless they are needed.
- * Only the path precedes the data, so the data keeps its position. `size` is the size of the original data.
+ * Consumes an operation up to the offset `end`, and returns a small copy in `bytes`. The copy has empty data and an empty ACL,
+ * unless `needsContent` selects its path. Data that is kept stays at its original offset. `size` is the original data's size.
  */
 function* condenseOperation(
   input: Input,
@@ -133,11 +136,11 @@ function* condenseOperation(
   if (fields.includes('data')) kept.push({ buffer: yield* parseData(input, isNeeded) });
   const size = fields.includes('data') ? { dataBytes: input.offset - dataStart } : {};
   const acl: AclEntry[] = [];
-  // `parseAcl` truncates long IDs by default. For a needed ACL, raise the limit to `end`, which no ID can exceed.
+  // `parseAcl` truncates long IDs by default, but a needed ACL must be complete. No valid ID is longer than `end`.
   const maxIdBytes = isNeeded ? end : undefined;
   if (fields.includes('acl')) yield* parseAcl(input, (entry) => isNeeded && acl.push(entry), maxIdBytes);
   const packet = encodePacket(fields.includes('acl') ? [...kept, ...aclFields(acl)] : kept);
-  // A packet starts with its length.
+  // Remove the 4-byte length prefix that `encodePacket` adds.
   return { bytes: Buffer.concat([packet.subarray(4), yield* takeTail(input, end)]), size };
 }
 

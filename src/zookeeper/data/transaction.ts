@@ -71,6 +71,7 @@ const layouts = new Map<number, Layout>([
 
 /** The size of the optional tree digest that ends a transaction: a 4-byte version and an 8-byte hash. */
 const digestBytes = 12;
+const digestHashBytes = 8;
 const digestVersion = 2;
 
 /**
@@ -96,7 +97,7 @@ export function parseTransaction(
     cxid: bytes.readInt32BE(start + txnHeader.cxid),
     isMulti,
     operations,
-    treeDigest: isAtDigest(body) ? bytes.readBigInt64BE(end - 8) : undefined,
+    treeDigest: isAtDigest(body) ? bytes.readBigInt64BE(end - digestHashBytes) : undefined,
   };
 }
 
@@ -174,6 +175,7 @@ function readField(
       operation.ttlMs = body.long();
       return;
     case 'data':
+      // Null data has the length -1.
       operation.dataBytes = Math.max(0, body.peekInt());
       if (needsContent?.(operation.path ?? '')) {
         operation.data = body.buffer();
@@ -191,7 +193,8 @@ function readField(
 
 /** Reads the digest of a transaction without parsing it. In a record without a digest, the last fields may resemble one. */
 export function peekTreeDigest(view: DataView, end: number): bigint | undefined {
-  return view.getInt32(end - digestBytes) === digestVersion ? view.getBigInt64(end - 8) : undefined;
+  const hasDigestVersion = view.getInt32(end - digestBytes) === digestVersion;
+  return hasDigestVersion ? view.getBigInt64(end - digestHashBytes) : undefined;
 }
 
 function isAtDigest(body: FieldReader): boolean {

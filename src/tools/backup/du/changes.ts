@@ -16,7 +16,7 @@ const noRow = rootRow;
 
 interface Ancestor {
   readonly row: Row;
-  /** Identifies the ancestor without a path string, because the ancestors of one znode all differ in length. */
+  /** The length of the path. Each ancestor of a znode has a different length, so no path strings need to be compared. */
   readonly pathBytes: number;
 }
 
@@ -42,12 +42,14 @@ export class LoggedChanges {
     this.#linkChildren();
     // A stack of the current znode's ancestors that have a changed descendant.
     const ancestorsWithChanges: Ancestor[] = [];
-    // The path length of the dropped znode whose subtree is being skipped; infinite while no subtree is skipped.
-    let droppedAncestorLength = Number.POSITIVE_INFINITY;
+    // A dropped znode is omitted with its whole subtree. This is its path length while that subtree streams past.
+    let droppedPathBytes: number | undefined;
     return (znode) => {
       const { pathBytes, parentPathBytes } = znode;
-      // In depth-first order, a dropped znode's descendants follow it directly, and their parents' paths are at least as long.
-      if (parentPathBytes >= droppedAncestorLength) return;
+      // The snapshot is in depth-first order, so a parent with a shorter path shows that a subtree has ended.
+      const isInDroppedSubtree = droppedPathBytes !== undefined && parentPathBytes >= droppedPathBytes;
+      if (isInDroppedSubtree) return;
+      // Remove the ancestors whose subtrees have ended.
       while ((ancestorsWithChanges.at(-1)?.pathBytes ?? 0) > parentPathBytes) ancestorsWithChanges.pop();
       const row = this.#findRow(znode, ancestorsWithChanges.at(-1));
       const state = row === undefined ? states.unchanged : this.#states.get(row);
@@ -55,7 +57,7 @@ export class LoggedChanges {
       // snapshot's copy too, because `#emitCreatedDescendants` emits that whole subtree from the logs.
       const isDropped =
         state === states.created || state === states.deleted || this.#isClosed(znode.ephemeralOwner);
-      droppedAncestorLength = isDropped ? pathBytes : Number.POSITIVE_INFINITY;
+      droppedPathBytes = isDropped ? pathBytes : undefined;
       if (isDropped) return;
       if (row === undefined) return emit(znode);
       emit(state === states.updated ? { ...znode, dataBytes: this.#dataBytes.get(row) } : znode);
@@ -74,7 +76,8 @@ export class LoggedChanges {
   ): Row | undefined {
     if (pathBytes === 0) return rootRow;
     if (nearest?.pathBytes !== parentPathBytes) return undefined;
-    return this.#paths.findChild(nearest.row, encodedPath, parentPathBytes + 1, pathBytes);
+    const nameStart = parentPathBytes + '/'.length;
+    return this.#paths.findChild(nearest.row, encodedPath, nameStart, pathBytes);
   }
 
   #addOperation({ name, path, dataBytes, isEphemeral }: Operation, session: bigint): void {
@@ -111,17 +114,18 @@ export class LoggedChanges {
     let parent = top;
     let parentPathBytes = topPathBytes;
     let row = this.#firstChildren.get(top);
+    // Builds the current row's path only if `emit` asks for it.
     const path = (): string => this.#paths.path(row);
     while (row !== noRow || parent !== top) {
       if (row === noRow) {
         // The parent has no more children, so continue with its next sibling.
         row = this.#nextSiblings.get(parent);
-        parentPathBytes -= 1 + this.#paths.nameBytes(parent);
+        parentPathBytes -= '/'.length + this.#paths.nameBytes(parent);
         parent = this.#paths.parent(parent);
       } else if (this.#states.get(row) !== states.created || this.#isClosed(this.#ephemeralOwners.get(row))) {
         row = this.#nextSiblings.get(row);
       } else {
-        const pathBytes = parentPathBytes + 1 + this.#paths.nameBytes(row);
+        const pathBytes = parentPathBytes + '/'.length + this.#paths.nameBytes(row);
         emit({ path, pathBytes, parentPathBytes, dataBytes: this.#dataBytes.get(row) });
         parent = row;
         parentPathBytes = pathBytes;

@@ -109,6 +109,7 @@ export class Bucket {
       offset += received.length;
       download.position += content.length;
       if (content.length > 0) yield { content, objectBytes };
+      // A server that ignores the range also sends the rest of the object. Any other response ends by itself.
       if (offset > end) return;
     }
   }

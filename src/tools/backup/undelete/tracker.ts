@@ -23,8 +23,8 @@ export interface Originals {
   readonly czxids: Column<bigint>;
   readonly versions: Column<number>;
   /**
-   * A sequence counter supplies the numbers in the names of sequential children. This is the highest counter at each path
-   * since the first delete. It covers recreated znodes too, so that no number is issued twice.
+   * A sequence counter supplies the numbers in the names of sequential children. This is the highest counter that each path
+   * has had since the first delete, even in a recreated znode. Restoring the highest ensures that no number is issued twice.
    */
   readonly sequenceCounters: Column<number>;
 }
@@ -70,9 +70,9 @@ export class ZnodeTracker implements Originals {
       return row !== undefined;
     };
     const visit = (znode: SnapshotZnode): void => {
-      // Skip a znode that was created while the snapshot was being written: an application may have recreated the path
-      // after the delete. If it is the deleted znode after all, the replay of the logs creates it.
-      if (row === undefined || znode.czxid > file.zxid) return;
+      // A znode that was created during the snapshot may be a replacement for the deleted one, so leave it to the log replay.
+      const isCreatedDuringSnapshot = znode.czxid > file.zxid;
+      if (row === undefined || isCreatedDuringSnapshot) return;
       this.#create(row, znode.mode, znode.czxid);
       this.#setAcl(row, znode.acl);
       this.values.set(row, znode.data, file, znode.dataOffset);
@@ -83,8 +83,8 @@ export class ZnodeTracker implements Originals {
   }
 
   /**
-   * Replays the logs, and returns the scan of each. The replay continues after the last selected delete, up to the first gap,
-   * because an ancestor can change until its own delete in a later incident.
+   * Replays the logs, and returns the scan of each. The replay continues past the last selected delete, because an ancestor
+   * may be changed and deleted later.
    */
   applyLogs(logs: readonly DataFile[]): ReadonlyMap<DataFile, LogScan> {
     const { paths, lastDeleteZxid } = this.#deletes;
@@ -134,8 +134,8 @@ export class ZnodeTracker implements Originals {
     }
     if (isCreate || name === 'setACL') this.#setAcl(row, acl);
     if (!name.startsWith('delete')) return;
-    // A path can be deleted many times. The first delete at or after its cutoff (selection.ts) removes the znode to restore.
-    // An earlier delete removes a predecessor, so the path is unknown again until its next create.
+    // A path can be created and deleted many times. The original is the first znode to be deleted at or after the path's
+    // cutoff zxid. After an earlier delete, the path is unknown again until its next create.
     const deletesOriginal = zxid >= cutoffZxids.get(row);
     if (deletesOriginal) this.#final.add(row);
     else this.#known.delete(row);

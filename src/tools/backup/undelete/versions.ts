@@ -40,6 +40,7 @@ export function requestLimitFor({ createBytes, versionBytes }: Original): number
 export function planVersions(tree: Tree, survey: Survey, plan: Plan, limits: VersionLimits): VersionPlan {
   const restored = new RowSet();
   const lowered = new Map<LowerVersionCause, RowSet>();
+  // Records that the znode ends up with a lower version than its original.
   const lower = (row: Row, cause: LowerVersionCause): void => {
     if (!lowered.has(cause)) lowered.set(cause, new RowSet());
     lowered.get(cause)?.add(row);
@@ -51,16 +52,16 @@ export function planVersions(tree: Tree, survey: Survey, plan: Plan, limits: Ver
     const versionWithoutIncrements = plan.setData.has(row) ? 1 : 0;
     if (original.version <= versionWithoutIncrements) continue;
     const live = survey.get(row);
-    const exists = typeof live === 'object';
-    if (exists && live.creator === 'undelete' && live.hasLowerVersion) lower(row, 'already-restored');
+    const isFromEarlierUndelete = live !== 'missing' && live !== 'unreadable' && live.creator === 'undelete';
+    if (isFromEarlierUndelete && live.hasLowerVersion) lower(row, 'already-restored');
     if (!plan.create.has(row)) continue;
     if (isTooLarge(original, limits)) lower(row, 'too-large');
     else if (limits.mayWrite(row)) restored.add(row);
     else lower(row, 'not-writable');
   }
   const neededIncrements = sum(tree, restored, 'version');
-  for (const row of selectHighest(tree, restored, neededIncrements - limits.maxIncrements))
-    lower(row, 'over-budget');
+  const excessIncrements = neededIncrements - limits.maxIncrements;
+  for (const row of selectHighest(tree, restored, excessIncrements)) lower(row, 'over-budget');
   const [increments, logBytes] = [sum(tree, restored, 'version'), sum(tree, restored, 'versionBytes')];
   return { restored, lowered, increments, neededIncrements, logBytes };
 }
