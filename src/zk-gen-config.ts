@@ -155,10 +155,13 @@ async function generateWithoutWait(server: Server): Promise<void> {
   const validated = validate(startup, server);
   await beginUninterruptibleWork('the configuration');
   const acquired = acquireVolume(startup, validated);
+  // `prerequisite` is what the volume needs before ZooKeeper may start: the marker, the peers' confirmation, or nothing.
   const { prerequisite } = configure(startup, acquired).plan;
   rejectUnprotectedEmptyStart(server, prerequisite);
   const markerFiles = planFilesWithoutWait(prerequisite, volume, settings);
-  writeFiles(name, [...markerFiles, ...planClaim(settings)]);
+  // If the server has adopted a volume at another image's data directory, a claim file identifies that volume as its own.
+  const claimFiles = planClaim(settings);
+  writeFiles(name, [...markerFiles, ...claimFiles]);
   logProblems(name, [
     ...customConfigProblems(server),
     ...checkNotBootstrapped(prerequisite, volume, settings),
@@ -254,7 +257,7 @@ function selectServers(localServer: Server, options: GivenOptions): readonly Ser
  */
 function forPreview(server: Server): Server {
   const unreadable = server.unreadable.filter(({ code }) => code !== 'EACCES');
-  // This list also has entries for unreadable directories, which might hold data.
+  // An unreadable directory is listed as having data, because it might have some.
   const otherDirectoriesWithData = server.otherDirectoriesWithData.filter(({ code }) => code !== 'EACCES');
   return { ...server, isPreview: true, unreadable, otherDirectoriesWithData };
 }

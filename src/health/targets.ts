@@ -12,7 +12,7 @@ export interface Target {
   /** Undefined stands for whichever loopback address accepts the connection. */
   readonly host: string | undefined;
   readonly port: number;
-  /** True if `port` is only the default for the local server. If it refuses the connection, zoo.cfg may have another. */
+  /** True if no argument or variable specifies the local server's port. After a refused connection, zoo.cfg's port is tried. */
   readonly isDefaultPort: boolean;
   /** Whether zoo.cfg configures the port for TLS. If this is undefined, the flags decide. */
   readonly isTls?: boolean;
@@ -37,7 +37,7 @@ export function readTargets(
   const portOrDefault = specifiedPort ?? defaultPort;
   if (hosts !== undefined) return hosts.split(/[\s,]+/).map((text) => parseHost(text, portOrDefault));
 
-  // An empty PORT argument also selects the default port, but disables the fallback to the port in zoo.cfg.
+  // zoo.cfg applies only if the port is unspecified. An empty PORT argument is treated as specifying the default port.
   const isDefaultPort = port === undefined && specifiedPort === undefined;
   const configured = isDefaultPort && !isTls ? findZooCfgTarget(environment) : undefined;
   return [configured ?? { host: findLocalAddress(isTls, environment), port: portOrDefault, isDefaultPort }];
@@ -71,8 +71,8 @@ function parsePort(subject: string, text: string, fix: string): number {
 }
 
 /**
- * Reads zoo.cfg if the ZK_* variables may not describe the server: if it is configured with another image's variables,
- * such as ZOO_*, or with a user-supplied zoo.cfg. Returns undefined otherwise, or if zoo.cfg has no plaintext port.
+ * Returns the plaintext client port from zoo.cfg, for a server that is configured with another image's variables or with a
+ * user-supplied zoo.cfg. The ZK_* variables may not describe such a server.
  */
 function findZooCfgTarget(environment: Environment): Target | undefined {
   // ZK_DIALECT names the image whose variables the server is configured with.
@@ -97,6 +97,6 @@ function findLocalAddress(isTls: boolean, environment: Environment): string | un
     ZK_CLIENT_TLS: clientTls = '',
     ZK_CLIENT_PORT_ADDRESS: configured,
   } = environment;
-  const isPlaintextLoopbackOnly = directory.trim() !== '' && clientTls.trim().toLowerCase() !== 'allow';
-  return isPlaintextLoopbackOnly && !isTls ? '127.0.0.1' : readBindAddress(configured);
+  const requiresTls = directory.trim() !== '' && clientTls.trim().toLowerCase() !== 'allow';
+  return requiresTls && !isTls ? '127.0.0.1' : readBindAddress(configured);
 }

@@ -56,14 +56,14 @@ export function readSettings(
   // The first pass can find the directories, because their translation does not depend on the machine.
   const withoutMachine = translate(foreign.image, foreign.zooCfg, unknownMachine);
   const preliminary = resolveSettings({ ...sources, translated: withoutMachine });
-  // A layout is a data directory with its transaction log directory. If a volume is mounted at another image's layout, the
+  // A layout is a data directory with its transaction log directory. A volume may be mounted at another image's layout. The
   // server either adopts that layout as its default, or reports it as `unusedLayout` so that a fix can suggest it.
   const other = usesDefaultDataDir(preliminary, foreign) ? findVolume(preliminary, storage) : undefined;
   const adopted = other?.isAdopted ? other.layout : undefined;
   const machine = inspectMachine(foreign, preliminary, adopted ?? preliminary.values, host, storage);
   const translation = withDefaultLayout(translate(foreign.image, foreign.zooCfg, machine), adopted);
   const resolved = resolveSettings({ ...sources, translated: translation });
-  // If no setting defines the members, k8szk's list of pods gives their number. With no sign of an ensemble, it is one.
+  // If no setting defines the members, count the pods in k8szk's list. If nothing suggests an ensemble, assume one server.
   const withPods = withPodList(resolved, environment, resolveHostname(host, resolved));
   const settings = withSingleServer(withPods, host);
 
@@ -125,16 +125,18 @@ function inspectMachine(
   };
 }
 
-/** True if neither a setting nor a user-supplied zoo.cfg chooses the data directory, and the image's default is unambiguous. */
+/** True if the data directory has an unambiguous default, and no setting or user-supplied zoo.cfg overrides it. */
 function usesDefaultDataDir({ origins }: Settings, { image, zooCfg }: ForeignConfiguration): boolean {
-  return origins.dataDir?.source === 'default' && zooCfg === undefined && image.problem === undefined;
+  const isImageAmbiguous = image.problem !== undefined;
+  return origins.dataDir?.source === 'default' && zooCfg === undefined && !isImageAmbiguous;
 }
 
-/** Finds a volume at another image's data directory. If the transaction logs belong there too, it becomes the log directory. */
+/** Finds a volume at another image's data directory, and determines where its transaction logs belong. */
 function findVolume({ values }: Settings, storage: Storage): OtherLayout | undefined {
   const other = findOtherLayout(values, storage);
-  if (other === undefined || !inspectDataDirectory(other.layout, storage).keepsLogsWithSnapshots)
-    return other;
+  if (other === undefined) return undefined;
+  const { keepsLogsWithSnapshots } = inspectDataDirectory(other.layout, storage);
+  if (!keepsLogsWithSnapshots) return other;
   return { ...other, layout: { ...other.layout, dataLogDir: other.layout.dataDir } };
 }
 

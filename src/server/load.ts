@@ -115,9 +115,10 @@ function readInputs(
     ),
     saslUsersInAcls: inspection === 'contents' ? readSaslUsers(values.dataDir) : [],
     certificates: readCertificates(settings, account),
+    // At startup, this also checks that the server's account can read the user-supplied files.
     confFiles: readConfFiles(values.confDir, environment, startsServer ? account : undefined),
 
-    superUser: noSuperUser,
+    superUser: noSuperUser, // A placeholder, which `loadServer` replaces.
     newVolumeId: randomId(),
     toolkit: TOOLKIT_VERSION,
   };
@@ -161,6 +162,7 @@ function readLoginModules(server: Server, environment: NodeJS.ProcessEnv) {
   const loginModules = findLoginModules(server, (path) => ignoreErrors(() => readText(path)));
   // A script that extends the class path may add the modules.
   if (findScript(server.userScripts, /CLASSPATH/) !== undefined) return { loginModules };
+  // `hasClass` returns undefined if it cannot inspect the class path.
   const missingLoginModules = loginModules
     .filter((module) => module.isRequired && isKafkaModule(module))
     .filter(({ className }) => hasClass(server.installation, className, environment) === false);

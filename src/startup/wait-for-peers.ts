@@ -29,6 +29,7 @@ const watchIntervalMs = 2_000;
 
 interface WaitOptions {
   readonly self: LocalState;
+  /** True to write the configured voters into the recovery request first, so that a later change of voters cancels it. */
   readonly addsVotersToRequest: boolean;
   /** The replies to the single round of queries before the wait, if there was one. */
   readonly peers: PeerStates | undefined;
@@ -53,7 +54,6 @@ export async function waitForPeers(
   // An intact member must not depend on the API server, which may be down too after a power failure.
   const watch = isIntactMember(self) ? noWatch : await watchDesiredMembers(server);
   try {
-    // Rewriting the recovery request adds the configured voters to it.
     if (addsVotersToRequest) writeProgress(program, server, { kind: 'requested' });
     await freeClientPort();
     const checkServedRecord = createRecordCheck(program, server, io);
@@ -104,6 +104,7 @@ function buildStartingServer(
   const input = buildSurveyInput(server, watch.initial);
   // `zk-member record --start-over` allows a bootstrap despite the served record.
   const overridesRecord = isStartOverRequested(server.settings);
+  // The wait cannot check the served record if the StatefulSet is unreadable, so that error is prepared here.
   const recordErrors =
     input.self.content === 'empty' && !overridesRecord ? explainSeenRecord(server, watch.initial) : [];
   return {
@@ -121,7 +122,7 @@ function buildStartingServer(
       writeProgress(program, server, { kind: 'prepared', preparedVoters, proposedIdentity });
       return proposedIdentity;
     },
-    // The wait calls this for every query, so it also checks the other inputs, and ends the wait if one has changed.
+    // The wait calls this for every query. It verifies the volume, and also ends the wait if any other input has changed.
     verifyVolume() {
       const current = verifyVolume(server);
       const hasRestoreExpired = isRestoreOverdue(current) && !input.self.isRestoreOverdue;

@@ -42,7 +42,8 @@ export async function writeOutcome(
   writeFiles(program, changedFiles);
   updateVolume(program, plan, outcome);
   logProblems(program, protectSecrets(server.settings.values.dataDir));
-  // Both files concern the served record, and apply only to the wait for a bootstrap, which is now over.
+  // The wait for a bootstrap is over. Remove the two files that applied to it: the volume's copy of the served record, and
+  // the operator's request to bootstrap despite that record.
   removeSeenRecord(server.settings.values);
   removeStartOverRequest(server.settings);
   if (server.mode !== 'static') prepareStoredMemberList(program, server);
@@ -80,6 +81,7 @@ function ensureSymlink(target: string, path: string): void {
   try {
     if (readlinkSync(path) === target) return;
   } catch (error) {
+    // A missing path (ENOENT) or a regular file (EINVAL) gets the link below.
     if (!['ENOENT', 'EINVAL'].includes(errorCode(error))) throw error;
   }
   const temporaryPath = `${path}.new`;

@@ -27,15 +27,23 @@ export interface VolumeReplay extends DataState {
  */
 export function findUnusedLogs(data: DataSet): readonly DataFile[] {
   const [snapshot] = validSnapshots(data);
-  const isEmpty = (file: DataFile): boolean => !hasTransactions(data.readLog(file));
-  const lastNonEmptyIndex = data.logs.findLastIndex((file) => !isEmpty(file));
-  const [firstOpened] = logsFrom(data.logs, snapshot?.zxid ?? 0n);
-  const firstOpenedZxid = firstOpened?.zxid ?? 0n;
-  // Once the unused logs are gone, the replay starts at the nearest log with transactions. Earlier logs do not matter.
-  const startIndex = data.logs.findLastIndex((file) => file.zxid <= firstOpenedZxid && !isEmpty(file));
+  const lastNonEmptyIndex = data.logs.findLastIndex((file) => hasTransactions(data.readLog(file)));
+  const startIndex = findReplayStart(data, snapshot);
   return data.logs.filter(
     (file, index) =>
       index > startIndex && isUnused(data.readLog(file), { isAtEnd: index > lastNonEmptyIndex }),
+  );
+}
+
+/**
+ * Returns the index of the log at which the replay starts after the unused logs are removed. That is the first log that
+ * ZooKeeper opens or, if that log is empty, the nearest earlier log with transactions. Returns -1 if there is none.
+ */
+function findReplayStart(data: DataSet, snapshot: Snapshot | undefined): number {
+  const [firstOpened] = logsFrom(data.logs, snapshot?.zxid ?? 0n);
+  const firstOpenedZxid = firstOpened?.zxid ?? 0n;
+  return data.logs.findLastIndex(
+    (file) => file.zxid <= firstOpenedZxid && hasTransactions(data.readLog(file)),
   );
 }
 
@@ -72,6 +80,7 @@ export function replayVolume(data: DataSet, recordLimit?: number): VolumeReplay 
   if (!snapshot || snapshot.statZxid <= completeZxid) return state;
   const lastContained = findLastContained(snapshot, completeZxid);
   if (lastContained === completeZxid) return state;
+  // Continue the replay after `lastContained`, as if the snapshot were named after that zxid.
   const continued = replayFrom({ ...snapshot, zxid: lastContained }, data, recordLimit);
   // The continued replay skips the logs that the snapshot covers. Their damage loses no data, but still stops ZooKeeper.
   const damageInSkippedLogs = damage

@@ -41,21 +41,25 @@ export function resolveHeap(
   return { max, initial: initialFromFlag ?? max };
 }
 
-/**
- * Reduces the heap to fit the ceiling, which is the lowest memory limit of the container and its parent cgroups. The heap never
- * grows, because other containers may share that memory. A maximum from -Xmx or from a fixed ZK_HEAP_SIZE is kept.
- */
+/** Reduces the heap to fit the ceiling, which is the lowest memory limit of the container and its parent cgroups. */
 export function fitUnderCeiling(heap: ServerHeap, settings: Settings, ceilingBytes: number): ServerHeap {
-  const fitted = heap.max.sourceFlag ? undefined : resolveHeapSetting(settings, ceilingBytes);
-  const max = fitted && fitted.bytes < heap.max.bytes ? fitted : heap.max;
+  const max = fitMaximum(heap.max, settings, ceilingBytes);
   // Without -Xms, `initial` is a copy of `max`, including its source flag.
   const hasInitialFlag = heap.initial.sourceFlag !== heap.max.sourceFlag;
   // The operator's -Xms is kept. The JVM would not start with a maximum below it.
   if (hasInitialFlag) return heap.initial.bytes > max.bytes ? heap : { ...heap, max };
-  // The JVM fills its initial heap with garbage before it collects any, so the initial size must fit even if `max` does not.
-  const lowered =
-    max.bytes > ceilingBytes ? heapSize({ percent: defaultHeapPercent }, ceilingBytes) : undefined;
+  if (max.bytes <= ceilingBytes) return { max, initial: max };
+  // A fixed maximum exceeds the ceiling. The initial heap must still fit, because the JVM fills it before it collects garbage.
+  const lowered = heapSize({ percent: defaultHeapPercent }, ceilingBytes);
   return { max, initial: lowered ? { ...lowered, sourceFlag: undefined } : max };
+}
+
+/** Resolves ZK_HEAP_SIZE again, with the ceiling as the memory limit. A maximum from -Xmx or a fixed ZK_HEAP_SIZE is kept. */
+function fitMaximum(max: ResolvedHeapSize, settings: Settings, ceilingBytes: number): ResolvedHeapSize {
+  if (max.sourceFlag) return max;
+  const fitted = resolveHeapSetting(settings, ceilingBytes);
+  // The heap never grows, because other containers may share the memory under the ceiling.
+  return fitted && fitted.bytes < max.bytes ? fitted : max;
 }
 
 /** The percentage in the default of ZK_HEAP_SIZE, `60% or 2G`. */
@@ -72,9 +76,9 @@ function resolveHeapSetting(
 }
 
 /**
- * The toolkit also accepts the heap variables of other ZooKeeper images. Bitnami's chart defaults to a 1024 MiB heap with
- * a 384 MiB limit, which works only while the server uses little memory. Rejecting that would break such deployments, so
- * the default heap replaces the size from such a variable if it exceeds the limit. Returns the oversized value.
+ * Returns the heap size that another image's variable requests, if it exceeds the memory limit. The default heap replaces such
+ * a size, because rejecting it would break existing deployments: Bitnami's chart defaults to a 1024 MiB heap with a 384 MiB
+ * limit, which works while the server uses little memory.
  */
 function findOversizedImageHeap(
   { values, origins }: Settings,

@@ -1,5 +1,5 @@
 // Formats the output of zk-ok for an ensemble: as a table, as a log of changes (--watch without a terminal), or as JSON.
-// A poll is one round of queries to all members.
+// A poll is one round of queries to all members. A member's `ready` and `synced` hold the results of those two checks.
 import { formatColumns } from '../../base/format.ts';
 import { zxidText } from '../../zookeeper/data/zxid.ts';
 import { encodeCheckResult } from '../check.ts';
@@ -28,6 +28,7 @@ export interface ReportedPoll {
   /** The outcome of the requested check. `text` explains it in one line. */
   readonly isHealthy: boolean;
   readonly text: string;
+  /** True for a hierarchical quorum, which needs a majority of groups instead of voters. */
   readonly hasGroups: boolean;
   /** The number of polls so far. */
   readonly attempts: number;
@@ -77,13 +78,13 @@ export function formatEnsembleTable(poll: Poll, { isWide = false, isWatching = f
     if (shown === 'if-known') return poll.states.some((state) => cell(state, poll) !== undefined);
     return { always: true, wide: isWide, watching: isWatching }[shown];
   };
-  const shown = columns.filter(isShown);
+  const shownColumns = columns.filter(isShown);
   const rows = poll.states.map((state) => {
     const mode = modeOf(state);
     if (mode === undefined) return [nameOf(state), state.ready.reason, state.ready.explanation];
-    return [nameOf(state), mode, ...shown.map(({ cell }) => String(cell(state, poll) ?? '-'))];
+    return [nameOf(state), mode, ...shownColumns.map(({ cell }) => String(cell(state, poll) ?? '-'))];
   });
-  return formatColumns([['server', 'mode', ...shown.map(({ header }) => header)], ...rows]);
+  return formatColumns([['server', 'mode', ...shownColumns.map(({ header }) => header)], ...rows]);
 }
 
 /** Returns a line for each server whose mode or failure reason has changed. The first poll lists every server. */

@@ -15,6 +15,7 @@ export type StartDecision =
   | {
       readonly kind: 'join';
       readonly id: number;
+      /** The mode that the peer reports, such as `leader`. */
       readonly mode: string;
       readonly configuration?: ReportedConfiguration;
     }
@@ -26,7 +27,10 @@ export type StartDecision =
 /** A decision that changes the volume or the membership mode. The startup pipeline then runs again from its first stage. */
 export type RerunPipelineDecision =
   | { readonly kind: 'switch-mode'; readonly mode: MembershipMode }
-  /** Commit to the recovery request: record the new ensemble's identity, and the last epoch that a restore discards. */
+  /**
+   * Commit to the recovery request by recording the new ensemble's identity. A restore also records `replacedEpoch`, the last
+   * epoch whose writes it discards.
+   */
   | { readonly kind: 'accept-recovery'; readonly replacedEpoch?: number | undefined }
   /** Record on this empty volume that its ensemble exists elsewhere, so that it never bootstraps one. */
   | { readonly kind: 'forbid-bootstrap' }
@@ -44,8 +48,8 @@ export type RerunPipelineDecision =
 /** A decision that fails the startup. */
 export type RejectDecision =
   /**
-   * The peer is serving an ensemble with a different identity. If it has replaced this one (evidence.ts), `isSuperseded` is
-   * true, and the volume is marked as obsolete, as for `superseded`.
+   * The peer is serving an ensemble with a different identity. `isSuperseded` is true if that ensemble has replaced this
+   * volume's ensemble (evidence.ts). The volume is then marked as obsolete.
    */
   | {
       readonly kind: 'reject-identity';

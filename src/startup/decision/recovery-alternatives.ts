@@ -64,8 +64,9 @@ function hasCompletedAddressChange(
   { hasNewAddresses, hasStoredList, identity }: LocalState,
   peers: PeerStates,
 ): boolean {
-  // A recovery with a stored list starts with this server as the only member, so step 2 does not occur.
-  if (!hasNewAddresses || hasStoredList || identity === undefined) return false;
+  // A stored list rules out step 2, because such a recovery starts with this server as the only member and needs no votes.
+  if (hasStoredList) return false;
+  if (!hasNewAddresses || identity === undefined) return false;
   return [...peers.values()].some(
     (state) => state.kind === 'running-without-quorum' && state.identity?.id === identity.id,
   );
@@ -91,6 +92,9 @@ function wouldStartWithLastServedList(self: LocalState): boolean {
 function isIntactPeer(self: LocalState, state: PeerState): boolean {
   if (state.kind !== 'waiting') return startedWithDataAndSameList(state);
   const { peer } = state;
-  if (peer.content !== 'data' || hasAcceptedRecovery(peer) || !isSameEnsemble(self, peer)) return false;
+  // A peer that has accepted its own recovery is committed to a new ensemble.
+  const hasSameEnsembleData =
+    peer.content === 'data' && !hasAcceptedRecovery(peer) && isSameEnsemble(self, peer);
+  if (!hasSameEnsembleData) return false;
   return isSameQuorum(lastServedOrConfiguredList(peer), lastServedOrConfiguredList(self));
 }

@@ -19,7 +19,7 @@ export function checkSignsOfLoss(replay: VolumeReplay, server: DiagnosedServer):
   const { history } = server.state;
   // A restore has already checked its files, and has removed their padding.
   if (history && isJustRestored(history)) return undefined;
-  // A leader resends transactions that are missing at the end, so a sign there matters only without other voters.
+  // A leader resends transactions that are missing at the end. A sign at the end matters only if there is no other voter.
   const sign =
     findSignInMiddle(replay) ?? (server.redundancy === 'none' ? findSignAtEnd(replay, server) : undefined);
   if (!sign) return undefined;
@@ -46,13 +46,14 @@ function findSignAtEnd(replay: VolumeReplay, server: DiagnosedServer): Sign | un
   // `statZxid` is the latest change to any znode in the snapshot.
   if (snapshot && snapshot.statZxid > lastLogged)
     return [snapshot.path, `has later changes than the logs, which end at zxid ${zxidText(lastLogged)}`];
-  const logAtLastStartup = server.state.history?.started.before.newestLog ?? 0n;
+  const newestLogAtStartup = server.state.history?.started.before.newestLog ?? 0n;
   for (const [index, log] of logs.entries()) {
     const end = log.runs.at(-1)?.last.zxid ?? 0n;
-    const isContinued = logs[index + 1]?.zxid === end + 1n;
+    const isContinuedByNextLog = logs[index + 1]?.zxid === end + 1n;
     // A server without peers takes a snapshot at startup, so it no longer needs the logs that existed then.
-    const isCoveredBySnapshot = log.zxid <= logAtLastStartup && end <= (snapshot?.zxid ?? 0n);
-    const description = isContinued || isCoveredBySnapshot ? undefined : describeEnd(log, end);
+    const isCoveredBySnapshot = log.zxid <= newestLogAtStartup && end <= (snapshot?.zxid ?? 0n);
+    if (isContinuedByNextLog || isCoveredBySnapshot) continue;
+    const description = describeEnd(log, end);
     if (description) return [log.path, description];
   }
   return findSignOfDeletedLog(replay, server);
@@ -82,19 +83,21 @@ function findSignOfDeletedLog(
   { volume, state: { history }, dataLogDir }: DiagnosedServer,
 ): Sign | undefined {
   const log = logs.at(-1);
+  // `loggedZxid` is the guard record's zxid, and is set only if the logs have that transaction.
   const hasConfirmedGuardRecord = volume.fingerprint.loggedZxid !== undefined;
   if (!snapshot || !log || !history || hasConfirmedGuardRecord) return undefined;
-  const { before, time } = history.started;
+  const { before: volumeAtStartup, time: startupTime } = history.started;
   const loggedBeforeSnapshot = snapshot.zxid - log.zxid;
   const loggedAfterSnapshot = last.zxid - snapshot.zxid;
   // A running server takes a snapshot when it closes a log, so a snapshot near the end of the last log suggests that another
   // log followed. The harmless explanation is that the server stopped before its next write.
   const isSnapshotNearEndOfLog = loggedAfterSnapshot < loggedBeforeSnapshot;
-  const isLogNewSinceStartup = log.zxid > (before.newestLog ?? 0n);
+  const isLogNewSinceStartup = log.zxid > (volumeAtStartup.newestLog ?? 0n);
   if (isSnapshotNearEndOfLog && isLogNewSinceStartup)
     return [log.path, `was closed for ${snapshot.name}, but no later log exists`];
   const directory = `${dataLogDir}/version-2`;
-  if (statSync(directory).mtimeMs > Date.parse(time) && wasFileDeleted(dataLogDir))
+  const hasChangedSinceStartup = statSync(directory).mtimeMs > Date.parse(startupTime);
+  if (hasChangedSinceStartup && wasFileDeleted(dataLogDir))
     return [directory, `has lost a file since the last write to ${log.name}, through a purge or by hand`];
   return undefined;
 }

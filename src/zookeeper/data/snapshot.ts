@@ -135,7 +135,7 @@ function* parseAcls(
         saslUsers.add(id);
       if (keepsAcls) acl.push(entry);
     };
-    // An ACL that is kept needs its whole ID. Otherwise, the parser's default limit cuts long IDs.
+    // A kept ACL needs complete IDs, so it overrides the default limit at which `parseAcl` truncates them.
     const maxIdBytes = keepsAcls ? Number.POSITIVE_INFINITY : undefined;
     yield* parseAcl(input, visit, maxIdBytes);
   }
@@ -207,7 +207,7 @@ function decodeMode(ephemeralOwner: bigint): ZnodeMode {
  * number of remaining bytes shows which are present.
  */
 function* parseTrailer(input: Input): Parser<Pick<ValidSnapshot, 'digestZxid' | 'processedZxid'>> {
-  // This buffers the rest of the file, because a valid trailer ends before the limit.
+  // Buffer the rest of the file. `fill` stops at the end of the file, which a valid snapshot reaches before the limit.
   const hasReachedLimit = yield* input.fill(maxTrailerBytes);
   if (hasReachedLimit) throw new FormatError('it has data after its end');
   const { view, at, end } = input;
@@ -216,8 +216,8 @@ function* parseTrailer(input: Input): Parser<Pick<ValidSnapshot, 'digestZxid' | 
   const digestZxid = hasBoth || trailerBytes === digestBytes ? view.getBigInt64(at) : 0n;
   const processedZxid =
     hasBoth || trailerBytes === processedBytes ? view.getBigInt64(end - processedBytes) : 0n;
-  // If there is a trailer, verify only its last seal, whose checksum covers everything before it.
   if (trailerBytes > 0) {
+    // Skip to the last seal, whose checksum covers everything before it. A trailer shorter than a seal fails as truncated.
     input.at = Math.max(at, end - sealBytes);
     yield* parseSeal(input);
   }

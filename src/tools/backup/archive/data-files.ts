@@ -66,7 +66,7 @@ export class DataFileCollector {
     content: AsyncIterable<Buffer>,
     { isBareSnapshot = false },
   ): Promise<void> {
-    // A backup that is a single snapshot file must be parsed now, because its name is derived from its content.
+    // A bare snapshot is a backup that consists of one snapshot file. It is parsed now, because its content determines its name.
     if (this.#isParsedOnDemand(entry) && !isBareSnapshot) return this.#addUnparsed(entry, content);
     const scanner = snapshotScanner(entry.name);
     const consumed = await this.#consume(entry, tap(content, scanner.write));
@@ -74,7 +74,9 @@ export class DataFileCollector {
     const file = scan.isValid && isBareSnapshot ? withZxidFromContent(consumed, scan) : consumed;
     this.#snapshots.set(file.path, scan);
     this.#files.set(file.path, file);
-    const earliestRestoreZxid = scan.isValid && lastZxidByDigest({ ...file, ...scan });
+    if (!scan.isValid) return;
+    // A snapshot cannot be restored to a point before the last transaction that it may contain.
+    const earliestRestoreZxid = lastZxidByDigest({ ...file, ...scan });
     if (earliestRestoreZxid) this.restorePointTimesMs.set(earliestRestoreZxid, undefined);
   }
 
@@ -121,8 +123,8 @@ export class DataFileCollector {
 }
 
 /**
- * A backup that is a single snapshot file arrives under the placeholder name snapshot.0. This puts the real zxid in place
- * of the 0: snapshot.0.snappy becomes, for example, snapshot.1a2b.snappy.
+ * A bare snapshot arrives under the placeholder name snapshot.0. This replaces the 0 with the highest zxid in the content:
+ * snapshot.0.snappy becomes, for example, snapshot.1a2b.snappy.
  */
 function withZxidFromContent(
   file: DataFile,

@@ -58,16 +58,15 @@ export function renderHeader({ path, bytes, modifiedMs }: FileHeader): Buffer {
   const [magicOffset] = fields.magic;
   header.write('ustar\x0000', magicOffset); // The magic, followed by the version 00.
   // The checksum has six digits, followed by two spaces.
-  const [checksumOffset, checksumLength] = fields.checksum;
-  fieldBytes(header, fields.checksum).fill(' ');
-  writeOctal(checksumOf(header), [checksumOffset, checksumLength - 1]);
+  const checksumDigits = checksumOf(header).toString(8).padStart(6, '0');
+  fieldBytes(header, fields.checksum).write(`${checksumDigits}  `);
   return header;
 }
 
 /** Returns the zeros that pad an entry's content to a full block. */
 export function paddingFor(bytes: number): Buffer {
-  // The block size is a power of two, so the mask gives the distance to its next multiple.
-  return Buffer.alloc(-bytes & (blockBytes - 1));
+  const partialBlockBytes = bytes % blockBytes;
+  return Buffer.alloc(partialBlockBytes === 0 ? 0 : blockBytes - partialBlockBytes);
 }
 
 export const endOfArchive = Buffer.alloc(2 * blockBytes);

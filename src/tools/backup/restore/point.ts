@@ -73,15 +73,12 @@ function cutAtZxid({ logs, snapshots }: DataSet, targetZxid: bigint): Cut {
 function cutAtTime({ data, manifest }: Backup, targetMs: number): Cut {
   const { lastBefore, firstAfter } = splitLogs(data.logs, ({ timeMs }) => timeMs > targetMs);
   if (firstAfter) return { lastRestored: lastBefore, completeUpToZxid: firstAfter.zxid - 1n };
-  // No logged transaction is later than the target time. A backup taken at 12:00 covers the target 11:00, and its last
-  // transaction is the right point. It does not cover the target 13:00, because writes may have followed the backup.
-  // That target needs the transaction after the backup's last one, which makes it unreachable.
+  // No logged transaction is later than the target time, so the target selects the backup's last transaction.
   const coveredUntilMs = Math.max(manifest ? Date.parse(manifest.time) : 0, lastBefore.timeMs ?? 0);
   const lastZxid = loadState(data).last.zxid;
-  return {
-    lastRestored: lastBefore,
-    completeUpToZxid: targetMs <= coveredUntilMs ? lastZxid : lastZxid + 1n,
-  };
+  if (targetMs <= coveredUntilMs) return { lastRestored: lastBefore, completeUpToZxid: lastZxid };
+  // The target is later than the backup, which may lack the writes in between. Requiring one more zxid makes it unreachable.
+  return { lastRestored: lastBefore, completeUpToZxid: lastZxid + 1n };
 }
 
 /** Returns the first transaction that is after the target, and the transaction before it. */
@@ -101,17 +98,13 @@ function splitLogs(
 }
 
 function isInRange({ lastRestored, completeUpToZxid }: Cut, range: RestorableRange): boolean {
-  const earliestZxid = earliestRestorableZxid(range, completeUpToZxid);
-  return earliestZxid <= lastRestored.zxid && completeUpToZxid <= range.toZxid;
-}
-
-function earliestRestorableZxid(range: RestorableRange, targetZxid: bigint): bigint {
   const { snapshot } = range.replay;
-  // A snapshot with data needs no log to provide the state at its own zxid. It only must contain nothing later.
-  if (snapshot?.zxid === targetZxid && !isEmptyTree(snapshot)) return range.snapshotEndZxid;
-  // Any other target must reach the range's first logged transaction. Otherwise a typo, such as 0x9 for 0x100000009, would
+  // A snapshot with data provides the state at its own zxid without a log, if its content ends at that zxid.
+  const isCutAtSnapshot = snapshot?.zxid === completeUpToZxid && !isEmptyTree(snapshot);
+  // Any other cut must include the range's first logged transaction. Otherwise a typo, such as 0x9 for 0x100000009, would
   // select a new server's empty snapshot.0, and the restore would succeed with no data.
-  return range.from.zxid;
+  const earliestZxid = isCutAtSnapshot ? range.snapshotEndZxid : range.from.zxid;
+  return earliestZxid <= lastRestored.zxid && completeUpToZxid <= range.toZxid;
 }
 
 /** Returns the state as if the logs ended at `lastRestored`. The logs must have no gap before that point. */

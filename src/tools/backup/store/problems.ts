@@ -38,9 +38,9 @@ export function backupNotFound(location: string): Problem {
 }
 
 /**
- * Each ensemble's backups have their own prefix.
- * @param isForStartup the fix then names zk-restore, which accepts any of the prefixes. ZK_RESTORE_FROM rejects the prefix of
- * an ensemble from which a later ensemble was restored or recovered (see `backupSuperseded`).
+ * Asks the operator to choose an ensemble, by the prefix under which its backups are stored.
+ * @param isForStartup true if the location is ZK_RESTORE_FROM. That setting rejects a superseded ensemble's prefix (see
+ * `backupSuperseded`), so the fix suggests zk-restore, which accepts any prefix.
  */
 export function ambiguousBackup(
   location: string,

@@ -59,7 +59,7 @@ export function reconstruct(
     }
     // A snapshot that was still being written during the deletes can lack some of the znodes. An older one then has them.
     if (!tracker.isComplete) continue;
-    // A later epoch counts only if it begins before any damage, because a gap can be a snapshot sync.
+    // Look for a later epoch only before the damage, because a gap may come from a snapshot sync that discarded the deletes.
     const endOfUnbrokenHistory = damage?.afterZxid ?? state.last.zxid;
     const isAdoptedByLaterEpoch = epochOf(endOfUnbrokenHistory) > epochOf(deletes.lastDeleteZxid);
     const reconstruction = { ...deletes, originals: tracker, isAdoptedByLaterEpoch };
@@ -128,6 +128,7 @@ export function checkOriginalsAreGone(
   stateName: string,
   hasOriginal: (row: Row) => boolean,
 ): void {
+  // A deleted path's cutoff is the zxid of its last selected delete.
   const deleteZxidOf = (row: Row): bigint => cutoffZxids.get(row);
   let earliestRow: Row | undefined;
   for (const row of deleted) {

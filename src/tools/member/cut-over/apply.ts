@@ -32,6 +32,7 @@ export async function runTrial(local: LocalMember, { current, target }: CutOver)
 
   const findProblems = () => findTrialProblems(local, committed, target);
   const hasPassed = await poll(async () => (await findProblems()).length === 0, polling);
+  // After a timeout, query once more for the problems to report.
   const problems = hasPassed ? [] : await findProblems();
   if (problems.length > 0) throw new OperationalError(exitCodes.configuration, problems);
   return committed;
@@ -63,7 +64,7 @@ export async function submit(local: LocalMember, { version }: MemberList, server
     await withSyncedSession(local, (session) => session.reconfigure({ servers, from: version }));
   } catch (error) {
     const code = errorCode(error);
-    const fix = suggestFix(code, servers);
+    const fix = suggestFixForRejection(code, servers);
     // A retryable error, such as a lost reply, leaves the outcome unknown. The caller reads the members back.
     if (fix === undefined) return throwUnlessRetryable(error, local);
     const problem = cutOverRefused('the leader', `rejected the change with ${code}`, fix);
@@ -71,7 +72,8 @@ export async function submit(local: LocalMember, { version }: MemberList, server
   }
 }
 
-function suggestFix(code: string, servers: Servers): string | undefined {
+/** Returns undefined unless the code means that the leader has rejected the change. */
+function suggestFixForRejection(code: string, servers: Servers): string | undefined {
   switch (code) {
     case 'BadArguments':
       return listVoters(servers).length === 1

@@ -47,6 +47,7 @@ export const cutOver = defineSubcommand({
       ? readPreviousServers(local)
       : await resolveOwnServers(local, server.ensemble, current.servers);
     if (hasMembers(current, target)) {
+      // A deployment that bootstrapped by mistake also has all votes, but has none of the source's data.
       if (!reverse) rejectIfNeverAttached(local, server.volumeState, current);
       log(`nothing to do: the voters are ${formatVoters(target)}`);
       return exitCodes.done;
@@ -69,7 +70,7 @@ export const cutOver = defineSubcommand({
   },
 });
 
-/** Opening a session is a write, so a result also proves that the listed voters have a leader. */
+/** Reads the member list within a session. Opening a session is a write, so success proves that the voters have a leader. */
 function waitForCommittedList(local: LocalMember, deadlineMs: number): Promise<MemberList | undefined> {
   const read = (): Promise<MemberList | undefined> =>
     withSyncedSession(local, () => queryNewestConfiguration(local)).catch((error: unknown) => {
