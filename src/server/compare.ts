@@ -23,7 +23,7 @@ export interface Comparison {
 
 /** @throws {OperationalError} if a file exists but cannot be read */
 export function comparePlan({ files, volumeFiles }: Plan): readonly Comparison[] {
-  // With dynamic membership, ZooKeeper rewrites zoo.cfg, so it is on the data volume. The rest of `volumeFiles` is skipped.
+  // Of the files on the data volume, only zoo.cfg is compared. Dynamic membership keeps it there for ZooKeeper to rewrite.
   const storedZooCfg = volumeFiles.find(({ path }) => path.endsWith(`/${dynamicConfigDirName}/zoo.cfg`));
   return [
     ...files.map((file) => compareFile(file, (text) => withoutInitialHeap(withoutStartupState(text)))),
@@ -55,7 +55,7 @@ function compareFile(
     normalize(text),
     existing && normalize(withoutChecksum(existing)),
   );
-  // A file has `redactedText` if `redact` cannot find its secrets. A diff would show them, so only the state is reported.
+  // A file with `redactedText`, such as a JAAS file, has secrets that `redact` would miss, so its lines are never shown.
   const hasUnrecognizedSecrets = redactedText !== undefined;
   return { path, state, lines: hasUnrecognizedSecrets ? [] : lines.map((line) => redactLine(path, line)) };
 }

@@ -88,8 +88,8 @@ function checkRepeatedCorruption(server: Server): Problem | undefined {
   const copies = listSetAsideCopies(server.settings.values);
   // Each resync leaves a copy in the data directory and a copy with the same name in the log directory.
   const earlierResyncs = new Set(copies.map((path) => basename(path))).size;
-  // A server that is killed while it copies the leader's data has a snapshot but no epoch. That looks like corruption,
-  // although the storage is not at fault, so it gets a second attempt.
+  // A server that is killed while it copies the leader's data has a snapshot, but its epoch is still -1. That looks like
+  // corruption, although the storage is not at fault, so it gets a second attempt.
   const wasKilledWhileCopying = server.volume.epochFilesAtMinusOne.includes('currentEpoch');
   const allowedResyncs = wasKilledWhileCopying ? 2 : 1;
   if (earlierResyncs < allowedResyncs) return undefined;
@@ -138,7 +138,9 @@ export function toResyncProblem(server: Server, decision: ResyncDecision): Probl
 }
 
 function refuseWithoutQuorum(server: Server, reason: string): Problem {
-  switch (hasEnsemble(server) ? findRedundancy(server) : 'quorum') {
+  // The fix depends on what the other voters amount to without this server: a quorum, a minority, or none.
+  const otherVoters = hasEnsemble(server) ? findRedundancy(server) : 'quorum';
+  switch (otherVoters) {
     case 'none':
       return resyncRefused(server, 'the only voter has no peer to copy from', fixes.noPeer);
     case 'minority':

@@ -13,7 +13,7 @@ export interface KnownKeys {
   readonly since: readonly string[];
   /** The first release that no longer reads them. */
   readonly until?: string;
-  /** The keys are system properties without the `zookeeper.` prefix, so zoo.cfg, which adds that prefix, cannot set them. */
+  /** Only a JVM flag can set these keys. zoo.cfg can set only the system properties that start with `zookeeper.`. */
   readonly only?: 'jvm';
   /** Names separated by whitespace. A name that ends with a dot matches every key with that prefix. */
   readonly keys: string;
@@ -207,9 +207,9 @@ for (const row of knownKeys) {
  */
 export function lookUpKey(key: string, version: string | undefined, { suggest = true } = {}): KeyLookUp {
   const rows = rowsByKey.get(key);
-  if (rows && !key.endsWith('.')) return classifyKey(rows, key, version);
-  // The table's entries that end with a dot, such as `server.`, are prefixes. A prefix alone is not a valid key.
-  const prefix = [...rowsByKey.keys()].find((name) => name.endsWith('.') && key.startsWith(name));
+  if (rows && !isPrefix(key)) return classifyKey(rows, key, version);
+  const prefix = [...rowsByKey.keys()].find((name) => isPrefix(name) && key.startsWith(name));
+  // A prefix alone is not a valid key.
   if (key === prefix) return { kind: 'unknown', nearest: undefined };
   const nearest = suggest ? nearestKey(key, prefix ?? '', version) : undefined;
   // The server accepts any key under a prefix such as `metricsProvider.`, but `metricsProvider.httpPrt` is a misspelling.
@@ -218,11 +218,16 @@ export function lookUpKey(key: string, version: string | undefined, { suggest = 
   return classifyKey(rowsByKey.get(prefix) ?? [], key, version);
 }
 
+/** True for a table entry such as `server.`, which matches every key that starts with it. */
+function isPrefix(name: string): boolean {
+  return name.endsWith('.');
+}
+
 function classifyKey(rows: readonly KnownKeys[], key: string, version: string | undefined): KeyLookUp {
   const supported = rows.filter((row) => isSupportedIn(row, version));
   if (supported.some((row) => row.only === undefined)) return { kind: 'known' };
   if (supported.length > 0) return { kind: 'jvm', property: key };
-  // `version` is defined here: an undefined version supports every row, and has returned above.
+  // No row applies, so `version` is defined, and is either too old or too new for the key.
   const laterRelease = rows.flatMap((row) => row.since).find((release) => !isAtLeast(version ?? '', release));
   if (laterRelease !== undefined) return { kind: 'newer', since: laterRelease };
   return { kind: 'gone', until: rows.find((row) => row.until !== undefined)?.until ?? '' };
@@ -239,7 +244,7 @@ let cachedKeys: { readonly version: string | undefined; readonly names: readonly
 function supportedKeys(version: string | undefined): readonly string[] {
   if (cachedKeys?.version !== version || cachedKeys === undefined) {
     const supported = [...rowsByKey].filter(
-      ([name, rows]) => !name.endsWith('.') && rows.some((row) => isSupportedIn(row, version)),
+      ([name, rows]) => !isPrefix(name) && rows.some((row) => isSupportedIn(row, version)),
     );
     cachedKeys = { version, names: supported.map(([name]) => name) };
   }

@@ -60,8 +60,11 @@ function isSimpleMajority({ quorumLines }: QuorumConfig): boolean {
  */
 function describeGroups(config: QuorumConfig): string {
   const groups = [...groupsOf(weightedVoters(config)).values()];
-  const members = groups.map((group) => group.map(({ id, weight }) => `${id}=${weight}`).toSorted());
-  return members.map(String).toSorted().join(';');
+  const descriptions = groups.map((group) => {
+    const weights = group.map(({ id, weight }) => `${id}=${weight}`);
+    return weights.toSorted().join(',');
+  });
+  return descriptions.toSorted().join(';');
 }
 
 /** True if both lists have the same quorums and the same observers. */
@@ -120,14 +123,14 @@ export function failuresUntilQuorumLoss<V extends Voter>(
   serving: readonly V[],
 ): number {
   const groups = [...groupsOf(voters).values()];
-  // For each group that still has its majority: the failures that would cost it that majority, fewest first.
-  const failures = ascending(
-    groups.map((group) => failuresUntilGroupLost(group, serving)).filter((count) => count > 0),
-  );
-  // A quorum needs a majority of the groups. If 3 of 3 groups are intact, 2 are needed, so losing 2 breaks the quorum.
-  // The worst case loses the groups that take the fewest failures.
-  const groupsToLose = Math.max(failures.length - majorityOf(groups.length) + 1, 0);
-  return sum(failures.slice(0, groupsToLose));
+  // A group is intact while its serving voters have more than half of its weight. A quorum needs a majority of intact groups.
+  const failuresPerIntactGroup = groups
+    .map((group) => failuresUntilGroupLost(group, serving))
+    .filter((count) => count > 0);
+  const spareGroups = failuresPerIntactGroup.length - majorityOf(groups.length);
+  if (spareGroups < 0) return 0;
+  // The quorum breaks when the spare groups and one more are lost. In the worst case, the weakest groups are lost first.
+  return sum(ascending(failuresPerIntactGroup).slice(0, spareGroups + 1));
 }
 
 /** Assumes the worst case, in which the heaviest voters fail first. */

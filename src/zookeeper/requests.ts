@@ -22,7 +22,9 @@ const createRequests = {
 const anyVersion = -1;
 /** The request ID and the operation code. */
 const requestHeaderBytes = 8;
-const multiHeaderBytes = encodedSize(multiHeader(opCodes.error, true));
+/** A multi is a sequence of operations, each with a header, followed by this final header. */
+const endOfMulti = multiHeader(opCodes.error, true);
+const multiHeaderBytes = encodedSize(endOfMulti);
 export const emptyMultiBytes = requestHeaderBytes + multiHeaderBytes;
 
 export interface ZnodeStat extends Pick<Znode, 'czxid' | 'sequenceCounter'> {
@@ -58,7 +60,8 @@ export async function readData(connection: Connection, path: string): Promise<Bu
  * @throws {RequestError} if the session fails, as it does if the size exceeds jute.maxbuffer
  */
 export async function sendPaddedRead(connection: Connection, bytes: number): Promise<void> {
-  const unpaddedBytes = requestHeaderBytes + encodedSize(readFields('/', [{ buffer: null }]));
+  const emptyPadding = { buffer: null };
+  const unpaddedBytes = requestHeaderBytes + encodedSize(readFields('/', [emptyPadding]));
   await read(connection, opCodes.exists, '/', [{ buffer: new Uint8Array(bytes - unpaddedBytes) }]);
 }
 
@@ -168,6 +171,7 @@ export interface MultiFailure {
 
 /**
  * Applies all operations or none. Returns the first operation that the server rejected, if any.
+ * @param xid the request ID, which the server logs with the transaction; by default, the connection's next ID
  * @throws {RequestError} if the session fails
  */
 export async function runMulti(
@@ -177,7 +181,7 @@ export async function runMulti(
 ): Promise<MultiFailure | undefined> {
   const request: PacketField[] = [];
   for (const { fields } of operations) request.push(...fields);
-  request.push(...multiHeader(opCodes.error, true));
+  request.push(...endOfMulti);
   const { body } = await connection.request(opCodes.multi, request, xid);
   // In a failed multi, every result is an error. The operations before the rejected one have the code 0.
   for (const operation of operations) {

@@ -81,8 +81,9 @@ export function invalidVariable(
   { expected, part: invalidPart }: { readonly expected: string; readonly part?: string },
 ): Problem {
   const convert = 'convert' in definition ? definition.convert : undefined;
-  const intended =
-    convert && findIntendedValue(text, { parse: convert }, convert === parseMebibytes ? 'MiB' : '');
+  // With the unit, a size such as 2g can be corrected to 2048.
+  const unit = convert === parseMebibytes ? 'MiB' : '';
+  const intended = convert && findIntendedValue(text, { parse: convert }, unit);
   const form = 'example' in definition && definition.example ? `, in the form ${definition.example}` : '';
   const fix = intended ? formatAssignment(name, intended) : `correct ${displayName}${form}`;
   return invalidValue(displayName, expected, visiblePart(text, invalidPart), fix);

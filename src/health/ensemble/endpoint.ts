@@ -1,5 +1,5 @@
 // Chooses the address and client port on which `zk-ok --all` queries each member, and whether to use TLS. zk-ok has only
-// one server's zoo.cfg, which can set client ports in two places:
+// the local server's zoo.cfg, which can set client ports in two places:
 //
 //   server.1=zk-0:2888:3888;2181;2281       a plaintext and a TLS port for one member; both are optional
 //   clientPort=2181, secureClientPort=2281  the default ports, which zk-ok assumes to be the same on all members
@@ -30,9 +30,9 @@ interface ClientSettings {
 /** Prefers a port in the member's server line to the default port, and plaintext to TLS unless TLS is requested. */
 export function chooseEndpoint(line: ServerLine, settings: ClientSettings): MemberEndpoint {
   const plaintext = isPlaintextLocalOnly(line, settings) ? undefined : line.client;
-  // A port without its own address is assumed to be on the same interface as the member's plaintext port.
+  // The TLS port and the default port fall back to this address too.
   const address = readBindAddress(plaintext?.address);
-  // If the server that owns this zoo.cfg must be queried on secureClientPort, the same is assumed for every member.
+  // If the local server must be queried on secureClientPort, the same is assumed for every member.
   const mustUseSecurePort = findRequiredSecurePort(settings) !== undefined;
   const plaintextPort = mustUseSecurePort ? undefined : plaintext?.port;
 
@@ -42,12 +42,12 @@ export function chooseEndpoint(line: ServerLine, settings: ClientSettings): Memb
   }
   if (plaintextPort !== undefined)
     return { address, port: plaintextPort, isTls: settings.isTlsRequested, usesDefaultPort: false };
-  // Take only the default port's number. Its bind address belongs to the server that owns this zoo.cfg.
+  // Take only the default port's number. Its bind address belongs to the local server.
   const { port, isTls } = readDefaultEndpoint(settings);
   return { address, port, isTls, usesDefaultPort: true };
 }
 
-/** Returns the default port, with the address to which the server that owns this zoo.cfg binds it. */
+/** Returns the default port, with the address to which the local server binds it. */
 export function readDefaultEndpoint(settings: ClientSettings): Endpoint {
   const { configuration } = settings;
   const configured = findClientPort(configuration);
@@ -63,7 +63,7 @@ export function readDefaultEndpoint(settings: ClientSettings): Endpoint {
   return { address: readBindAddress(configuration.get('clientPortAddress')), port, isTls };
 }
 
-/** Returns secureClientPort if zk-ok must use it: because it needs TLS, or clientPort is unset or has the same number. */
+/** Returns secureClientPort if zk-ok needs TLS, or if there is no separate plaintext port. Otherwise returns undefined. */
 function findRequiredSecurePort(settings: ClientSettings): number | undefined {
   const securePort = parsePort(settings.configuration.get('secureClientPort'));
   const clientPort = parsePort(settings.configuration.get('clientPort'));

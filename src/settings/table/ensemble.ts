@@ -1,4 +1,5 @@
 // Lists the settings for the ensemble: its members, and how they bootstrap, recover and migrate.
+// `writtenTo` names a value's place in the generated files. `dynamicLocation` names its place with dynamic membership.
 
 import {
   backupLocation,

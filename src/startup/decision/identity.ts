@@ -31,7 +31,7 @@ import { hasWrites, type LocalState } from './state.ts';
 export function adoptJoinedEnsemble(self: LocalState, peers: PeerStates): Decision | undefined {
   // A volume without writes inherits its peers' identity anyway when it starts (outcome.ts).
   if (!hasWrites(self)) return undefined;
-  // The identity can be recorded only in an existing volume history.
+  // The identity can be recorded only in an existing volume history, which is also where `startedMs` comes from.
   const hasHistory = self.startedMs !== undefined;
   if (!hasHistory) return undefined;
   const createsOwnEnsemble = self.holdsRestoredBackup || self.proposedIdentity !== undefined;
@@ -58,14 +58,17 @@ function rejectIfForeignVolume(
   const { serverId: id, identity } = serving;
   if (isSameEnsemble(self, serving) || hasInheritedAllWrites(identity, self)) return undefined;
   if (hasMissedRestoreWhileAttached(self, serving)) return { kind: 'set-aside', id };
-  const peer = peers.get(id);
-  // The serving ensemble may have replaced this volume's, or may be an unrelated deployment. If this volume has no ensemble
-  // ID, only the addresses can tell: an ensemble that lists none of our hosts is unrelated.
-  const isSuperseded =
-    peer?.kind === 'serving' &&
-    (self.identity !== undefined || !listsOnlyOtherHosts(self, peer)) &&
-    supersedes({ identity, isUnused: peer.isUnused }, self);
-  return { kind: 'reject-identity', id, identity, isSuperseded };
+  return { kind: 'reject-identity', id, identity, isSuperseded: isSupersededBy(self, serving, peers) };
+}
+
+/** True if the serving ensemble has replaced this volume's ensemble. Startup then marks the volume as obsolete. */
+function isSupersededBy(self: LocalState, serving: ServingEnsemble, peers: PeerStates): boolean {
+  const peer = peers.get(serving.serverId);
+  if (peer?.kind !== 'serving') return false;
+  // A volume without an ensemble ID can recognize an unrelated deployment only by its hosts.
+  const isUnrelatedDeployment = self.identity === undefined && listsOnlyOtherHosts(self, peer);
+  if (isUnrelatedDeployment) return false;
+  return supersedes({ identity: serving.identity, isUnused: peer.isUnused }, self);
 }
 
 /**
@@ -73,11 +76,12 @@ function rejectIfForeignVolume(
  * members set their data aside (restore.ts), but does not wait for attached servers. This server must now do the same.
  */
 function hasMissedRestoreWhileAttached(self: LocalState, { identity }: ServingEnsemble): boolean {
-  // ZK_JOIN_SERVERS applies to this volume, and the foreign members hold all the votes.
-  const isAttached = self.hasSource && self.foreignIds !== undefined;
-  // Only a mere copy may be set aside. A pending list may have given this server a vote, and a recovery continues from its data.
-  if (!isAttached || self.pendingList || self.isRecoverySource) return false;
-  // Both a recovery and a restore with `--replace-ensemble` descend from the old ensemble, but only a recovery sets `forkZxid`.
+  const hasOnlyForeignVoters = self.foreignIds !== undefined;
+  const isAttached = self.hasSource && hasOnlyForeignVoters;
+  if (!isAttached) return false;
+  // The data is more than a copy if a pending list may have made this server a voter, or if a recovery continues from it.
+  if (self.pendingList || self.isRecoverySource) return false;
+  // A recovery also descends from the old ensemble, but it records the last inherited zxid in `forkZxid`. A restore does not.
   const isRestore = identity?.forkZxid === undefined;
   return isRestore && descendsFrom(identity, self.identity);
 }

@@ -45,10 +45,11 @@ function whyWaitForPeer(self: LocalState, id: number, peers: PeerStates): Reason
   }
 }
 
-/** A running peer is in the old ensemble unless it started with the new one's `proposedIdentity`, to vote for this recovery. */
 function isRunningInOldEnsemble({ proposedIdentity }: LocalState, state: PeerState): boolean {
   if (state.kind !== 'running-without-quorum') return false;
-  return proposedIdentity === undefined || state.identity?.id !== proposedIdentity.id;
+  // A peer that has started in order to vote for this recovery already has the new ensemble's identity.
+  const isInNewEnsemble = proposedIdentity !== undefined && state.identity?.id === proposedIdentity.id;
+  return !isInNewEnsemble;
 }
 
 function whyWaitForRunningPeer(self: LocalState, id: number, peers: PeerStates): ReasonToWait {
@@ -75,7 +76,7 @@ function whyNewerDataCouldBeLost(self: LocalState, runningId: number): ReasonToW
 
 function whyWaitForWaitingPeer(self: LocalState, peer: WaitingPeer): ReasonToWait {
   if (peer.content !== 'data' || awaitsRestoreAcceptance(peer, self)) return undefined;
-  // As for a running peer, the zxids cannot be compared.
+  // A standalone server's zxids cannot be compared with a peer's.
   if (wasStandalone(self)) return { reason: 'is waiting with different data', cause: 'conflicting-data' };
   if (!self.discardsNewer && hasNewerData(peer, self))
     return { reason: 'is waiting with newer data', cause: 'has-newer-data' };
@@ -96,8 +97,8 @@ function awaitsRestoreAcceptance(peer: WaitingPeer, self: LocalState): boolean {
 
 /** A peer that has already completed a recovery of this ensemble is newer, even before its first write. */
 function hasNewerData(peer: WaitingPeer, self: LocalState): boolean {
-  const hasRecovered = !peer.isRecoverySource && descendsFrom(peer.identity, self.identity);
-  return hasRecovered || isNewer(peer.lastWrite, self.lastWrite);
+  const hasCompletedRecovery = !peer.isRecoverySource && descendsFrom(peer.identity, self.identity);
+  return hasCompletedRecovery || isNewer(peer.lastWrite, self.lastWrite);
 }
 
 /**
@@ -113,10 +114,10 @@ function takesPrecedence(a: WaitingPeer, b: WaitingPeer): boolean {
 }
 
 function whyWaitForAbsentPeer(self: LocalState, id: number, state: PeerState | undefined): ReasonToWait {
+  // The query also covers pods that may not exist. Only the servers in `requiredIds` must reply.
   if (!self.requiredIds.includes(id) || self.declaredLostIds?.includes(id)) return undefined;
   const { reason, cause } = describeBlocker(self, id, state);
-  // A peer that is on hold after a volume error tells the operator to copy the leader's data. During a restore there is no
-  // leader, so the operator needs different advice.
+  // The cause selects the advice for the operator. A peer on hold normally needs a resync, but a restore has no leader to copy.
   const blocksRestore = self.replacedEnsembleId !== undefined && cause === 'on-hold';
   return { reason, cause: blocksRestore ? 'on-hold-during-restore' : 'not-declared-lost' };
 }

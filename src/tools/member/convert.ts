@@ -120,9 +120,9 @@ async function convertLine(local: LocalMember, line: ListedServer, action: Actio
   if (envi?.kind !== 'answer') throw rejection('down');
   if (action === 'publish')
     return withClientAddress(line, clientAddressOf(member, local.instance.settings.values));
-  // A member that does not report dynamic membership is treated as an earlier toolkit release, which reports no mode. Such a
-  // release takes the client port only from the line, and would restart without a client port.
-  if (parsePublishedState(envi.text)?.membershipMode !== 'dynamic') throw rejection('outdated');
+  // Earlier toolkit releases report no membership mode. They take the client port only from the line, so they need the address.
+  const reportsDynamicMode = parsePublishedState(envi.text)?.membershipMode === 'dynamic';
+  if (!reportsDynamicMode) throw rejection('outdated');
   if (closesPortOnRemoval(readEnviVersion(envi.text))) throw rejection('closes-port');
   return withoutClientAddress(line);
 }

@@ -12,7 +12,7 @@ import { type DesiredMembers, queryDesiredMembers } from '../../server/desired-m
 import { acquireReconfigLock, markLeaving, unmarkLeaving } from '../../server/runtime-files.ts';
 import { hasOnlyForeignVoters, isForeign } from '../../settings/ownership.ts';
 import { readDynamicConfig } from '../../volume/dynamic-config/files.ts';
-import type { Servers } from '../../zookeeper/member-list.ts';
+import type { ListedServer, Servers } from '../../zookeeper/member-list.ts';
 import { defineSubcommand, log, timeoutOption } from './command.ts';
 import { type LocalMember, withSyncedSession } from './local-member.ts';
 import { queryLocalConfiguration, queryLocalServing } from './query.ts';
@@ -49,14 +49,13 @@ export const leave = defineSubcommand({
   },
 });
 
-/**
- * True if another deployment has all votes, as during a move, and its ensemble does not list this server. A stored list with
- * version 0 comes from an ensemble without reconfiguration, which cannot have added this server.
- */
+/** True if another deployment has all votes, as during a move, and has not added this server to its ensemble. */
 function isOutsideEnsemble({ instance, myId }: LocalMember): boolean {
   const { storedList } = readDynamicConfig(instance.settings.values.dataDir);
   if (storedList === undefined || !hasOnlyForeignVoters(instance, storedList.servers)) return false;
-  return storedList.version === 0n || !storedList.servers.has(myId);
+  // At version 0, the ensemble has never been reconfigured. This server has then added itself, and only to its own copy.
+  const isPrivateCopy = storedList.version === 0n;
+  return isPrivateCopy || !storedList.servers.has(myId);
 }
 
 async function leaveUnlessDesired(local: LocalMember, deadlineMs: number): Promise<number> {
@@ -70,13 +69,10 @@ async function leaveUnlessDesired(local: LocalMember, deadlineMs: number): Promi
 
   // One update can change both the replicas and the pod template, as a rollback does. Kubernetes then restarts server 1
   // while servers 2 and 3 are leaving, and their removal needs its vote. If they stopped without being removed, server 1
-  // could wait forever for a quorum. So finish the scale-down first. A configured list cannot reveal a scale-down, because
-  // it is fixed when the pod starts.
-  const isScalingDown =
-    !desired.isConfiguredList &&
-    [...readStoredServers(local).values()].some(
-      (server) => !isDesired(server.id) && !isForeign(local.instance, server),
-    );
+  // could wait forever for a quorum. So finish the scale-down first.
+  const isLeaving = (server: ListedServer) => !isDesired(server.id) && !isForeign(local.instance, server);
+  // Only the StatefulSet's replicas can show a scale-down, because a configured list is fixed when the pod starts.
+  const isScalingDown = !desired.isConfiguredList && [...readStoredServers(local).values()].some(isLeaving);
   if (isScalingDown) await removeUndesiredMembers(local, { deadlineMs: atMost(scaleDownTimeoutMs) });
   return stay(local, 'this is a restart');
 }
@@ -125,7 +121,7 @@ async function leaveEnsemble(local: LocalMember, deadlineMs: number): Promise<nu
 }
 
 async function mayBeMember(local: LocalMember): Promise<boolean> {
-  // Being listed is not enough: a joining server lists itself as an observer until it is added with its configured role.
+  // A joining server lists itself as an observer, so only a line with its configured role shows that it was added.
   const isListedWithFinalRole = readStoredServers(local).get(local.myId)?.role === local.role;
   // A serving server counts too, because a peer can add it at any moment.
   return isListedWithFinalRole || (await queryLocalServing(local)) !== undefined;

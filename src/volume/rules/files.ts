@@ -87,6 +87,7 @@ export function checkSnapshotTrust({ volume, settings }: VolumeRuleInput): Probl
  */
 export function checkTornSnapshot(input: VolumeRuleInput): Problem | undefined {
   const { volume, settings } = input;
+  // `isReplayComplete` is undefined if the newest snapshot is valid.
   if (!volume.hasValidSnapshot || volume.isReplayComplete !== false) return undefined;
   if (lacksOnlyUnloggedWrites(input)) return undefined;
   const { dataDir } = settings.values;
@@ -108,13 +109,15 @@ export function checkTornSnapshot(input: VolumeRuleInput): Problem | undefined {
  */
 function lacksOnlyUnloggedWrites(input: VolumeRuleInput): boolean {
   const { volume, state } = input;
-  const lastLogged = state.history && findLastLoggedZxid(state.history, volume);
-  if (!volume.isSnapshotAheadOfLogs || lastLogged === undefined || findRedundancy(input) === 'none')
-    return false;
-  // The fingerprint has the guard record's zxid only if the logs still reach it.
-  const isLogWhole = volume.fingerprint.loggedZxid === lastLogged;
+  const guardZxid = state.history && findLastLoggedZxid(state.history, volume);
+  if (!volume.isSnapshotAheadOfLogs || guardZxid === undefined) return false;
+  const isOnlyVoter = findRedundancy(input) === 'none';
+  if (isOnlyVoter) return false;
+  // The logs must still have the last write that the guard saw reach the disk. `loggedZxid` is set only if they do.
+  if (volume.fingerprint.loggedZxid !== guardZxid) return false;
   // A follower acknowledges a snapshot when it enters an epoch, so a snapshot from a later epoch may have been acknowledged.
-  return isLogWhole && tornSnapshotZxids(volume).every((torn) => epochOf(torn) <= epochOf(lastLogged));
+  const mayBeAcknowledged = tornSnapshotZxids(volume).some((torn) => epochOf(torn) > epochOf(guardZxid));
+  return !mayBeAcknowledged;
 }
 
 /**

@@ -101,7 +101,7 @@ class Replay {
   readonly #checkpoints: Checkpoint[] = [];
   readonly #recordLimit: number;
   readonly #hasSnapshot: boolean;
-  /** True if an unloaded snapshot is the one that a server writes when it starts empty. Its name is proof, even if corrupt. */
+  /** True if the server is known to have started empty, because its initial snapshot exists, even if that file is corrupt. */
   readonly #beganEmpty: boolean;
   /** Known only if the replay starts from the empty tree. */
   readonly #digestBeforeLogs: bigint | undefined;
@@ -163,15 +163,17 @@ class Replay {
   /** Reports a log that cannot be read to its end, and whether the unreadable part may hold needed transactions. */
   #reportFault(fault: LogFault, log: Log, laterLogs: readonly Log[]): void {
     const [next] = laterLogs;
-    // The unreadable part ends with the last valid record after the fault, or else just before the next log. Without
-    // either, its end is unknown.
-    const lastUnreadZxid = log.skipped.at(-1)?.zxid ?? (next && next.zxid - 1n);
+    // `skipped` has the valid records after a hole, which the server never reads.
+    const lastSkippedZxid = log.skipped.at(-1)?.zxid;
+    const zxidBeforeNextLog = next && next.zxid - 1n;
+    const lastUnreadZxid = lastSkippedZxid ?? zxidBeforeNextLog;
     const isAlreadyReplayed = lastUnreadZxid !== undefined && lastUnreadZxid <= this.#reachedZxid;
     // A server creates a log before it writes the header, so a last log without a header has never held a transaction.
     const isUnusedLastLog = fault === 'truncated-header' && next === undefined;
     const isHarmful =
       fault === 'hole' ? isHarmfulHole(log, this.#findContinuity(laterLogs)) : !isUnusedLastLog;
     this.#report(fault, log, describeFault(fault, log.validBytes), {
+      // ZooKeeper skips a hole without an error.
       stopsServer: fault !== 'hole',
       losesData: isHarmful && !isAlreadyReplayed,
     });
@@ -228,11 +230,12 @@ class Replay {
   }
 
   /**
-   * True if the replay starts at `zxid` from the empty tree, but the server may already have had data. A changed digest
-   * proves the loss. A start after epoch 1 without the initial snapshot only suggests a loss. Both count as a gap.
+   * True if the server may have had data before `zxid`, the first logged transaction. This matters only without a snapshot,
+   * because the replay then assumes an empty tree.
    */
   #lacksEarlierData(zxid: bigint, tree: TreeComparison): boolean {
     if (this.#hasSnapshot || this.#lastReplayed) return false;
+    // Logs that begin after epoch 1 are trusted only if the server is known to have started empty.
     const mayLackEarlierEpochs = epochOf(zxid) > 1 && !this.#beganEmpty;
     return tree === 'changed' || mayLackEarlierEpochs;
   }
@@ -265,13 +268,15 @@ class Replay {
 /**
  * Returns a zxid that the server must have reached, which is normally the zxid in the snapshot's name.
  *
- * A name such as snapshot.200000000 only marks the start of an epoch, which no log contains. The last change to any znode
- * (`statZxid`) is then more precise, if it precedes that epoch. A later change was made while the snapshot was being written.
+ * A name such as snapshot.200000000 marks the start of an epoch, not a transaction. The snapshot's last znode change
+ * (`statZxid`) is then more precise.
  */
 function zxidProvenBySnapshot(snapshot: ScannedSnapshot): bigint | undefined {
-  const isNamedAfterEpochStart = counterOf(snapshot.zxid) === 0;
-  if (isNamedAfterEpochStart && snapshot.isValid && snapshot.statZxid < snapshot.zxid)
-    return snapshot.statZxid;
+  if (counterOf(snapshot.zxid) === 0 && snapshot.isValid) {
+    // A change after the start of the epoch was made while the snapshot was being written.
+    const precedesSnapshot = snapshot.statZxid < snapshot.zxid;
+    if (precedesSnapshot) return snapshot.statZxid;
+  }
   return isInitial(snapshot) ? undefined : snapshot.zxid;
 }
 

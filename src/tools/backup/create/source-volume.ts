@@ -28,12 +28,10 @@ export function readSourceVolume(dirs: DataDirs, settings: Settings): Volume {
   return volume;
 }
 
-/** True if there are snapshots without their logs. A volume without snapshots is left to the later check for missing data. */
+/** True if the volume has snapshots, but the log directory is missing or is not the one that the server uses. */
 function lacksLogs(volume: Volume, { dataDir, dataLogDir }: DataDirs): boolean {
-  // The log directory has no version-2 at all.
   if (volume.lacksLogDirectory) return true;
-  // Startup stores the same volume ID in the data directory and in a separate log directory. If the data directory has
-  // an ID, but the log directory has neither an ID nor any log, then it is not the log directory that the server uses.
+  // Startup copies the history's volume ID into a separate log directory, so even a directory without logs has that ID.
   const { history } = resolveVolumeState(volume);
   const expectsId = dataDir !== dataLogDir && typeof history?.volumeId === 'string';
   const isWrongLogDirectory = expectsId && volume.logVolumeId === undefined && !volume.hasTransactionLogs;
@@ -46,7 +44,8 @@ function lacksLogs(volume: Volume, { dataDir, dataLogDir }: DataDirs): boolean {
  */
 function runStartupChecks(volume: Volume, dirs: DataDirs, settings: Settings): readonly Problem[] {
   const state = resolveVolumeState(volume);
-  // The rules use the members only to word their fix. Take them from the volume, so that a backup needs no member settings.
+  // The rules use `ensemble` and `mode` only to word their fix. The members come from the volume, so that a backup needs no
+  // member settings.
   const servers = readStoredList(state.history, dirs.dataDir)?.servers ?? state.lastServed?.members.servers;
   const input = {
     volume,

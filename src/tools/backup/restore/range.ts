@@ -67,12 +67,14 @@ function findSnapshotEnd(replay: DataState): bigint | undefined {
   // Without a digest, search the snapshot for the effects of the logged transactions. That requires all of them.
   if (endByDigest === undefined)
     return losesTransactions(replay) ? undefined : lastZxidByContent(snapshot, logs);
-  // For a digest at 0x15, `endByDigest` is 0x16, because ZooKeeper changes the tree before it updates the digest. If the
-  // backup ends at 0x15, that would leave nothing to restore. Allow 0x15 then, as a restore without a target does.
-  if (lastApplied(snapshot) === last.zxid) return last.zxid;
+  // `endByDigest` includes one extra transaction as a margin, so it can lie beyond the backup. If the snapshot is known to
+  // reach the backup's last transaction, drop the margin. Otherwise the snapshot would have no restorable point.
+  const reachesEndOfBackup = lastApplied(snapshot) === last.zxid;
+  if (reachesEndOfBackup) return last.zxid;
   // A follower that has received a snapshot from the leader can keep its old digest: snapshot.20 may have the digest of
-  // zxid 0x12, which says nothing about its end. If the digest is not newer than the file name, search the snapshot too.
-  const mayHaveOutdatedDigest = snapshot.digestZxid > 0n && snapshot.digestZxid <= snapshot.zxid;
+  // zxid 0x12, which says nothing about its end. The snapshot's content is then searched too.
+  const hasDigest = snapshot.digestZxid > 0n;
+  const mayHaveOutdatedDigest = hasDigest && snapshot.digestZxid <= snapshot.zxid;
   return mayHaveOutdatedDigest ? maxZxid(endByDigest, lastZxidByContent(snapshot, logs)) : endByDigest;
 }
 

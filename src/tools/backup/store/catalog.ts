@@ -44,12 +44,13 @@ export async function addBackup(
   // 14:00:00 is named 14:00:02. A name more than a minute ahead is ignored, because it may come from a wrong clock.
   const hasBackupInMinuteFrom = (timeMs: number): boolean =>
     existing.some(({ name }) => name >= backupNameAt(timeMs) && name < backupNameAt(timeMs + 60_000));
-  // Start a second early, because `nextName` advances the time before it checks a name.
-  let timeMs = Date.parse(description.manifest.time) - 1000;
+  let timeMs = Date.parse(description.manifest.time);
   const nextName = (): string => {
-    do timeMs += 1000;
-    while (hasBackupInMinuteFrom(timeMs));
-    return backupNameAt(timeMs);
+    while (hasBackupInMinuteFrom(timeMs)) timeMs += 1000;
+    const name = backupNameAt(timeMs);
+    // The store asks for another name if a concurrent backup takes this one.
+    timeMs += 1000;
+    return name;
   };
   return backupIn(store, await store.create(nextName, produce));
 }

@@ -29,7 +29,7 @@ const stallMs = 20_000;
 const minNoteIntervalMs = 10_000;
 
 const temporaryStatuses = [408, 429, 500, 502, 503, 504];
-/** S3 sends the first three with the status 400 or 409, or with 200 after it has begun to complete an upload. */
+/** Some temporary errors can be recognized only by name, because S3 sends them with the status 400, 409 or even 200. */
 const temporaryNames = [
   'RequestTimeout',
   'InternalError',
@@ -97,8 +97,10 @@ export class Retrier {
     const nowMs = this.#clock.now();
     this.#outageStartMs ??= nowMs;
     if (attempt >= this.#maxAttempts) return false;
-    // If the store has never replied, its address is probably wrong, so give up after a few attempts.
-    return attempt < minAttempts || (this.#hasStoreReplied && nowMs - this.#outageStartMs < maxOutageMs);
+    if (attempt < minAttempts) return true;
+    // A store that has never replied probably has a wrong address, so waiting longer would not help.
+    if (!this.#hasStoreReplied) return false;
+    return nowMs - this.#outageStartMs < maxOutageMs;
   }
 
   async watchForStall<Result>(request: () => Promise<Result>): Promise<Result> {

@@ -1,4 +1,7 @@
 // Formats the output of `zk-backup deletes` and `zk-backup undelete`. It never includes znode data.
+//
+// ZooKeeper cannot set a znode's sequence counter or data version. An undelete raises each to its old value with repeated
+// writes, called increments. A `Row` is the number that identifies a znode.
 import { formatColumns, formatSize } from '../../../base/format.ts';
 import { quoteForShell, shell } from '../../../base/shell.ts';
 import { escapeControls, formatJsonLine, formatPath, formatSession } from '../format.ts';
@@ -9,13 +12,18 @@ import type { Reconstruction } from './reconstruct.ts';
 import type { Outcome } from './run.ts';
 
 const maxListedPaths = 10;
+/** The limit for a list that shows its count without any path. */
+const countOnly = 0;
 /** For the preview's time estimate. The rate is low, because it was measured on servers that share two cores. */
 const incrementsPerSecond = 12_500;
 
-/** Prints one line per incident. The `group` field links related incidents: it is the range of the newest of them. */
+/** Prints one line per incident, oldest first. Related incidents have the same `group`: the zxid range of the newest one. */
 export function formatIncidentsAsJson(groups: readonly IncidentGroup[]): string {
   return groups
-    .flatMap(({ ranges }) => ranges.map((incident) => ({ incident, group: formatRanges(ranges.slice(-1)) })))
+    .flatMap(({ ranges: incidents }) => {
+      const group = formatRanges(incidents.slice(-1));
+      return incidents.map((incident) => ({ incident, group }));
+    })
     .sort((a, b) => Number(a.incident.first - b.incident.first))
     .map(({ incident, group }) => formatJsonLine({ ...describeIncident(incident), group }))
     .join('');
@@ -60,10 +68,11 @@ export function formatSelection({ ranges, path }: Selection): string {
 /** Yields the output in pieces, because it can list every path. */
 export function* formatOutcome(
   { paths, deleted }: Reconstruction,
-  { tree, plan, versions, restored, increments, versionIncrements }: Outcome,
+  { tree, plan, versions, restored, increments: counterIncrements, versionIncrements }: Outcome,
   { apply, json }: { readonly apply: boolean; readonly json: boolean },
 ): Generator<string> {
   const { recreated, withheld, ephemeral, countersWithheld, countersLowered, setData } = plan;
+  // A deleted znode that is neither restored nor skipped is reported as already present.
   const present = new RowSet();
   for (const row of deleted)
     if (![restored, recreated, withheld, ephemeral].some((rows) => rows.has(row))) present.add(row);
@@ -77,7 +86,7 @@ export function* formatOutcome(
     yield `{"applied":${apply}`;
     const lists = { restored, present, recreated, withheld, ephemeral, lowerCounters, lowerVersions };
     for (const [name, rows] of Object.entries(lists)) yield* formatJsonList(name, pathsOf(rows));
-    yield `,"counterIncrements":${increments},"versionIncrements":${versionIncrements}}\n`;
+    yield `,"counterIncrements":${counterIncrements},"versionIncrements":${versionIncrements}}\n`;
     return;
   }
   function* list(title: string, rows: ReadonlyRowSet, maxListed = maxListedPaths): Generator<string> {
@@ -87,9 +96,9 @@ export function* formatOutcome(
     apply ? 'restored' : 'to restore',
     restored.size,
     pathsOf(restored),
-    apply ? 0 : maxListedPaths,
+    apply ? countOnly : maxListedPaths,
   );
-  yield* list('already present', present, 0);
+  yield* list('already present', present, countOnly);
   yield* list('recreated since, left unchanged', recreated, recreated.size);
   yield* list('withheld beneath recreated znodes', withheld);
   yield* list('ephemeral, skipped', ephemeral);
@@ -100,12 +109,12 @@ export function* formatOutcome(
     yield `data version increments: ${versionIncrements}\n`;
     if (!apply) yield formatCost(versionIncrements, versions.logBytes);
   }
-  if (increments === 0) return;
-  yield `sequence counter increments: ${increments}\n`;
+  if (counterIncrements === 0) return;
+  yield `sequence counter increments: ${counterIncrements}\n`;
   if (apply) return;
   const describe = (row: Row): string => `  ${plan.increments.get(row)} for ${formatPath(paths.path(row))}\n`;
   yield* plan.counters.slice(0, maxListedPaths).map(describe);
-  yield formatCost(increments, increments * logBytesPerIncrement);
+  yield formatCost(counterIncrements, counterIncrements * logBytesPerIncrement);
 }
 
 function formatCost(increments: number, logBytes: number): string {
@@ -129,7 +138,7 @@ function* formatList(
   maxListed: number,
 ): Generator<string> {
   yield `${title}: ${count} ${count === 1 ? 'znode' : 'znodes'}\n`;
-  if (maxListed === 0) return;
+  if (maxListed === countOnly) return;
   let listed = 0;
   for (const path of paths) {
     yield `  ${formatPath(path)}\n`;

@@ -64,6 +64,7 @@ export function createEnsemble(
   const home = config.prepareHome(directory);
   const credentials = ensureCredentials(directory, options);
   const environment = sharedEnvironment(config.environment, options);
+  // Every server refers to this array through `launchConfig`, so the array is created first and filled below.
   const servers: LocalServer[] = [];
   const launchConfig = { servers, observers, listen, credentials, directory, home, bin, environment };
 
@@ -81,6 +82,7 @@ export function createEnsemble(
     return new LocalServer(index, ports, launchConfig, onServerFailure);
   }
   const isScalable = environment[settingsTable.membership.env] === 'dynamic' && observers === 0;
+  // ZooKeeper stores the ports in a dynamic member list, so the next run in this directory must reuse them.
   if (isScalable) savePorts(directory, servers);
 
   return {

@@ -35,17 +35,17 @@ export async function resolveOwnServers(
         'run the command again when the StatefulSet can be read',
       ),
     );
+  // Without a StatefulSet or ZK_SERVERS to consult, the members follow from the other settings.
   const members =
     desired.kind === 'members'
       ? desired.members.flatMap((member) => resolveMember(local, member) ?? [])
       : ensemble.members;
-  // A foreign member must not have the ID of one of our servers.
-  const holder = toMembers(foreign).find(({ id }) => members.some((member) => member.id === id));
-  if (holder)
+  const foreignWithSameId = toMembers(foreign).find(({ id }) => members.some((own) => own.id === id));
+  if (foreignWithSameId)
     throw new OperationalError(exitCodes.configuration, {
       id: 'member-id-taken',
       severity: 'error',
-      ...describeTakenId(instance.settings, holder, toMembers(foreign)),
+      ...describeTakenId(instance.settings, foreignWithSameId, toMembers(foreign)),
     });
   return indexById(
     members.map((member) => matchLineFormat(current, toDynamicServer(member, instance.settings.values))),
@@ -53,11 +53,12 @@ export async function resolveOwnServers(
 }
 
 /**
- * A deployment that has bootstrapped instead of attaching has all votes, just as after a cut-over. The command must fail there.
- * Otherwise the operator would retire the source, which has the only copy of the data.
+ * Rejects a deployment that has bootstrapped its own ensemble instead of attaching. It has all votes, so the cut-over would
+ * appear to be complete. The operator would then retire the source, which has the only copy of the data.
  */
 export function rejectIfNeverAttached(local: LocalMember, state: VolumeState, current: MemberList): void {
-  if (existsSync(previousServersPath(local)) || mayHaveBeenAttached(state, current)) return;
+  const hasRunCutOver = existsSync(previousServersPath(local));
+  if (hasRunCutOver || mayHaveBeenAttached(state, current)) return;
   throw new OperationalError(
     exitCodes.configuration,
     cutOverRefused(
@@ -69,11 +70,12 @@ export function rejectIfNeverAttached(local: LocalMember, state: VolumeState, cu
 }
 
 function mayHaveBeenAttached({ history, identity }: VolumeState, { version }: MemberList): boolean {
+  // An attached server gets its data from the source. `adopted` data was on the volume before the toolkit first ran.
   if (history?.origin === 'bootstrapped' || history?.origin === 'adopted') return false;
-  // Only a bootstrapped ensemble starts at epoch 0. A restore or a recovery replaces the member list, and so hides a cut-over.
-  const replacesEarlierEnsemble = identity !== undefined && identity.epoch > 0;
-  if (replacesEarlierEnsemble) return true;
-  // A list's version has counter 0 until the first reconfiguration, and a cut-over is a reconfiguration.
+  // A restore or recovery starts at an epoch above 0. It replaces the member list, which erases any sign of a cut-over.
+  const wasRestoredOrRecovered = identity !== undefined && identity.epoch > 0;
+  if (wasRestoredOrRecovered) return true;
+  // A cut-over is a reconfiguration. The list's version is a zxid, whose counter is 0 until the first reconfiguration.
   const wasReconfigured = version !== zxidOf(epochOf(version), 0);
   return wasReconfigured;
 }
