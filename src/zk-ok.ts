@@ -194,9 +194,10 @@ async function probeUntilHealthy(
     const result = await probe(plan, plan.targets[0] as Target, Math.min(waitEnd, attemptEnd));
     if (result.reason === 'ok' || plan.waitMs === undefined) return { result, attempts };
     // If --wait expires during an attempt, that failure says nothing about the server, so report the previous result.
-    const isCutShort = attemptEnd > waitEnd && (result.reason === 'timeout' || now() >= waitEnd);
-    if (isCutShort && previous) return { result: previous, attempts: attempts - 1 };
-    if (isCutShort || now() >= waitEnd) return { result, attempts };
+    const hadShortenedTimeout = attemptEnd > waitEnd;
+    const isCutShort = hadShortenedTimeout && (result.reason === 'timeout' || now() >= waitEnd);
+    if (isCutShort) return previous ? { result: previous, attempts: attempts - 1 } : { result, attempts };
+    if (now() >= waitEnd) return { result, attempts };
     previous = result;
     await pause(Math.min(200, waitEnd - now()));
   }
@@ -247,17 +248,16 @@ async function checkEnsemble(plan: ProbePlan, flags: Flags): Promise<number> {
   const deployment = flags.all
     ? await (await import('./startup/deployment.ts')).loadDeployment(process.env)
     : undefined;
-  // The topology is the list of members to query. With --all, it can change during --watch.
-  const currentTopology = flags.all
+  // The topology is the list of members to query. With --all, it can change during --watch, so a function reads it.
+  const readerOrProblems = flags.all
     ? await createTopologyReader(process.env, isTlsRequested(flags), deployment)
     : () => membersFromTargets(plan.targets);
-  // If the members cannot be determined, `createTopologyReader` returns problems instead of a function.
-  if (typeof currentTopology !== 'function') throw new OperationalError(exitCodes.usage, currentTopology);
+  if (typeof readerOrProblems !== 'function') throw new OperationalError(exitCodes.usage, readerOrProblems);
   // With --all, the timeout starts only now, because reading the settings and the StatefulSet has taken time.
   const start = flags.all ? now() : startTime();
   return probeEnsemble({
     commandName: name,
-    currentTopology,
+    currentTopology: readerOrProblems,
     query: async (target, command, deadline) =>
       retryOnOtherPort(deployment, await queryTarget(plan, target, command, deadline), command, deadline),
     checkProtections: async (isServing) => deployment?.checkProtections(isServing) ?? [],

@@ -60,8 +60,8 @@ export async function beginUninterruptibleWork(work: string): Promise<void> {
 export async function beginResumableWork(describeState: () => string): Promise<void> {
   await stopIfSignaled();
   phase = { kind: 'resumable', describeState };
-  // A postponed signal takes effect now. The second `stopIfSignaled` then blocks until the process exits.
   if (postponedSignal) onSignal(postponedSignal);
+  // If the postponed signal has begun to stop the command, this blocks until the process exits.
   await stopIfSignaled();
 }
 
@@ -75,7 +75,7 @@ export async function stopIfSignaled(): Promise<void> {
   if (phase.kind === 'stopping') await new Promise(() => {});
 }
 
-/** Call this when the command has succeeded. From then on, a signal stops only a command that has committed nothing. */
+/** Call this when the command has succeeded. Its resumable work is then complete, so a signal no longer interrupts it. */
 export async function completeCommand(): Promise<void> {
   if (phase.kind === 'resumable') phase = { kind: 'finishing', work: 'the command' };
   await stopIfSignaled();

@@ -45,20 +45,22 @@ export function chooseNextStep(progress: StartupProgress, rules = { decide, buil
   const { server, prerequisite, self, peers } = progress;
   const mayHaveUnlistedPeers = server.mode !== 'static';
   const needsPeers = mayHaveUnlistedPeers || prerequisite === 'consult-peers';
-  // The `wait-for-peers` step also reads the served record, so even an empty server without peers may need that step.
+  // An empty server must read the served record before it bootstraps. The `wait-for-peers` step reads that record, so even a
+  // server without peers takes that step.
+  const isServedRecordConfigured = self.mayHaveServed;
   const hasNoPeers = self.queriedIds.length === 0;
-  const needsRecord = self.mayHaveServed && self.content === 'empty' && hasNoPeers;
-  if (!needsPeers && !needsRecord) return decideWithoutPeers(progress);
+  const needsServedRecord = isServedRecordConfigured && self.content === 'empty' && hasNoPeers;
+  if (!needsPeers && !needsServedRecord) return decideWithoutPeers(progress);
 
   // Record on the volume that the ensemble exists. Otherwise, removing ZK_JOIN_SERVERS later could cause a bootstrap.
-  const attachesToExistingEnsemble = self.foreignIds !== undefined && self.content === 'empty';
-  if (attachesToExistingEnsemble) return { kind: 'forbid-bootstrap' };
+  const attachesToExistingEnsemble = self.foreignIds !== undefined;
+  if (attachesToExistingEnsemble && self.content === 'empty') return { kind: 'forbid-bootstrap' };
 
   const waitForPeers: NextStep = { kind: 'wait-for-peers', addsVotersToRequest: self.isRecoverySource };
   const isRestart = self.content === 'data' && !self.isRecoverySource;
   if (!isRestart) return waitForPeers;
 
-  // For most restarts, one round of queries suffices, which saves the listener, API request and log scan of a wait.
+  // Most restarts need only one round of queries. `wait-for-peers` would also open a port, query Kubernetes and scan the log.
   if (peers === undefined) return { kind: 'query-peers' };
   const decision = rules.decide(self, peers);
   if (decision.kind !== 'join' && decision.kind !== 'start') return waitForPeers;
@@ -87,7 +89,7 @@ function needsLastWrite(self: LocalState, peers: PeerStates): boolean {
   return !hasRecordedStartup && [...peers.values()].some((state) => identityOf(state) !== undefined);
 }
 
-/** Decides for a standalone server, or for an empty server before ZooKeeper 3.6, which votes whatever its peers reply. */
+/** Decides for a standalone server, or for an empty server before ZooKeeper 3.6, which cannot be kept from voting. */
 function decideWithoutPeers({ server, prerequisite, self }: StartupProgress): NextStep {
   if (prerequisite === 'bootstrap-alone') {
     if (self.isRestoreFromSet) return { kind: 'restore-backup' };

@@ -22,11 +22,13 @@ import type { StartupProcess } from './startup-process.ts';
  * @throws {OperationalError} if the server cannot run on the volume and no repair is safe
  */
 export async function repairVolume(startup: StartupProcess, server: Server): Promise<boolean> {
-  // During a pending restore, the files may be half moved. With a configuration error, the settings may name the wrong
-  // directories. The volume stays untouched in both cases, and validation reports them.
-  if (!hasEnsemble(server) || server.volume.hasPendingRestore) return false;
+  if (!hasEnsemble(server)) return false;
+  // The files of a pending restore may be half moved. Validation reports the restore later.
+  if (server.volume.hasPendingRestore) return false;
   const repair = chooseRepair(server);
-  if (repair === undefined || hasConfigurationErrors(server)) return false;
+  if (repair === undefined) return false;
+  // Invalid settings may name the wrong directories. Validation reports the errors later.
+  if (hasConfigurationErrors(server)) return false;
   if (!startup.hasAcquiredVolume) {
     // The volume was inspected without its lock, while another server may have been writing to it. Lock it and start over.
     startup.acquireVolume(server);

@@ -87,9 +87,9 @@ function autocreateEnabled(path: string): Problem {
 }
 
 interface ValueErrors {
-  /** The last error of each setting. The error replaces the setting's value, so that the value is not reported twice. */
+  /** One error for each invalid setting. It takes the place of the value, which would otherwise fail validation again. */
   readonly errorBySetting: ReadonlyMap<SettingName, Problem>;
-  /** The earlier errors of a setting that has several lines, such as the members. */
+  /** A setting with several lines, such as the members, can have several errors. All but the last are listed here. */
   readonly otherErrors: readonly Problem[];
 }
 
@@ -112,7 +112,7 @@ function checkSettingLine([key, text]: ConfigEntry, setting: SettingName, path: 
   const parser = findLineParser(key, setting);
   if (parser === undefined) return undefined;
   if (!parser.parse(text).ok) return invalidLine(key, text, parser, setting, path);
-  // ZooKeeper accepts fewer spellings of true and false than the setting's parser does.
+  // Check the value as ZooKeeper reads it too, because ZooKeeper accepts fewer spellings of true and false than `parser`.
   const problem = checkValue(`${key} in ${path}`, [key, text], undefined);
   return problem?.severity === 'error' ? problem : undefined;
 }

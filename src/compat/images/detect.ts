@@ -157,7 +157,7 @@ function isSafeToIgnore(
     const isWrittenForOther = other.isIdentifiedBy(name, text);
     return name === chosen.membersVariable && !isWrittenForOther;
   }
-  // A request for security is applied or stops the startup whichever image is chosen, so it is never silently lost.
+  // Security variables are never silently lost: whichever image is chosen, startup either applies them or fails.
   const { treatedAs } = definition;
   if (treatedAs === 'ignored' || treatedAs === 'security switch' || treatedAs === 'client authentication')
     return true;

@@ -66,7 +66,7 @@ export function findOverwritingScript(scripts: readonly Script[], name: string):
   return scripts.find(overwrites)?.path;
 }
 
-/** Returns the script without its comments, and with the configuration directory in place of the variables for it. */
+/** Removes the script's comments, joins its continued lines, and expands $ZOOCFGDIR and $ZOO_CONF_DIR. */
 function readCode({ path, text }: Script): string {
   const confDir = path.slice(0, path.lastIndexOf('/'));
   return text
@@ -76,9 +76,9 @@ function readCode({ path, text }: Script): string {
 }
 
 function extractFlags(path: string, code: string): readonly JvmFlag[] {
-  // Detach each flag from an assignment, as in JVMFLAGS=-Xmx1g, from quotes and semicolons, and from an appended
-  // variable in the form ${NAME:+ $NAME}.
-  const words = code.replace(/=(?=-[A-Za-z-])|["';]|\$\{(\w+):\+ \$\1\}/g, ' ');
+  // The shell syntax that can adjoin a flag: the `=` in JVMFLAGS=-Xmx1g, a quote or semicolon, and ${NAME:+ $NAME}.
+  const shellSyntax = /=(?=-[A-Za-z-])|["';]|\$\{(\w+):\+ \$\1\}/g;
+  const words = code.replace(shellSyntax, ' ');
   return splitFlags(path, words).filter(({ flag }) => flag.startsWith('-') && !isComputedHeapFlag(flag));
 }
 

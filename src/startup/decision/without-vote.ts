@@ -19,6 +19,7 @@ import {
 } from './peer-state.ts';
 import type { LocalState } from './state.ts';
 
+/** @param foreignIds the members in the other deployment, which has all the votes */
 export function decideWithoutVote(
   self: LocalState,
   peers: PeerStates,
@@ -29,9 +30,9 @@ export function decideWithoutVote(
   // An interrupted cut-over needs a quorum of both deployments, so it may need this server's vote.
   const isVoterInPendingList = self.pendingList?.voters.includes(self.id) === true;
   if (isVoterInPendingList) return { kind: 'start' };
-  // This volume's member list may be newer than a running peer's, and the peer receives it only if this server starts.
-  const hasList = self.memberStatus !== 'needs-list-from-peer';
-  if (hasList && [...peers.values()].some(runsZooKeeper)) return { kind: 'start' };
+  // A running peer may have an outdated member list. It can receive this server's list only if this server starts.
+  const hasMemberList = self.memberStatus !== 'needs-list-from-peer';
+  if (hasMemberList && [...peers.values()].some(runsZooKeeper)) return { kind: 'start' };
   return { kind: 'wait', waitingFor: foreignIds.map((id) => describeForeignServer(self, id, peers.get(id))) };
 }
 
@@ -49,10 +50,10 @@ function listJoinablePeers(
 ): JoinablePeer[] {
   return [...peers].flatMap(([id, state]) => {
     if (state.kind !== 'serving' || !state.configuration || findListDefect(self, state)) return [];
-    // If the source has never been reconfigured, every list has version 0. An attached peer's list is then a private copy,
-    // to which that peer has added itself.
-    const isPrivateCopy = state.configuration.version === 0n && !foreignIds.includes(id);
-    if (isPrivateCopy) return [];
+    // Until the first reconfiguration, a peer in this deployment reports a private copy of the list, with itself added.
+    const isNeverReconfigured = state.configuration.version === 0n;
+    const isInThisDeployment = !foreignIds.includes(id);
+    if (isNeverReconfigured && isInThisDeployment) return [];
     const leaderEpoch = state.mode === 'leader' ? epochOf(state.zxid ?? 0n) : 0;
     return [{ id, mode: state.mode, configuration: { ...state.configuration, leaderEpoch } }];
   });
@@ -64,17 +65,18 @@ function byNewestList({ configuration: a }: JoinablePeer, { configuration: b }: 
 }
 
 /**
- * True if this server has no data, and a peer in its own deployment is a voter, which shows that the cut-over has happened.
- * A server that replies at the source's addresses may then belong to another ensemble.
+ * True if a server without data must ignore the source's addresses. A voter in this deployment shows that the cut-over has
+ * happened, after which another ensemble may use those addresses.
  */
 export function hasSourceRetired({ content, foreignIds = [] }: LocalState, peers: PeerStates): boolean {
-  const isVoter = (id: number, state: PeerState): boolean | undefined =>
-    state.kind === 'waiting'
-      ? state.peer.content === 'data' && state.peer.lastServedList?.voters.includes(id)
-      : state.kind === 'serving' && reportedVoterIds(state)?.includes(id);
-  return (
-    content !== 'data' && [...peers].some(([id, state]) => !foreignIds.includes(id) && isVoter(id, state))
-  );
+  if (content === 'data') return false;
+  return [...peers].some(([id, state]) => !foreignIds.includes(id) && reportsItselfAsVoter(id, state));
+}
+
+function reportsItselfAsVoter(id: number, state: PeerState): boolean {
+  if (state.kind === 'serving') return reportedVoterIds(state)?.includes(id) ?? false;
+  if (state.kind !== 'waiting' || state.peer.content !== 'data') return false;
+  return state.peer.lastServedList?.voters.includes(id) ?? false;
 }
 
 function describeForeignServer(self: LocalState, id: number, state: PeerState | undefined): Blocker {
@@ -83,9 +85,11 @@ function describeForeignServer(self: LocalState, id: number, state: PeerState | 
   const defect = state?.kind === 'serving' ? findListDefect(self, state) : undefined;
   if (defect) return { id, reason: defect, cause: 'source-list-unusable' };
   const blocker = describeBlocker(self, id, state);
+  // The cause selects the suggested fix. A retired source has its own fix, and all other causes share one.
   return blocker.cause === 'source-retired' ? blocker : { ...blocker, cause: 'voters-unreachable' };
 }
 
+/** Returns the reason why this server cannot start with the peer's member list, if there is one. */
 function findListDefect(self: LocalState, { configuration }: ServingPeer): string | undefined {
   if (configuration === undefined)
     return 'does not report its members: conf is not allowed, or it runs ZooKeeper 3.4';

@@ -136,6 +136,7 @@ export function incompatiblePeer(
 ): Problem {
   const subject = serverName(decision.id, members);
   const state = peers.get(decision.id);
+  // If the standalone data is not the peer's, it is this server's.
   if (decision.kind === 'reject-standalone' && !findStandaloneData(state)) {
     return {
       id: 'standalone-volume-in-ensemble',

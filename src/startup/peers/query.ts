@@ -1,8 +1,9 @@
 // Queries one peer, to find out whether it is still waiting to start ZooKeeper, running without a quorum, serving or absent.
 //
-// The query normally needs only the peer's client port (query-client-port.ts). If that port accepts connections but does not
-// answer, the election port shows whether ZooKeeper is running. The client port may also be blocked by a firewall, or be a
-// guess: if the member list omits it, this server's own client port is assumed. The quorum port is the fallback for that.
+// The query normally needs only the peer's client port (query-client-port.ts). Two other ports help if that port fails:
+// - The election port shows whether ZooKeeper is running, if the client port accepts connections but does not answer.
+// - The quorum port is the fallback if the client port may be blocked by a firewall, or is a guess. If the member list omits a
+//   peer's client port, this server guesses that the port is the same as its own.
 
 import type { LookupAddress } from 'node:dns';
 import type { LookupFunction } from 'node:net';
@@ -76,10 +77,14 @@ export async function queryPeer(
     if (state) return state;
     // On a shared host, the reply on the client port may be from another member, so it is dropped.
     if (fallback.sharesHost) return absent('down', `no reply on quorum port ${fallback.serverPort}`);
-  } else if (result.kind === 'unanswered') {
-    const state = await findOnElectionPort(query);
-    if (state) return state;
+    return toPeerState(result, address);
   }
+  if (result.kind === 'unanswered') return (await findOnElectionPort(query)) ?? toPeerState(result, address);
+  return toPeerState(result, address);
+}
+
+/** Converts the client port's result, if no other port has found the peer. */
+function toPeerState(result: PortResult, { host, port }: PeerAddress): PeerState {
   if (result.kind === 'other-server')
     return absent('unexpected-process', `${host}:${port} is server ${result.id}`);
   return result.kind === 'unanswered' ? absent(result.cause, result.reason) : result;
@@ -116,8 +121,9 @@ async function findOnQuorumPort(
   const reply = await query.sendTo(serverPort)(query.helloCommand);
   const helloResult = parseHelloReply(reply, query.id);
   if (helloResult) return helloResult.kind === 'waiting' ? helloResult : undefined;
-  const isHostDown =
-    clientPortResult.kind !== 'unanswered' && (reply.kind === 'timeout' || reply.kind === 'unreachable');
+  const isQuorumPortUnreachable = reply.kind === 'timeout' || reply.kind === 'unreachable';
+  // An `unanswered` client port has accepted a connection, so the host may be up even if its quorum port is unreachable.
+  const isHostDown = isQuorumPortUnreachable && clientPortResult.kind !== 'unanswered';
   return isHostDown ? undefined : findOnElectionPort(query);
 }
 
@@ -127,7 +133,7 @@ async function findOnElectionPort(query: Query): Promise<PeerState | undefined> 
   const isRunning = () => query.isListening(electionPort, electionProbeMs);
   if (!(await isRunning())) return undefined;
   if (!fallback?.sharesHost) {
-    // ZooKeeper may have opened its ports just after the first attempt. Only the client port reports the ensemble identity.
+    // Retry the client port, because only that port reports the ensemble identity. ZooKeeper may have only just opened it.
     const retried = await queryClientPort(query.sendTo(port), id, helloCommand);
     if (retried.kind !== 'absent' && retried.kind !== 'other-server' && retried.kind !== 'unanswered')
       return retried;
@@ -136,7 +142,7 @@ async function findOnElectionPort(query: Query): Promise<PeerState | undefined> 
     if (retried.kind === 'unanswered') return unidentified(retried.reason);
   }
   if (!fallback) return unidentified('no reply on its client port');
-  // Only the leader listens on its quorum port.
+  // The client port is unusable, so the quorum port must show the peer's role: only the leader listens on it.
   const isLeader = await query.isListening(fallback.serverPort, quorumProbeMs);
   return isLeader
     ? { kind: 'serving', mode: 'leader', reportedVoters: undefined }

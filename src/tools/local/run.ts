@@ -50,8 +50,8 @@ export async function runEnsemble(context: RunContext): Promise<RunResult> {
   const signal = shutdown.receivedSignal();
   if (signal !== undefined) return { exitCode: exitCodeForSignal(signal), isFailure: false };
 
-  // `startup` has already resolved. The code from here to `startCommand` must not wait for I/O, because the command would
-  // miss a signal that is handled during the wait.
+  // `startup` won the race, so this `await` returns immediately. Do not wait for I/O between here and `runUserCommand`:
+  // a signal that arrived during that wait would never be forwarded to the user's command.
   const description = await startup;
   ensemble.markStarted();
   context.onReady();

@@ -78,8 +78,8 @@ function readPassword(server: string, path: string): string {
 }
 
 /**
- * Derives a member's addresses from the settings. Without ZK_SERVERS, they follow from `names`, the parts of the local
- * host name: the peer of zk-0.example is zk-1.example. Returns undefined if ZK_SERVERS is set and lacks the ID.
+ * Finds a member's addresses in the `members` setting (ZK_SERVERS), or returns undefined if that list lacks the ID. Without a
+ * list, the addresses follow from `names`, the parts of the local hostname: zk-0.example has the peer zk-1.example.
  */
 export function resolveMember(
   { instance: { names, settings } }: LocalMember,

@@ -45,6 +45,7 @@ const notServingMessage = 'waiting for this server to start serving';
 
 interface Round {
   readonly epoch: number;
+  /** True during the grace period, in which an addition may wait for other new servers. */
   readonly mayDelay: boolean;
   /** The servers that earlier rounds removed. An ID is added before its request, which may commit even if the reply is lost. */
   readonly removedIds: number[];
@@ -76,7 +77,8 @@ export async function reconcile(local: LocalMember, options: ReconcileOptions): 
       return undefined;
     }
     lastServingMs = elapsedMs;
-    const mayDelay = elapsedMs < lastNotServingMs + gracePeriodMs;
+    const gracePeriodEndMs = lastNotServingMs + gracePeriodMs;
+    const mayDelay = elapsedMs < gracePeriodEndMs;
     try {
       const step = await planAndApplyStep(local, options, { epoch: serving.epoch, mayDelay, removedIds });
       if (step.kind === 'done') return 'done';
@@ -114,6 +116,7 @@ function planAndApplyStep(
     const readyIds = await findReadyMembers(local, membersToAdd(membership), configuration, epoch);
     const step = planStep({ ...membership, readyIds, mayDelay, removedIds });
     if (step.kind !== 'change') return step;
+    // A voter with static membership would ignore the change.
     const why = explainStaticVoter(await queryReports(local, listVoters(committed)));
     if (why !== undefined) return { kind: 'wait', why };
     removedIds.push(...step.leave.filter((id) => !removedIds.includes(id)));

@@ -69,7 +69,7 @@ export function isSameOrEarlierVersionOf(list: MemberList, other: MemberList): b
   return list.version < other.version && sharedCount > 0;
 }
 
-/** Builds a member's dynamic line, with its role and client address. client-addresses.ts decides whether the address stays. */
+/** Builds a member's server line, with its role and client address. client-addresses.ts may remove that address later. */
 export function toDynamicServer(member: Member, values: ClientSettings): ListedServer {
   const { id, host, serverPort, electionPort, role } = member;
   const client = clientAddressOf(member, values);

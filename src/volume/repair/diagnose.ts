@@ -33,8 +33,9 @@ export function diagnose(server: DiagnosedServer): readonly Problem[] {
   const canTrustQuickScan = !mayHaveHole(server, data) && didLastRunLoadData(server, data);
   if (canTrustQuickScan) {
     const replay = replayVolume(data, server.recordLimit);
-    // A quick scan can miss writes at the end of the last log. That matters only for a sole voter: a leader would resend them.
-    const mayHideWrites = server.redundancy === 'none' && replay.logs.slice(-1).some(hasDataAfterEnd);
+    // A quick scan can miss writes at the end of the last log. A leader would resend them, but a sole voter has no other copy.
+    const isSoleVoter = server.redundancy === 'none';
+    const mayHideWrites = isSoleVoter && replay.logs.slice(-1).some(hasDataAfterEnd);
     if (!mayHideWrites && findProblems(server, replay, unusedLogs).length === 0) return [];
   }
   return findProblems(server, replayVolume(open('full'), server.recordLimit), unusedLogs);
@@ -45,7 +46,7 @@ function findProblems(
   replay: VolumeReplay,
   unusedLogs: readonly DataFile[],
 ): readonly Problem[] {
-  const { dataDir, dataLogDir, volume, state, isStandalone, redundancy } = server;
+  const { dataDir, dataLogDir, state, isStandalone, redundancy } = server;
   const hasData = replay.snapshot !== undefined || replay.last.zxid > 0n;
   // ZooKeeper compares zxids as signed 64-bit numbers.
   const lastZxid = hasData ? BigInt.asIntN(64, replay.last.zxid) : -1n;
@@ -60,10 +61,8 @@ function findProblems(
   const loss =
     checkFirstLog(replay, logAtLastStartup, fix) ?? checkLogsForHole(replay, dataLogDir, redundancy);
   if (loss) return [...loadFailures, loss];
-  // rules/files.ts reports an incomplete replay, but may let it pass if the logs merely end before a corrupt snapshot.
-  const mayPassFileRules = volume.hasValidSnapshot && volume.isSnapshotAheadOfLogs;
-  const isReportedByFileRules = volume.isReplayComplete === false && !mayPassFileRules;
-  if (isReportedByFileRules || replay.damage.some(({ stopsServer }) => stopsServer)) return loadFailures;
+  if (isLossReportedByFileRules(server)) return loadFailures;
+  if (replay.damage.some(({ stopsServer }) => stopsServer)) return loadFailures;
 
   const missing =
     checkLogsForGap(replay, fix) ??
@@ -72,15 +71,19 @@ function findProblems(
   return missing ? [...loadFailures, missing] : loadFailures;
 }
 
+/** True if the newest snapshot is corrupt or missing, and the logs cannot replace it. rules/files.ts reports that loss. */
+function isLossReportedByFileRules({ volume }: DiagnosedServer): boolean {
+  if (volume.isReplayComplete !== false) return false;
+  // Those rules may accept one case: an older snapshot is valid, and the logs merely end before the corrupt snapshot's zxid.
+  const mayBeAccepted = volume.hasValidSnapshot && volume.isSnapshotAheadOfLogs;
+  return !mayBeAccepted;
+}
+
 const mebibyte = 1024 ** 2;
 
-/**
- * True if a log has nonzero bytes after its last valid record. A quick scan stops at the first zeroed block, and so misses them.
- *
- * ZooKeeper pads a log with 64 MiB of zeros, which normally take no disk space. To skip that padding, the search ends 1 MiB
- * after the records or after the allocated size, whichever is later.
- */
+/** True if a log has nonzero bytes after its last valid record. A quick scan stops at the first zeroed block and misses them. */
 function hasDataAfterEnd({ path, validBytes }: Log): boolean {
+  // ZooKeeper pads a log with 64 MiB of zeros, normally as a sparse file. Stopping near the allocated size skips that padding.
   const allocatedBytes = statSync(path).blocks * 512;
   const end = Math.max(validBytes, allocatedBytes) + mebibyte;
   const zeros = Buffer.alloc(mebibyte);

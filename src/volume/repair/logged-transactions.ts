@@ -12,9 +12,12 @@ import { formatTransactions } from './lost-transactions.ts';
 import { lostWritesFixes } from './redundancy.ts';
 
 /**
- * Missing transactions are an error if there are no other voters, or if they leave a gap in the middle, which no leader fills.
- * Otherwise they are a warning, because the peers probably have them. An error would also stop every member of an ensemble whose
- * volumes were copied while it was running.
+ * Missing transactions are an error in two cases:
+ * - This server is the only voter, so there is no other copy.
+ * - Later transactions follow the missing ones. No leader fills such a gap.
+ *
+ * Otherwise they are a warning, because the peers probably have them. A warning also lets an ensemble start from volumes that
+ * were copied while it was running.
  * @param logAtLastStartup the zxid in the name of the log that was the newest at the last startup, or 0
  */
 export function checkLoggedTransactions(
@@ -34,7 +37,8 @@ export function checkLoggedTransactions(
   const count = counterOf(missing) - presentInEpoch;
   const subject = `${dataLogDir}/version-2`;
   const message = `${subject} lacks at least ${formatTransactions(count)} after zxid ${zxidText(reached)}: this server had logged up to zxid ${zxidText(missing)}`;
-  if (redundancy === 'none' || gap)
+  const isOnlyVoter = redundancy === 'none';
+  if (isOnlyVoter || gap)
     return {
       id: 'transactions-missing',
       severity: 'error',
@@ -60,10 +64,9 @@ export function listMissingRanges(
   volume: Volume,
   logAtLastStartup: bigint,
 ): readonly MissingRange[] {
-  return [
-    ...listFromLastStartup(history, replay, logAtLastStartup),
-    findLastLoggedZxid(history, volume) ?? 0n,
-  ]
+  const zxidsFromHistory = listFromLastStartup(history, replay, logAtLastStartup);
+  const zxidFromGuard = findLastLoggedZxid(history, volume) ?? 0n;
+  return [...zxidsFromHistory, zxidFromGuard]
     .toSorted(compareZxids)
     .map((missing) => ({ reached: reachedBefore(missing, replay), missing }))
     .filter(({ reached, missing }) => reached < missing);
@@ -78,32 +81,31 @@ function listFromLastStartup(
   // A log is named after its first transaction.
   const zxids = [logAtLastStartup, before.loggedZxid ?? 0n];
   if (members.servers.size <= 1) return zxids;
-  // A leader may have truncated a member's log since. After a truncation, the member takes a snapshot before it logs again.
-  // A truncation is therefore ruled out if the member has logged later transactions without taking a snapshot.
+  // In an ensemble, a leader may have truncated the log since that startup. A truncated member takes a snapshot before it logs
+  // again. So a zxid was certainly not truncated if a later transaction follows it, and there is no new snapshot.
   const hasNewSnapshot = snapshot !== undefined && statSync(snapshot.path).mtimeMs > Date.parse(time);
   return hasNewSnapshot ? [] : zxids.filter((zxid) => zxid < last.zxid);
 }
 
-/**
- * True if transactions follow the range, and the range was lost rather than truncated by a leader.
- *
- * A truncation can resemble a gap, because a member that loses its leader right afterward skips the usual snapshot.
- */
+/** True if transactions follow the range, and the range was lost rather than truncated by a leader. */
 function isCertainGap({ reached, missing }: MissingRange, { logs, damage, last }: VolumeReplay): boolean {
-  if (missing > last.zxid) return false;
-  // A truncated log ends at `reached`, without ZooKeeper's usual padding.
+  const isAfterLastTransaction = missing > last.zxid;
+  if (isAfterLastTransaction) return false;
+  // A truncation can resemble a gap: if the leader fails right afterward, the member skips the usual snapshot.
+  // The truncated log then ends exactly at `reached`, without ZooKeeper's usual padding.
   const mayBeTruncated = logs.some(
     ({ path, runs, validBytes }) => runs.at(-1)?.last.zxid === reached && statSync(path).size === validBytes,
   );
-  // A mismatch in the digest, ZooKeeper's checksum of all znodes, proves a loss even then.
-  return !mayBeTruncated || damage.some(({ kind }) => kind === 'digest-mismatch');
+  if (!mayBeTruncated) return true;
+  // The digest is ZooKeeper's checksum of all znodes, so a mismatch still proves a loss.
+  return damage.some(({ kind }) => kind === 'digest-mismatch');
 }
 
-/**
- * Returns the highest zxid in the snapshot, or in a run of consecutive logged transactions that starts at or before `zxid`. A
- * result below `zxid` means that this transaction is missing. The snapshot can reach beyond its name (`onlyInSnapshot`).
- */
+/** Returns the last transaction that is present before `zxid`. If `zxid` itself is present, the result is at least `zxid`. */
 function reachedBefore(zxid: bigint, { snapshot, logs, onlyInSnapshot }: VolumeReplay): bigint {
+  // A snapshot can contain transactions after the zxid in its name.
+  const endOfSnapshot = onlyInSnapshot?.last ?? snapshot?.zxid ?? 0n;
+  // A run is a sequence of logged transactions with consecutive zxids.
   const runs = logs.flatMap((log) => log.runs).filter(({ first }) => first.zxid <= zxid);
-  return maxZxid(onlyInSnapshot?.last ?? snapshot?.zxid ?? 0n, ...runs.map(({ last }) => last.zxid));
+  return maxZxid(endOfSnapshot, ...runs.map(({ last }) => last.zxid));
 }

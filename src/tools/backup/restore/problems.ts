@@ -4,16 +4,16 @@ import { zxidText } from '../../../zookeeper/data/zxid.ts';
 import type { ExistingData } from './existing-data.ts';
 
 /**
- * The volume has data, and the operator has not confirmed its replacement. The suggested --replace value is the last
- * possible zxid of the current epoch. The current zxid would be too low as soon as a client wrote again.
- * @param ensembleId the value to suggest for --replace-ensemble. If the volume is in another ensemble, the operator needs
- * --replace as well.
+ * The volume has data, and the operator has not confirmed its replacement.
+ * @param ensembleId the value to suggest for --replace-ensemble
  */
 export function volumeHasData(existing: ExistingData, ensembleId = existing.ensembleId): Problem {
   const { dataDir, lastZxid } = existing;
-  const isMember = ensembleId === existing.ensembleId;
+  // --replace=ZXID confirms the loss of the writes up to ZXID. `lastZxid` would be too low as soon as a client wrote again.
   const endOfEpoch = lastZxid | 0xffff_ffffn;
   const thisVolumeFlag = `--replace=${zxidText(endOfEpoch)}`;
+  // --replace-ensemble covers only that ensemble's data, so a volume from another ensemble needs both flags.
+  const isMember = ensembleId === existing.ensembleId;
   const everyMemberFlags = `--replace-ensemble=${ensembleId}${isMember ? '' : ` ${thisVolumeFlag}`}`;
   const action = `confirm with ${everyMemberFlags} to replace the data of every member, or with ${thisVolumeFlag} for this volume only`;
   return {

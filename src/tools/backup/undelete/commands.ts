@@ -98,6 +98,7 @@ export async function undelete(
     throw new OperationalError(exitCodes.usage, selectionMissing());
   const credentials = readCredentials(options, settings);
   using values = new Values();
+  // The transactions of earlier undeletes, which distinguish a restored znode from one that an application recreated.
   const undeletes = new UndeleteTransactions();
   // The files are read before the session opens, because reading them can take longer than its timeout.
   const { subject, provenance, reconstruction } = await withDataFiles(
@@ -112,6 +113,7 @@ export async function undelete(
     memory.poll,
   );
   const server = await findServer(options, settings);
+  // The files and the server may belong to different ensembles, unless both are local.
   const isOwnVolume = file === undefined && options.host === undefined;
   const { isForeign, warnings } = isOwnVolume
     ? sameEnsemble
@@ -138,12 +140,13 @@ export async function undelete(
   });
   printInChunks(formatOutcome(reconstruction, outcome, options), print);
   warn(findWarnings(subject, reconstruction, outcome, options.apply));
-  if (outcome.restored.size + outcome.increments > 0)
-    advise(options.apply ? adviceAfterApply : adviceAfterPreview);
-  const lacksVersions = outcome.versions.lowered.size > 0 && !options['allow-lower-versions'];
-  return options.apply && (isIncomplete(outcome.plan) || lacksVersions)
-    ? exitCodes.different
-    : exitCodes.done;
+  const { restored, increments: sequenceCounterIncrements, plan, versions } = outcome;
+  const hasChanges = restored.size + sequenceCounterIncrements > 0;
+  if (hasChanges) advise(options.apply ? adviceAfterApply : adviceAfterPreview);
+  if (!options.apply) return exitCodes.done;
+  // A "lowered" znode was restored with a lower data version than it originally had.
+  const lacksVersions = versions.lowered.size > 0 && !options['allow-lower-versions'];
+  return isIncomplete(plan) || lacksVersions ? exitCodes.different : exitCodes.done;
 }
 
 function printInChunks(pieces: Iterable<string>, print: Context['print']): void {

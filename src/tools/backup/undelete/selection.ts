@@ -1,4 +1,5 @@
-// Finds the deletes that --incident and --path select in the transaction logs.
+// Finds the deletes that --incident and --path select in the transaction logs. Each path has a row number in a `PathIndex`,
+// and the sets and columns are keyed by that row.
 import { type DataFile, logsFrom, scanFile } from '../../../zookeeper/data/files.ts';
 import { logScanner, type VisitTransaction } from '../../../zookeeper/data/log.ts';
 import { compareZxids, maxZxid, type ZxidRange } from '../../../zookeeper/data/zxid.ts';
@@ -21,7 +22,7 @@ export interface Deletes {
   readonly cutoffZxids: Column<bigint>;
   /** The paths that were deleted more than once. */
   readonly repeated: ReadonlyRowSet;
-  /** The zxid of the original delete that was the first to be repeated. */
+  /** For the first path in `repeated`, the zxid of its first delete. */
   readonly firstRepeatedZxid: bigint | undefined;
   readonly firstDeleteZxid: bigint;
   readonly lastDeleteZxid: bigint;
@@ -49,15 +50,18 @@ export function findDeletes(
     firstDeleteZxid ||= zxid;
     lastDeleteZxid = zxid;
   });
+  // If --path matches no delete at all, the error names every range.
   const unmatchedRanges = deleted.size === 0 ? selection.ranges : emptyRanges;
   if (unmatchedRanges.length > 0)
     throw rejection(incidentNotFound(sourceName, { ...selection, ranges: unmatchedRanges }));
   // Pass the cutoffs up to the ancestors. A child's row is higher than its parent's, so this visits children first.
   for (let row = paths.size - 1; row > rootRow; row -= 1) {
     const parent = paths.parent(row);
+    // A parent that was itself deleted keeps its own cutoff.
+    if (deleted.has(parent)) continue;
     const [cutoff, parentCutoff] = [cutoffZxids.get(row), cutoffZxids.get(parent)];
     const lacksCutoff = parentCutoff === 0n;
-    if (!deleted.has(parent) && (lacksCutoff || cutoff < parentCutoff)) cutoffZxids.set(parent, cutoff);
+    if (lacksCutoff || cutoff < parentCutoff) cutoffZxids.set(parent, cutoff);
   }
   return { paths, deleted, cutoffZxids, repeated, firstRepeatedZxid, firstDeleteZxid, lastDeleteZxid };
 }
@@ -76,14 +80,14 @@ function visitRanges(
   const rangesBySession = new Map<bigint, readonly ZxidRange[]>();
   const withoutDeletes = new Set(ranges);
   const visit: VisitTransaction = ({ zxid, session, operations }) => {
-    // The session keeps its earlier ranges, and gains the ranges that start at this transaction.
-    const started = [...(rangesBySession.get(session) ?? []), ...(rangesByFirst.get(zxid) ?? [])];
-    const current = started.filter(({ last }) => zxid <= last);
-    if (current.length === 0) return;
-    rangesBySession.set(session, current);
+    const startedEarlier = rangesBySession.get(session) ?? [];
+    const startingHere = rangesByFirst.get(zxid) ?? [];
+    const openRanges = [...startedEarlier, ...startingHere].filter(({ last }) => zxid <= last);
+    if (openRanges.length === 0) return;
+    rangesBySession.set(session, openRanges);
     for (const { name, path } of operations) {
       if (path === undefined || !isUndoable(name, path)) continue;
-      for (const range of current) withoutDeletes.delete(range);
+      for (const range of openRanges) withoutDeletes.delete(range);
       onDelete(path, zxid);
     }
   };
