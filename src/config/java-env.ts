@@ -3,8 +3,8 @@
 // zkServer.sh sources zookeeper-env.sh and then java.env from the configuration directory, ZOOCFGDIR. The values reach it
 // in one of three forms, which server/render-launch.ts chooses from:
 // - a plain java.env, in the normal case;
-// - a combined java.env, if the user supplies java.env, or both zoo.cfg and a script. It is kept outside the configuration
-//   directory or in a subdirectory, sources the user's scripts, and then adds the values;
+// - a combined java.env, which sources the user's scripts and then adds the values. This form is used if the user supplies
+//   java.env, or supplies zoo.cfg together with either script;
 // - environment variables, if the user supplies only zoo.cfg, because its directory may be read-only.
 
 import { fallbackDirectory, generatedHeader } from './conf-files.ts';
@@ -37,8 +37,8 @@ export function renderJavaEnv(launch: JvmLaunch, earlierScripts: readonly Script
 }
 
 /**
- * Sources the user's scripts before it adds the JVM flags, so that the scripts cannot discard them. zkServer.sh finds this
- * file because ZOOCFGDIR points at its directory. The file resets ZOOCFGDIR and ZOOCFG to `confDir`, where zoo.cfg is.
+ * Sources the user's scripts before it adds the JVM flags, so that the scripts cannot discard them. zkServer.sh loads this
+ * script while ZOOCFGDIR points at another directory, so the script points ZOOCFGDIR and ZOOCFG back at `confDir`.
  */
 export function renderCombinedJavaEnv(
   launch: JvmLaunch,

@@ -42,12 +42,11 @@ const logback: LoggingLibrary = {
 };
 
 /**
- * Sets the console threshold, the level below which a generated log configuration hides messages. TRACE is the default and
- * hides nothing, so the flag does not change what is logged. It exists only to prevent zombie processes.
+ * This flag exists only to prevent zombie processes. It sets the console's log threshold to the default, TRACE.
  *
- * The JVM is PID 1 and inherits the orphans of killed probes, which the kernel reaps only while SIGCHLD is ignored
- * (bin/internal/run-server arranges that). Java 25 stops ignoring SIGCHLD when the environment is first read, and logback reads the
- * environment if it finds no system property for the threshold. This flag provides the property.
+ * The JVM is PID 1, so it inherits the orphans of killed probes. The kernel reaps them because bin/internal/run-server
+ * ignores SIGCHLD. Without this flag, logback looks for the threshold in the environment, and Java 25 stops ignoring SIGCHLD
+ * when the environment is first read.
  */
 const thresholdFlag = `-D${thresholdProperty}=TRACE`;
 
@@ -107,7 +106,7 @@ function needsGeneratedFile(library: LoggingLibrary, context: ConfigContext): bo
   if (findExistingFileToUse(library, context)) return false;
   // zkCli.sh needs the file in the configuration directory, even if a flag selects another file for the server.
   if (context.customConfig === undefined) return true;
-  // Next to a user-supplied zoo.cfg, a generated file needs this property. The operator's own value takes precedence.
+  // With a user-supplied zoo.cfg, a generated file is selected through `locationProperty`, unless the operator has set it.
   return findProperty(context.allJvmFlags, library.locationProperty) === undefined;
 }
 

@@ -28,9 +28,10 @@ function checkMemberKey(key: string, subject: string, settings: Settings): Probl
   const owners = memberKeys.find(({ prefix }) => key.startsWith(prefix))?.owners;
   if (!owners) return undefined;
   const variables = owners.map((name) => nativeName(settings, name)).join(' or ');
-  // Suggest another image's own variable, such as ZOO_SERVERS. Setting ZK_REPLICAS or ZK_SERVERS would disable its variables.
-  const imageList = key.startsWith('server.') ? settings.translatedNames.members : undefined;
-  return managedKeyError(key, subject, variables, `remove the line and set ${imageList ?? variables}`);
+  // If another image's variables are in use, suggest its member list variable, such as ZOO_SERVERS. Setting ZK_REPLICAS or
+  // ZK_SERVERS would turn off the detection of that image.
+  const imageVariable = key.startsWith('server.') ? settings.translatedNames.members : undefined;
+  return managedKeyError(key, subject, variables, `remove the line and set ${imageVariable ?? variables}`);
 }
 
 /** The TLS and authentication keys that are reserved while their `owner` setting has a value. */

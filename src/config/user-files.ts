@@ -30,8 +30,8 @@ function listFilesThatMustBeReadable(
 ): readonly ConfFile[] {
   // A preview starts no server, and may run under an account that cannot read the server's files.
   if (isPreview) return [];
-  // A generated zoo.cfg that contains a secret is private, so it may be unreadable here. That is harmless. The file's header
-  // cannot be read either, so zoo.cfg is assumed to be generated if a script in the same directory is.
+  // Only a user-supplied zoo.cfg must be readable. A generated one is private if it contains a secret. The author of an
+  // unreadable file is unknown, so a generated script in the same directory serves as the sign of a generated zoo.cfg.
   const isZooCfgGenerated = scriptNames.some((name) => confFiles[name]?.author === 'toolkit');
   const zooCfg = confFiles['zoo.cfg'];
   return zooCfg && !isZooCfgGenerated ? [zooCfg, ...usedFiles] : usedFiles;
@@ -72,9 +72,8 @@ function checkOverwrittenVariables({ jvmEnvironment, userScripts }: ConfigContex
 }
 
 /**
- * The zkEnv.sh of a Linux package, such as Debian's, sources one fixed java.env and no other script. If the user wrote that
- * file, the generated flags can reach the JVM only through the variable SERVER_JVMFLAGS. The toolkit sets that variable only
- * with a user-supplied zoo.cfg, and the flags are lost if java.env overwrites it.
+ * Checks that the generated flags reach the JVM with a Linux package, such as Debian's. The package's zkEnv.sh sources only
+ * java.env. If the user wrote that file, the flags must arrive in the variable SERVER_JVMFLAGS instead.
  */
 function checkLinuxPackageStart({
   settings,
@@ -85,6 +84,7 @@ function checkLinuxPackageStart({
   const { packagedEnv } = installation;
   const javaEnv = confFiles['java.env'];
   if (!packagedEnv?.readsJavaEnv || javaEnv?.author !== 'user') return [];
+  // The toolkit sets that variable only with a user-supplied zoo.cfg (`customConfig`).
   const flagsArriveInVariable = customConfig && !findOverwritingScript([javaEnv], 'SERVER_JVMFLAGS');
   if (flagsArriveInVariable) return [];
   const fix = `move its flags to ${nativeName(settings, 'jvmFlags')} and remove it`;

@@ -26,6 +26,7 @@ export function hasServedSinceStart({ started }: History, current: VolumeFingerp
   const { members, before } = started;
   const wasStandalone = members.servers.size === 0;
   if (wasStandalone) return !haveSameNewestFiles(before, current);
+  // The first leader's epoch is 1, so a server with a lower epoch has never synced.
   if (current.epoch === null || current.epoch.value < 1) return false;
   return current.epoch.value !== before.epoch?.value || current.epoch.writtenMs !== before.epoch.writtenMs;
 }
@@ -47,9 +48,9 @@ export function continueHistory(history: History, volumeId: string, started: Las
 }
 
 /**
- * Returns the history with its recorded file times corrected for a copied volume. `cp -r` resets file times, and tar rounds
- * them to seconds. A changed time on the epoch file would falsely suggest that the server has served, and on an empty log
- * directory that logs were deleted. Where a copy explains the change, the file's present time replaces the recorded time.
+ * Returns the history with its recorded file times updated where a copy of the volume has changed them. `cp -r` resets file
+ * times, and tar rounds them to seconds. Without the update, the epoch file's new time would suggest that the server has
+ * served, and an empty log directory's new time would suggest that logs were deleted.
  */
 export function ignoreCopiedTimes(history: History, volume: Volume): History {
   const { fingerprint: current, myIdModifiedMs = 0 } = volume;
@@ -60,7 +61,7 @@ export function ignoreCopiedTimes(history: History, volume: Volume): History {
     wereTimesReset || currentMs === roundDownToSecond(recordedMs);
 
   let { epoch, logDirModifiedMs } = before;
-  // A different newest log or snapshot shows that the server was active, so a copy is not the only explanation.
+  // Update the epoch file's time only if the newest log and snapshot are unchanged. Otherwise, the server really was active.
   if (epoch && current.epoch && haveSameNewestFiles(before, current)) {
     const { writtenMs } = current.epoch;
     if (isChangedByCopy(epoch.writtenMs, writtenMs)) epoch = { ...epoch, writtenMs };

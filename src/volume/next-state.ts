@@ -141,6 +141,7 @@ export function planVolumeFiles(
     case 'prepared':
       return planElectionFiles(startup);
     default:
+      // The server is about to start: the wait has ended with a `StartupOutcome`, or no wait was needed.
       return [...planElectionFiles(startup), ...planStartupRecord(startup)];
   }
 }
@@ -191,9 +192,9 @@ function renderMarker({ prerequisite, progress, server }: Startup): string {
 }
 
 /**
- * Plans the marker, and first resets the epoch files that would make a server with the marker fail to start. There are two
- * cases: ZooKeeper wrote -1 when it ran with neither data nor the marker, or a power failure during a bootstrap left the
- * epoch files without a valid snapshot.
+ * Plans the marker, and first resets to 0 the epoch files that would keep an empty server from starting:
+ * - Both files, if there are torn (incomplete) snapshots, which a power failure during a bootstrap leaves behind.
+ * - Otherwise, each file that holds -1, which ZooKeeper writes when it runs with neither data nor the marker.
  */
 export function planMarker(text: string, volume: Volume, dirs: DataDirs): readonly PlannedFile[] {
   const filesToReset = volume.tornSnapshots.length > 0 ? epochFiles : volume.epochFilesAtMinusOne;
@@ -268,7 +269,7 @@ function historyWithStartup(startup: Startup): History {
   const started = { ...start, before: volume.fingerprint };
   const origin = chooseOrigin(startup);
   if (!history) {
-    // `lastServed` was inferred from the snapshot. Its versions and time are unknown, so this startup's values stand in.
+    // Without a history, `lastServed` holds only the members and the ID, inferred from the data. `start` fills in the rest.
     const served = lastServed ? { ...start, ...lastServed } : null;
     return { volumeId: newVolumeId, origin, first: start, served, started };
   }

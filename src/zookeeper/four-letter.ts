@@ -61,7 +61,7 @@ export function sendCommand({
       isConnected = true;
       socket.write(word, 'latin1');
     };
-    // Loaded on demand, to keep plaintext probes fast.
+    // node:tls is loaded on demand, to keep plaintext probes fast.
     const socket: Socket = tls
       ? process.getBuiltinModule('node:tls').connect({ ...tls, host, port, lookup }, onConnect)
       : connect({ host, port, noDelay: true, lookup }, onConnect);

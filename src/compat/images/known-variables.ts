@@ -29,7 +29,7 @@ export function findInAllDialects(name: string) {
 export function findImageVariables(environment: Environment): readonly string[] {
   return Object.keys(environment).filter((name) => {
     const matches = findInAllDialects(name);
-    // Use `every`: a value that equals any image's Dockerfile value may be inherited, so it does not count as set.
+    // `isSetByUser` is false for a value that the image's Dockerfile sets. The image is unknown here, so all must agree.
     return (
       matches.length > 0 && matches.every(({ definition }) => isSetByUser(definition, environment[name]))
     );
@@ -84,8 +84,9 @@ function unknownVariable(name: string, text: string, activeDialect: DialectName 
 /** Suggests a ZK_ variable, and describes its expected value if it would reject `text`. */
 function suggestSettingVariable(variable: string | undefined, text: string): string | undefined {
   if (variable === undefined) return undefined;
-  const parser = settingEntries.find(([, definition]) => variableNames(definition).includes(variable))?.[1]
-    .parser;
+  const [, setting] = settingEntries.find(([, entry]) => variableNames(entry).includes(variable)) ?? [];
+  // A NAME_FILE variable matches no entry. It holds a path, so its text is not checked.
+  const parser = setting?.parser;
   const isAccepted = parser === undefined || !hasValue(text) || parser.parse(text.trim()).ok;
   return `use ${variable} instead${isAccepted ? '' : `, set to ${parser.expected}`}`;
 }
@@ -105,6 +106,7 @@ function suggestForImageVariable(
   const fileSuffix = name.slice(baseName.length);
   const closest = closestMatch(baseName, imageVariables);
   if (closest === undefined) return undefined;
+  // Skip the variables that configure nothing. ZOOCFG, the 'config file name', may only name the generated zoo.cfg.
   const matches = findInAllDialects(closest).filter(
     ({ definition }) => definition.treatedAs !== 'ignored' && definition.treatedAs !== 'config file name',
   );
@@ -112,9 +114,10 @@ function suggestForImageVariable(
     return `remove it, and configure TLS or authentication with ${securitySettings}`;
 
   const active = dialects.find((dialect) => dialect.name === activeName);
-  const isFormSupported = fileSuffix === '' || active?.supportsFileVariables;
-  if (isFormSupported && matches.some(({ dialect }) => dialect === active))
+  const isSuffixSupported = fileSuffix === '' || active?.supportsFileVariables;
+  if (isSuffixSupported && matches.some(({ dialect }) => dialect === active))
     return `use ${closest}${fileSuffix} instead`;
+  // `findTargetSetting` returns `extraConfig` for a variable that has no dedicated setting.
   const setting = matches
     .map(({ dialect, definition }) => findTargetSetting(dialect, closest, definition))
     .find((target) => target !== 'extraConfig');

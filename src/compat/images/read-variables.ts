@@ -77,7 +77,8 @@ function chooseDefaults(
   { environment }: SettingSources,
 ): Origins {
   const defaults = imageDefaults(dialect);
-  // Data in /data suggests the official image, but this container may run another image, which has no /conf or /logs.
+  // An image that was only inferred, as from data in /data, may not be the one that runs this container. Its directories,
+  // such as /conf and /logs, may then be missing.
   if (isInferred && !hasOfficialDirectories(environment)) {
     defaults.delete('confDir');
     defaults.delete('logDir');

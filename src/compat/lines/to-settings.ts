@@ -41,14 +41,14 @@ export function linesToSettings(lines: readonly ConfigLine[], imageTitle?: strin
     ...takeGroupsAndWeights(remaining),
     ...assignByKey([...remaining.values()]),
   ];
+  const unusedLines = [...adminServer.unusedLines, ...prometheus.unusedLines];
   return {
     settings: new Map(
       assignments.map(({ name, text, lines }) => [name, derivedOrigin(name, text, lines, imageTitle)]),
     ),
     members,
-    ignoredVariables: [...adminServer.unusedLines, ...prometheus.unusedLines].flatMap(
-      ({ from }) => from ?? [],
-    ),
+    // `from` names the variable that produced the line. A default line has none.
+    ignoredVariables: unusedLines.flatMap(({ from }) => from ?? []),
   };
 }
 

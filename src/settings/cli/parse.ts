@@ -138,8 +138,9 @@ function scanFlag(
   const value = inlineValue ?? takeValue(flag, rest);
   if (value === undefined) {
     const [next] = rest;
-    // An argument such as -Xss1m was meant as the value, so it is skipped to avoid a second error.
-    if (!next?.startsWith('--')) rest.shift();
+    // An argument with one hyphen, such as -Xss1m, was meant as the value. Skip it to avoid a second error.
+    const isNextAnotherFlag = next?.startsWith('--');
+    if (!isNextAnotherFlag) rest.shift();
     errors.push((problems) => problems.flagNeedsValue(name, flag.example, next));
   } else if (value.trim() === '' && !flag.isSetting) {
     // Only a setting may be blank, which means unset.

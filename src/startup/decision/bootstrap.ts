@@ -55,7 +55,10 @@ function startIfAllAreReady(self: WaitingPeer, peers: PeerStates): Decision {
   return waitFor(self, peers, unreadyIds);
 }
 
-/** Excludes a running peer that started empty or with an unchanged list, because its data can come from this bootstrap. */
+/**
+ * True if the peer waits with data, runs with data from a different member list, or runs but cannot be queried. Any other
+ * running peer may have received its data from this bootstrap.
+ */
 function mayHaveDataFromBeforeBootstrap(state: PeerState | undefined): boolean {
   return isWaitingWithData(state) || startedWithDataAndChangedList(state) || isUnidentified(state);
 }
@@ -63,8 +66,9 @@ function mayHaveDataFromBeforeBootstrap(state: PeerState | undefined): boolean {
 /** True if this server has recorded the voter, and the voter no longer needs this server's replies. */
 function isReady(self: WaitingPeer, id: number, state: PeerState | undefined): boolean {
   if (!self.preparedVoters?.includes(id) || state?.kind === 'absent') return false;
-  // A recorded voter that is no longer waiting and prepared has left the bootstrap, normally by starting ZooKeeper.
-  if (state?.kind !== 'waiting' || !state.peer.isPrepared) return true;
+  // The voter was prepared when it was recorded. It has since left the bootstrap, normally by starting ZooKeeper.
+  const isStillPrepared = state?.kind === 'waiting' && state.peer.isPrepared;
+  if (!isStillPrepared) return true;
   // The earliest toolkit releases do not report `preparedVoters`.
   return state.peer.preparedVoters?.includes(self.id) ?? true;
 }

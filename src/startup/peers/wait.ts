@@ -61,6 +61,7 @@ export async function waitToStart(
       if (decision.kind === 'prepare-bootstrap') {
         prepareBootstrap(server, exchange, decision.preparedVoters);
       } else if (decision.kind === 'wait' && decision.needsServedRecord) {
+        // Only the served record still blocks the bootstrap. Clearing `mayHaveServed` lets the next decision proceed.
         const record = await server.checkServedRecord?.();
         reasons = record?.problem ? [record.problem] : [];
         if (record?.allowsBootstrap) exchange.announce({ mayHaveServed: false });
@@ -98,19 +99,21 @@ function findPeersMissedBySurvey(
  * - belongs to a newer ensemble that lists this server as a voter, while this volume would serve as an ensemble of one.
  */
 function createPeerReader(exchange: Exchange, { nowMs }: PeerIo, survey: PeerStates = new Map()) {
-  let peers = survey;
+  let previous = survey;
   let restoreSourceSeenMs = nowMs();
   let standaloneSeenMs = nowMs();
   return (): PeerStates => {
     const { self, peers: replies } = exchange;
-    if (yieldToRestore(self, replies)) restoreSourceSeenMs = nowMs();
+    const hasRestoreSource = yieldToRestore(self, replies) !== undefined;
+    if (hasRestoreSource) restoreSourceSeenMs = nowMs();
     if ([...replies.values()].some(({ kind }) => kind === 'standalone')) standaloneSeenMs = nowMs();
     const isRecent = (seenMs: number) => nowMs() - seenMs < silentSourceTimeoutMs;
     let current = replies;
-    if (isRecent(restoreSourceSeenMs)) current = rememberRestore(self, peers, current);
-    if (isRecent(standaloneSeenMs)) current = rememberStandalone(self, peers, current);
-    peers = rememberLaterEnsemble(self, peers, current);
-    return peers;
+    if (isRecent(restoreSourceSeenMs)) current = rememberRestore(self, previous, current);
+    if (isRecent(standaloneSeenMs)) current = rememberStandalone(self, previous, current);
+    current = rememberLaterEnsemble(self, previous, current);
+    previous = current;
+    return current;
   };
 }
 
@@ -126,9 +129,8 @@ function prepareBootstrap(
 }
 
 /**
- * A restore source proceeds once it has seen all other members waiting. Suppose that it comes up and sees this server
- * waiting, just before `finishWait` tells the peers that this server is starting. To start now would revive the ensemble that
- * the source is replacing, so this server takes the announcement back. Returns true if it did.
+ * Withdraws the start that `finishWait` announced if a restore source has appeared meanwhile, and returns true if so. The
+ * source may already have seen this server waiting, and proceeded. Starting now would revive the ensemble that it replaces.
  */
 function withdrawStartForRestore(exchange: Exchange): boolean {
   if (!exchange.self.isStarting || !yieldToRestore(exchange.self, exchange.peers)) return false;

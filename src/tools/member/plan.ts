@@ -54,12 +54,13 @@ export function planStep(input: ReconcileInput): Step {
   const voterCount = countVotersAfter(change, committed);
   if (voterCount === 0) return { kind: 'wait', why: 'no voter would be left' };
 
-  // Server 1 grows to servers 1 to 3, and only server 2 is ready. With two voters, the failure of either would stop the
-  // ensemble. So wait for server 3, and add both together.
+  // Avoid an even number of voters while more servers are starting. For example, one server is scaled to three, and only
+  // server 2 is ready. With two voters, the failure of either would stop the ensemble, so wait and add both together.
   const stopsAtEvenSize = join.length > 0 && startingIds.length > 0 && voterCount % 2 === 0;
   if (stopsAtEvenSize && mayDelay) return delayAdditions(change, committed, startingIds);
   if (join.length > 0 || leave.length > 0) return limitPromotions(change, committed);
 
+  // `limitPromotions` may have removed an observer in order to promote it. Wait until it can be added back as a voter.
   const rejoiningId = startingIds.find((id) => removedIds.includes(id));
   if (rejoiningId !== undefined)
     return { kind: 'wait', why: `server ${rejoiningId} is syncing as a follower` };
@@ -70,15 +71,15 @@ export function planStep(input: ReconcileInput): Step {
 }
 
 /**
- * ZooKeeper accepts a change only if a majority of the new voters already follow the leader, and an observer does not count.
- * The observers that one step promotes must therefore be fewer than the other voters. With a single voter, the limit is 0.
- * The step then removes the observers instead. They sync as followers without a vote, and a later step adds them as voters.
+ * Limits how many observers one step promotes to voters. ZooKeeper accepts a change only if a majority of the new voters
+ * already follow the leader, and an observer does not count. The promoted observers must therefore be a minority.
  */
 function limitPromotions(change: Change, committed: Servers): Change {
   const promoted = change.join.filter(({ id }) => committed.get(id)?.role === 'observer');
   const otherVoterCount = countVotersAfter(change, committed) - promoted.length;
   const limit = otherVoterCount - 1;
   if (promoted.length <= limit) return change;
+  // No promotion is possible, so remove the observers. They then sync as followers, and a later step adds them as voters.
   if (limit < 1) return { kind: 'change', join: [], leave: promoted.map(({ id }) => id) };
   const postponed = promoted.slice(limit);
   return { ...change, join: change.join.filter((member) => !postponed.includes(member)) };

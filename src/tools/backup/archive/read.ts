@@ -33,8 +33,8 @@ export interface Backup {
   readonly epochs: readonly number[];
   readonly bytes: number;
   /**
-   * Each snapshot has an earliest zxid that it can be restored to. This maps that zxid to the time of its transaction.
-   * Only logs have times, and the archive is read once, so the time is known only if the log is stored after the snapshot.
+   * Maps each snapshot's earliest restorable zxid to the time of that transaction. Only logs have times, so the time is
+   * undefined unless the log comes after the snapshot in the archive.
    */
   readonly restorePointTimesMs: ReadonlyMap<bigint, number | undefined>;
   /** Counts the znodes at any restore point. */
@@ -104,6 +104,7 @@ async function readEntries(
     files += 1;
     checkLimit('files', files);
     countMetadata(path);
+    // Only a link has no content.
     if (!content) {
       rejectLinkToData(source.path, path);
       continue;
@@ -123,7 +124,7 @@ async function readEntries(
   return { texts, checksums, bytes };
 }
 
-/** A link has no content, so data would be missing if it stood in for a data file or for version-2. */
+/** Data would be missing if a data file, or ZooKeeper's version-2 directory, were archived as a link. */
 function rejectLinkToData(archive: string, linkPath: string): void {
   if (!parseFileName(linkPath) && basename(linkPath) !== 'version-2') return;
   const format = `an archive in which ${quote(linkPath)} is a link`;

@@ -109,19 +109,25 @@ function createFile(directory: string, nextName: () => string, produce: Produce)
   });
 }
 
-/** Returns false if `path` exists. Unlike a rename, a link never replaces a file. */
+/** Returns false if `path` exists. */
 function publishIfFree(temporaryPath: string, path: string): boolean {
   try {
-    try {
-      linkSync(temporaryPath, path);
-    } catch {
-      // Some file systems, such as SMB shares, have no hard links. An empty file then reserves the name.
-      closeSync(openSync(path, 'wx', 0o600));
-      renameSync(temporaryPath, path);
-    }
+    publishExclusively(temporaryPath, path);
     return true;
   } catch (error) {
     if (errorCode(error) === 'EEXIST') return false;
     throw error;
+  }
+}
+
+/** Throws EEXIST if `path` exists. Unlike a rename, a link never replaces a file. */
+function publishExclusively(temporaryPath: string, path: string): void {
+  try {
+    linkSync(temporaryPath, path);
+  } catch {
+    // Some file systems, such as SMB shares, have no hard links, so reserve the name with an empty file. If the link failed
+    // because `path` exists, this fails with EEXIST too.
+    closeSync(openSync(path, 'wx', 0o600));
+    renameSync(temporaryPath, path);
   }
 }

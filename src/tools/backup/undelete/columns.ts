@@ -64,8 +64,12 @@ export class SharedColumn<Value> {
 
   set(row: Row, value: Value): void {
     const key = this.#keyOf(value);
-    const id = this.#idsByKey.get(key) ?? this.#values.push(value) - 1;
-    this.#idsByKey.set(key, id);
+    let id = this.#idsByKey.get(key);
+    if (id === undefined) {
+      id = this.#values.length;
+      this.#values.push(value);
+      this.#idsByKey.set(key, id);
+    }
     this.#ids.set(row, id);
   }
 }

@@ -50,8 +50,8 @@ export async function findServer(
 }
 
 /**
- * Returns the server's ensemble. For the local server, the volume history is preferred: it also has the volume ID, and exists
- * even if the server publishes no identity. The identity in the `envi` reply is used if it names a different ensemble.
+ * Returns the ensemble that the server reports in its `envi` reply. For the local server, returns the provenance in the volume
+ * history instead, which also has the volume ID, unless the reply names a different ensemble.
  */
 export async function findServerProvenance(
   server: SessionServer,

@@ -8,7 +8,7 @@ import { commonAncestor, isInSubtree, parentOf } from '../../../zookeeper/znode.
 import { visitLogs } from '../read-data.ts';
 
 /**
- * The deletes to undo: those in the subtree and in a range, by the session that made the range's first transaction.
+ * The deletes to undo. Each range selects the deletes in the subtree `path` by the session that made its first transaction.
  * Zxids are the same on every server and in every backup, so a selection from one source also works with another.
  */
 export interface Selection {
@@ -133,7 +133,10 @@ export async function findIncidents(
 
 type OnChange = (transaction: Transaction, path: string) => void;
 
-/** Returns a visitor that leaves out the deletes of ephemeral znodes. Every lock release is one, and they would fill the list. */
+/**
+ * Returns a visitor that passes each operation to the callbacks. It tracks the ephemeral znodes and skips their deletes,
+ * because every lock release is such a delete and would be listed as an incident.
+ */
 function visitChanges({
   onWrite,
   onEphemeral,
@@ -143,13 +146,14 @@ function visitChanges({
   return (transaction) => {
     for (const { name, path, isEphemeral } of transaction.operations) {
       if (path === undefined) continue;
-      if (name.startsWith('create') || name === 'setData') onWrite(transaction, path);
+      const isCreate = name.startsWith('create');
+      if (isCreate || name === 'setData') onWrite(transaction, path);
       if (isEphemeral) {
         onEphemeral(transaction, path);
         ephemeralPaths.add(path);
-      } else if (name.startsWith('create') || name === 'deleteEphemeral') {
-        // Before ZooKeeper 3.6, the log does not name the znodes that vanish with a session, so their paths stay in the
-        // set. A later create of another mode shows that the path is no longer ephemeral.
+      } else if (isCreate || name === 'deleteEphemeral') {
+        // The path is no longer ephemeral. Before ZooKeeper 3.6, the log omits the deletes at the end of a session, so a
+        // later non-ephemeral create is the only sign.
         ephemeralPaths.delete(path);
       } else if (isUndoable(name, path)) {
         const wasEphemeral = ephemeralPaths.delete(path);
@@ -194,15 +198,17 @@ export function groupIncidents(oldestFirst: readonly Incident[]): readonly Incid
   return groups.reverse().map(({ ranges, path }) => ({ ranges: ranges.reverse(), path }));
 }
 
+/** True if the incident belongs to the group. Incidents are visited newest first, so it is older than `group.newest`. */
 function isRelated({ session, path, firstMs, lastMs }: Incident, group: GrowingGroup): boolean {
   const { newest } = group;
   if (group.ranges.length === maxGroupSize) return false;
-  if (session === newest.session) return newest.firstMs - lastMs <= maxAccidentMs;
+  const endedRecently = newest.firstMs - lastMs <= maxAccidentMs;
+  if (session === newest.session) return endedRecently;
   const isNearby =
     isInSubtree(path, group.path) || isInSubtree(group.path, path) || parentOf(path) === parentOf(group.path);
-  // For another session, the time limit is measured from the incident's start instead of its end. A session that has been
-  // deleting for longer is probably a queue consumer, and not part of the accident.
-  return isNearby && newest.firstMs - firstMs <= maxAccidentMs;
+  // Another session that has been deleting for a long time is probably a queue consumer, and not part of the accident.
+  const startedRecently = newest.firstMs - firstMs <= maxAccidentMs;
+  return isNearby && startedRecently;
 }
 
 function topLevelName(path: string): string {

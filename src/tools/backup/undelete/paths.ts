@@ -115,7 +115,7 @@ export class PathIndex {
   #encode(name: string): number {
     const maxBytes = maxBytesPerCharacter * name.length;
     if (this.#pageUsedBytes + maxBytes > this.#page.length) {
-      // Drop the last page if it stores no name. Lookups use a page only as scratch space.
+      // A page that only lookups have used stores no name, so the new page replaces it.
       if (this.#pageUsedBytes === 0) this.#namePages.pop();
       this.#page = Buffer.allocUnsafeSlow(Math.max(namePageBytes, maxBytes));
       this.#pageView = new DataView(this.#page.buffer);
@@ -142,9 +142,9 @@ export class PathIndex {
   #hasName(row: Row, bytes: DataView, start: number, end: number): boolean {
     if (this.nameBytes(row) !== end - start) return false;
     const page = this.#namePages[this.#namePageIndexes.get(row)];
-    const shift = this.#nameStart(row) - start;
-    for (let index = start; index < end; index += 1)
-      if (page?.[index + shift] !== bytes.getUint8(index)) return false;
+    const nameStart = this.#nameStart(row);
+    for (let offset = 0; offset < end - start; offset += 1)
+      if (page?.[nameStart + offset] !== bytes.getUint8(start + offset)) return false;
     return true;
   }
 
