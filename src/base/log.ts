@@ -40,7 +40,7 @@ export function logInfo(program: string, message: string, values: Fields = {}): 
   writeStderr(infoEntry(program, message, values));
 }
 
-/** Logs a routine step, such as a written file. It is the result of zk-gen-config, but noise in a server's log. */
+/** Logs a routine step, such as a written file. zk-gen-config shows these steps; zk-entrypoint does so only when debugging. */
 export function logDetail(program: string, message: string): void {
   if (detailLevel === 'off') return;
   writeStderr(format === 'text' ? `${program}: ${message}\n` : jsonLine(detailLevel, program, message, {}));
@@ -48,8 +48,8 @@ export function logDetail(program: string, message: string): void {
 
 /** Formats a problem in the current log format. */
 export function problemEntry(program: string, problem: Problem): string {
-  const { id, severity, subject, message, fix } = redactProblem(problem);
   if (format === 'text') return formatProblem(program, problem);
+  const { id, severity, subject, message, fix } = redactProblem(problem);
   return jsonLine(levelBySeverity[severity] ?? 'info', program, message, { problem: id, subject, fix });
 }
 

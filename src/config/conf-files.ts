@@ -63,9 +63,10 @@ const headerPattern = /^(?:#|\/\/|<!--) (?:Written|Made) by zk-gen-config/;
 
 export function findAuthor(text: string, { isMounted, environment }: Circumstances): Author {
   if (headerPattern.test(text)) {
-    // A generated file becomes the user's if the user has copied, edited and mounted it. An edit alone is not enough, because
-    // a startup script may apply the same edit each time the file is regenerated.
-    const hasEdits = checksumPattern.test(text) ? isEdited(text) : hasAddedFlags(text, environment);
+    const hasChecksum = checksumPattern.test(text);
+    const hasEdits = hasChecksum ? isEdited(text) : hasAddedFlags(text, environment);
+    // A generated file becomes the user's if the user has edited and mounted it. An edit alone is not enough, because a
+    // startup script may apply the same edit each time the file is regenerated.
     return isMounted && hasEdits ? 'user' : 'toolkit';
   }
   // Writing to a mounted file would change it on the host, whatever its content.
@@ -76,17 +77,14 @@ export function findAuthor(text: string, { isMounted, environment }: Circumstanc
   return isStock ? 'stock' : 'user';
 }
 
-/**
- * Detects edits in a file from an earlier release, which wrote no checksum, and also wrote to mounted files. It looks for the
- * two edits that matter most: a second assignment of the JVM flags, and an authentication property that appears in no
- * environment variable.
- */
+/** Earlier releases wrote no checksum. In their files, this detects the edits that matter most: added JVM flags. */
 function hasAddedFlags(text: string, environment: Environment): boolean {
   // Ignore the assignment that the toolkit itself generated.
   const otherLines = text.replace(/^SERVER_JVMFLAGS=".*\$SERVER_JVMFLAGS\}"$/m, '');
   if (/\b(?:SERVER_)?JVMFLAGS\+?=/.test(otherLines)) return true;
-  const properties = text.match(/(?<=-Dzookeeper\.)[\w.]*(?:auth|sasl)[\w.]*/gi) ?? [];
-  return properties.some((name) => !Object.values(environment).join().includes(name));
+  const authProperties = text.match(/(?<=-Dzookeeper\.)[\w.]*(?:auth|sasl)[\w.]*/gi) ?? [];
+  // A property that appears in no environment variable is taken to be the user's edit.
+  return authProperties.some((name) => !Object.values(environment).join().includes(name));
 }
 
 const checksumPattern = /^(.* by zk-gen-config) \(checksum \w+\)/;

@@ -38,6 +38,7 @@ function readDirectory(path: string, mounts: readonly Mount[]): Directory {
     // An interrupted restore counts as data, because the next startup finishes moving the backup into place.
     hasData: hasDataFiles || existsSync(restoreRequestPath(path)),
     isManaged: hasToolkitFiles(path),
+    // Unlike `isManaged`, this is true as soon as zk-bootstrap has written any file here, even before a server has started.
     isClaimed: names.some((name) => /^zk-(?:bootstrap|restore)\b/.test(name)),
     hasOtherFiles: names.some((name) => !expectedName.test(name)),
   };

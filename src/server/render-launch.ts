@@ -49,24 +49,26 @@ export function renderLaunch(
   configuration: ValidConfiguration,
   outcome: StartupOutcome | undefined,
 ): LaunchPlan {
-  const entry = buildStateClassPathEntry(server, outcome);
-  // This class path entry tells peers how the server started, so it changes between startups. A single server's java.env may be
-  // on a read-only mount, and so must not change. Such a server gets the entry through the CLASSPATH variable instead.
+  // This class path entry tells peers how the server started, so it changes between startups. It normally goes in java.env.
+  const stateEntry = buildStateClassPathEntry(server, outcome);
   const isSingleServer = server.mode === 'static' && configuredQuorum(server.ensemble).voters.length < 2;
   const launch: JvmLaunch = {
     logDir: server.settings.values.logDir,
     flags: [...recoveryFlags(server, outcome), ...listJvmFlags(server, configuration)],
     clientFlags: clientMaxBufferFlags(server.settings, server.certainJvmFlags),
-    classPathEntry: isSingleServer ? undefined : entry,
+    classPathEntry: isSingleServer ? undefined : stateEntry,
     // Of the variables for zkServer.sh, only JMXPORT and JMXHOSTNAME go in java.env.
     jmx: server.serverEnvironment,
     // The guard is the Java add-on against data loss (docs/guard.md).
     guardDirectory: configuration.guard.directory,
   };
   const plan = chooseCarrier(launch, server);
-  const usesClassPathVariable = isSingleServer && entry !== undefined && outcome !== undefined;
-  if (!usesClassPathVariable) return plan;
-  const CLASSPATH = [entry, server.jvmEnvironment.CLASSPATH].filter(Boolean).join(':');
+  if (!isSingleServer) return plan;
+
+  // A single server's java.env may be on a read-only mount, and so must not change. CLASSPATH carries the entry instead.
+  const isEntryFinal = stateEntry !== undefined && outcome !== undefined;
+  if (!isEntryFinal) return plan;
+  const CLASSPATH = [stateEntry, server.jvmEnvironment.CLASSPATH].filter(Boolean).join(':');
   return { ...plan, environment: { ...plan.environment, CLASSPATH } };
 }
 
@@ -83,10 +85,11 @@ function withGeneratedJavaEnv(
   const files: PlannedFile[] = [
     { path: `${settings.values.confDir}/java.env`, text: renderJavaEnv(launch, userScripts) },
   ];
-  // The user may have removed a java.env since the last startup. A leftover redirect would bypass the generated file.
-  const redirect = confFiles['zookeeper-env.sh'];
-  if (redirect?.author === 'toolkit' && redirect.text !== '')
-    files.push({ path: redirect.path, text: '', isRemoved: true });
+  // If the user has removed a java.env since the last startup, its redirect remains, and would bypass the generated file.
+  // An empty script is also attributed to the toolkit, but redirects nothing.
+  const script = confFiles['zookeeper-env.sh'];
+  const isLeftoverRedirect = script?.author === 'toolkit' && script.text !== '';
+  if (isLeftoverRedirect) files.push({ path: script.path, text: '', isRemoved: true });
   return { files, environment: {} };
 }
 

@@ -56,12 +56,14 @@ export function renderPlan(
   const { settings, volume, ensemble, mode, customConfig, version } = server;
   const zooCfg = listZooCfgEntries(server, configuration, options);
   const launch = renderLaunch(server, configuration, outcome);
+  // The directory of a user-supplied zoo.cfg may be read-only.
+  const dnsCacheFile = customConfig ? undefined : configuration.dnsCache.file;
   const configFiles = [
     ...renderZooCfgAndJaas(server, zooCfg),
     ...configuration.extra.files,
     ...configuration.logging.files,
     ...launch.files,
-    ...(configuration.dnsCache.file && !customConfig ? [configuration.dnsCache.file] : []),
+    ...(dnsCacheFile ? [dnsCacheFile] : []),
   ];
   const myIdFile = { path: `${settings.values.dataDir}/myid`, text: renderMyId(volume, ensemble.myId) };
   const volumePlan =
@@ -101,10 +103,9 @@ export function baseDirectories({ settings: { values }, customConfig }: Server):
 }
 
 /**
- * Renders the epoch files, the record of past startups, and the `initialize` marker that lets a server without data vote.
- *
- * @param progress what the wait for the peers has decided so far: an intermediate decision, such as the agreement to
- * bootstrap, or the outcome that ends the wait
+ * Renders the epoch files, the volume history and the marker. Also returns the prerequisite: what must happen before the
+ * server starts, such as consulting the peers.
+ * @param progress the latest decision in the wait for the peers, such as an agreement to bootstrap, or the final outcome
  */
 export function renderVolume(
   server: MemberServer,

@@ -46,12 +46,14 @@ export function withLivenessPorts(io: PeerIo, server: Server): PeerIo {
 async function openAdminPort(server: Server): Promise<Listener | undefined> {
   const { adminPort } = server.settings.values;
   if (adminPort === undefined) return undefined;
-  const isEnabled = (key: string): boolean => readKey(server, key)?.toLowerCase() === 'true';
+  const isEnabled = (key: string): boolean => readConfigValue(server, key)?.toLowerCase() === 'true';
   const requiresTls = isEnabled('admin.forceHttps');
-  const context = requiresTls || isEnabled('admin.portUnification') ? loadKey(server, 'quorum') : undefined;
-  const commandUrl = readKey(server, 'admin.commandURL') ?? '/commands';
+  const acceptsTls = requiresTls || isEnabled('admin.portUnification');
+  // ZooKeeper's AdminServer uses the quorum key store.
+  const context = acceptsTls ? loadSecureContext(server, 'quorum') : undefined;
+  const commandUrl = readConfigValue(server, 'admin.commandURL') ?? '/commands';
   const respond: Respond = (request) => renderAdminReply(request, commandUrl);
-  return serve(adminPort, readBindAddress(readKey(server, 'admin.serverAddress')), (socket) =>
+  return serve(adminPort, readBindAddress(readConfigValue(server, 'admin.serverAddress')), (socket) =>
     detectTls(socket, (isTls) =>
       isTls || requiresTls ? answerOverTls(socket, context, respond) : answer(socket, respond),
     ),
@@ -60,7 +62,8 @@ async function openAdminPort(server: Server): Promise<Listener | undefined> {
 
 /** Without a quorum, the AdminServer answers its commands with status 200, and reports the error in the body. */
 function renderAdminReply(request: string, commandUrl: string): string | undefined {
-  if (!/\n\r?\n/.test(request)) return undefined;
+  const areHeadersComplete = /\n\r?\n/.test(request);
+  if (!areHeadersComplete) return undefined;
   const [method, path = ''] = request.split(/[\s?]/, 2);
   if (!`${path}/`.startsWith(`${commandUrl}/`)) return renderHeader('404 Not Found', '');
   const command = JSON.stringify(path.slice(commandUrl.length + 1));
@@ -78,8 +81,11 @@ function renderHeader(status: string, body: string): string {
 async function openSecurePort(server: Server): Promise<Listener | undefined> {
   const { secureClientPort, clientPortAddress, tlsDir } = server.settings.values;
   if (secureClientPort === undefined) return undefined;
-  const address = tlsDir === undefined ? readKey(server, 'secureClientPortAddress') : clientPortAddress;
-  const context = loadKey(server, 'client');
+  const isTlsConfiguredByUser = tlsDir === undefined;
+  const address = isTlsConfiguredByUser
+    ? readConfigValue(server, 'secureClientPortAddress')
+    : clientPortAddress;
+  const context = loadSecureContext(server, 'client');
   const respond: Respond = (request) => {
     if (request.length < 'ruok'.length) return undefined;
     return request.startsWith('ruok') ? 'imok' : '';
@@ -90,19 +96,20 @@ async function openSecurePort(server: Server): Promise<Listener | undefined> {
 }
 
 /** Returns undefined for a key store that only Java reads. The port then passes only TCP checks. */
-function loadKey(server: Server, purpose: Purpose): SecureContext | undefined {
+function loadSecureContext(server: Server, purpose: Purpose): SecureContext | undefined {
   const bundle = server.certificates[purpose];
   if (bundle)
     return process.getBuiltinModule('node:tls').createSecureContext(connectionOptions(bundle, false));
+  // Fall back to the user's key store. `readTls` knows only the `ssl.` keys, so the `ssl.quorum.` keys are renamed.
   const keyStore = new Map<string, string>();
   for (const name of ['keyStore.location', 'keyStore.password', 'keyStore.passwordPath']) {
-    const value = readKey(server, purpose === 'quorum' ? `ssl.quorum.${name}` : `ssl.${name}`);
+    const value = readConfigValue(server, purpose === 'quorum' ? `ssl.quorum.${name}` : `ssl.${name}`);
     if (value !== undefined) keyStore.set(`ssl.${name}`, value);
   }
   return ignoreErrors(() => readTls({}, undefined, keyStore).secureContext);
 }
 
-function readKey({ settings, allJvmFlags }: Server, key: string): string | undefined {
+function readConfigValue({ settings, allJvmFlags }: Server, key: string): string | undefined {
   return findKeyOrFlag(settings, allJvmFlags, key)?.value;
 }
 

@@ -39,12 +39,12 @@ export function createRecordCheck(
     forbiddenReads = result.kind === 'inaccessible' && result.isForbidden ? forbiddenReads + 1 : 0;
     const pod = { name, podName: host.name, namespace: readNamespace() };
     const retriesForbidden = forbiddenReads <= maxForbiddenReads;
-    // `seen` is this volume's note that the record was set. It forbids a bootstrap even if the ConfigMap is lost later.
-    const reading = interpretRecord({ ...pod, seen: readSeenRecord(values), retriesForbidden }, result);
-    if (reading.seen) writeSeenRecord(values, reading.seen);
+    // The volume keeps a copy of the record, the "seen record", which forbids a bootstrap even if the ConfigMap is lost.
+    const reader = { ...pod, seen: readSeenRecord(values), retriesForbidden };
+    const { mayHaveServed, problem, seen: recordToKeep } = interpretRecord(reader, result);
+    if (recordToKeep) writeSeenRecord(values, recordToKeep);
     else removeSeenRecord(values);
 
-    const { mayHaveServed, problem } = reading;
     const hasFixChanged = problem?.fix !== lastProblem?.fix;
     if (problem && (hasFixChanged || nowMs() - lastLogMs >= logIntervalMs)) {
       print(problemEntry(program, problem));
@@ -71,8 +71,8 @@ export function explainSeenRecord(
 }
 
 /**
- * For zk-gen-config, which has exited by the time that the server serves, and so cannot maintain the record.
- * @throws {OperationalError} if the server could otherwise start empty despite the setting
+ * Rejects ZK_SERVED_RECORD in zk-gen-config, which exits before the server starts, and so cannot maintain the record.
+ * @throws {OperationalError} if the setting is set and the volume has no data, because the server could then start empty
  */
 export function rejectServedRecord({ settings, volumeState }: Server): void {
   if (settings.values.servedRecord === undefined || volumeState.content === 'data') return;

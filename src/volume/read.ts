@@ -59,6 +59,7 @@ export function readVolume(
   const myId = reader.text(`${dataDir}/myid`);
   // A replay is slow, so it is tried only if the logs must make up for a corrupt or missing snapshot.
   const mustReplayLogs = newestValid ? torn.length > 0 : data.logs.length > 0;
+  const hasOnlySnapshots = data.logs.length === 0 && data.snapshots.length > 0;
   const volume: Volume = {
     marker,
     history,
@@ -72,8 +73,7 @@ export function readVolume(
     membersInData:
       history === undefined && inspection === 'contents' ? readMembers(reader, data, snapshots) : undefined,
     guardRecord,
-    wasFileDeleted:
-      (data.logs.length === 0 && data.snapshots.length > 0 && wasFileDeleted(dataDir)) || undefined,
+    wasFileDeleted: (hasOnlySnapshots && wasFileDeleted(dataDir)) || undefined,
     hasTransactionLogs: data.logs.length > 0,
     ...(inspection === 'contents' && mustReplayLogs ? inspectReplay(data, snapshots) : notReplayed),
     epochFilesAtMinusOne: findEpochFilesAtMinusOne(reader, dataDir),
@@ -188,8 +188,10 @@ function readMembers(
 const clockToleranceMs = 50;
 
 /**
- * True if the last change to version-2 was a deletion, which leaves the directory newer than every file in it. The directory
- * must also be newer than its parent. That rules out startup moving a file to the parent, which changes both.
+ * True if the last change to version-2 was a deletion. A deletion leaves the directory newer than every file in it.
+ *
+ * Startup sometimes moves a file from version-2 to the parent directory. A move also updates the parent, so version-2 must be
+ * newer than `..` as well.
  */
 export function wasFileDeleted(dataDir: string): boolean | undefined {
   const directory = `${dataDir}/version-2`;
@@ -207,21 +209,19 @@ type ReplayFacts = Pick<Volume, 'isReplayComplete' | 'isSnapshotAheadOfLogs'>;
 
 const notReplayed: ReplayFacts = { isReplayComplete: undefined };
 
-/**
- * Checks whether the logs make up for a corrupt or missing snapshot. With a valid snapshot, the replay skips the logs that have
- * no transactions. Without a valid snapshot, it includes them, because their names may be the last trace of lost data.
- */
+/** Checks whether the logs make up for a corrupt or missing snapshot. */
 function inspectReplay(data: DataSet, { newestValid }: Snapshots): ReplayFacts {
+  // `replayUsedLogs` skips empty logs. Without a valid snapshot they count, because their names may be the last trace of data.
   const { damage, completeZxid, last } = newestValid ? replayUsedLogs(data) : replayVolume(data);
   const losses = damage.filter(({ losesData }) => losesData);
   if (losses.length === 0) return { isReplayComplete: true };
-  const hasNoGap = completeZxid === last.zxid;
-  // A corrupt snapshot counts as a loss if the logs end before the zxid in its name.
-  const isAhead = hasNoGap && losses.every(({ file }) => file.kind === 'snapshot');
-  return { isReplayComplete: false, ...(isAhead && { isSnapshotAheadOfLogs: true }) };
+  const logsHaveNoGap = completeZxid === last.zxid;
+  // With intact logs, a corrupt snapshot loses data only if the zxid in its name is beyond the end of the logs.
+  const isSnapshotAheadOfLogs = logsHaveNoGap && losses.every(({ file }) => file.kind === 'snapshot');
+  return { isReplayComplete: false, ...(isSnapshotAheadOfLogs && { isSnapshotAheadOfLogs: true }) };
 }
 
-/** Returns the guard record's zxid only if the logs reach it, and end in its epoch. */
+/** Returns the guard record's `loggedZxid` if the logs confirm it: they end at or after that zxid, in the same epoch. */
 function confirmLoggedZxid(
   reader: Reader,
   dataLogDir: string,

@@ -38,7 +38,7 @@ import {
   stagingPath,
 } from './volume.ts';
 
-/** The marker of a restore without `recovery`: startup waits for every member, and all peers keep their data. */
+/** The marker of a restore without a recovery request: startup waits for every member, and all peers keep their data. */
 const defaultMarker = 'restored\n';
 
 /** The expiry has its own file, because earlier releases expect only a timestamp in the request file. */
@@ -47,7 +47,7 @@ const expiryPath = (dataDir: string): string => `${stagingPath(dataDir)}/expiry`
 export interface StagedRestore {
   /** The volume history of the restored data. Its start time, from `chooseRestoreTime`, is the TIME in `.before-TIME`. */
   readonly history: History;
-  /** The marker's content: the ensemble whose members must give up their data, and the lost members not to wait for. */
+  /** Written to the marker. It can name an ensemble that the backup replaces, and lost members not to wait for. */
   readonly recovery: RecoveryRequest | undefined;
   readonly expiry: Expiry;
 }

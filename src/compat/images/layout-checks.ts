@@ -61,8 +61,9 @@ function checkSecondCopy(
  */
 function checkUnusedVolume({ dataDir, dataLogDir }: Layout, inspect: Storage): Problem | undefined {
   if (inspect(dataDir).mount.kind === 'explicit') return undefined;
-  const unusedDirectory = [...Object.values(layouts).map((layout) => layout.dataDir), defaultVolume]
-    .filter((path) => path !== dataLogDir)
+  const usualMountPoints = [...Object.values(layouts).map((layout) => layout.dataDir), defaultVolume];
+  const unusedDirectory = usualMountPoints
+    .filter((path) => path !== dataLogDir) // A volume for the transaction logs is in use.
     .map(inspect)
     .find(({ mount, hasOtherFiles }) => mount.kind === 'explicit' && !hasOtherFiles);
   return (

@@ -48,8 +48,8 @@ export async function createTopologyReader(
 type Configuration = ReadonlyMap<string, string>;
 
 /**
- * Adds `server.N` entries for this deployment's attached servers, which the member list lacks during a move, so that they are
- * queried too. An entry in the configuration takes precedence, because a server may have become a member since zk-ok started.
+ * During a move, the member list lacks this deployment's attached servers. Adds their `server.N` entries, so that zk-ok queries
+ * them too. An entry in the configuration takes precedence, because a server may have become a member since zk-ok started.
  */
 function withAttached(configuration: Configuration, attachedEntries: Configuration): Configuration {
   return new Map([...configuration, ...[...attachedEntries].filter(([key]) => !configuration.has(key))]);
@@ -84,8 +84,8 @@ export function readTopology(
 }
 
 /**
- * Returns the desired members: those in ZK_SERVERS or ZOO_SERVERS if either is set, and otherwise the StatefulSet's replicas.
- * In both cases, returns undefined unless the server uses dynamic membership and can read its StatefulSet.
+ * Returns the desired members of a server that uses dynamic membership and can read its StatefulSet. They are the members in
+ * ZK_SERVERS or ZOO_SERVERS, or else the StatefulSet's replicas. `isOwn` tells whether a member belongs to this deployment.
  */
 export async function queryDesiredState(environment: NodeJS.ProcessEnv): Promise<DesiredState | undefined> {
   // A pod of a StatefulSet is named STATEFULSET-ORDINAL.
@@ -93,7 +93,8 @@ export async function queryDesiredState(environment: NodeJS.ProcessEnv): Promise
   const [, statefulSet, ordinal] =
     podPattern.exec(environment.ZK_HOST_NAME ?? '') ?? podPattern.exec(hostname()) ?? [];
   const configuration = readServerConfiguration(environment);
-  if (statefulSet === undefined || !configuration.has('dynamicConfigFile')) return undefined;
+  const usesDynamicMembership = configuration.has('dynamicConfigFile');
+  if (statefulSet === undefined || !usesDynamicMembership) return undefined;
   const size = await queryStatefulSet(statefulSet, environment);
   if (size.kind !== 'replicas') return undefined;
 

@@ -14,8 +14,8 @@ export interface Blocker {
 }
 
 /**
- * The key of the advice in peers/problems.ts. A cause is named after its typical situation, but is used wherever its advice
- * fits. If the blockers have different causes, the log shows only the advice that comes first in that table.
+ * Selects the advice for the operator from the table in peers/problems.ts. If the blockers have different causes, the log shows
+ * only the advice that comes first in that table.
  */
 export type BlockCause =
   | AbsenceCause
@@ -43,7 +43,7 @@ export type BlockCause =
   | 'different-ensemble'
   | 'also-waiting';
 
-/** Aliases for the causes that are borrowed only for their advice, in a situation that their own name does not describe. */
+/** Some situations reuse the advice of another cause. These aliases name the advice that each of those causes selects. */
 const advice = {
   startMissingServers: 'down',
   followFixInPeerLog: 'on-hold',
@@ -98,7 +98,7 @@ function describeWaitingPeer(self: WaitingPeer, id: number, peer: WaitingPeer): 
 }
 
 function adviseOnPeerWithData(self: WaitingPeer, id: number): BlockCause {
-  // With dynamic membership, the peer may be a removed member with the last copy of the data. Never suggest a resync.
+  // With a stored list, the peer may be a removed member that has the last copy of the data, so never suggest a resync.
   if (self.hasStoredList) return advice.awaitServingOrRecover;
   if (self.content !== 'data') return advice.awaitElectionOrRecover;
   const isAddedPeer = self.lastServedList?.voters.includes(id) === false;

@@ -32,8 +32,8 @@ export function isSuperseded(state: PeerState): boolean {
 }
 
 /**
- * Fails server 1 in the example, once enough peers have recorded that they are superseded. Server 1 must stay up while the
- * remaining, unaware peers are a quorum, because they could otherwise elect a leader and serve their obsolete data.
+ * Fails the server whose data supersedes its peers' data (server 1 in the example), once enough peers have recorded that. It
+ * must stay up while the unaware peers are a quorum, because they could otherwise elect a leader and serve obsolete data.
  */
 function rejectOncePeersAreSuperseded(self: WaitingPeer, peers: PeerStates): Decision | undefined {
   const supersededIds = idsWhere(
@@ -41,19 +41,24 @@ function rejectOncePeersAreSuperseded(self: WaitingPeer, peers: PeerStates): Dec
     (state) => state.kind === 'waiting' && state.peer.supersededByPeer === self.id,
   );
   const [id] = supersededIds;
+  // A recovery request means that the operator has already chosen this server's data.
   if (id === undefined || self.isRecoverySource) return undefined;
   const unawareIds = without(otherVoterIds(self), supersededIds);
   return hasQuorum(self.configuredList, unawareIds) ? undefined : { kind: 'reject-standalone', id };
 }
 
+/** Both decisions fail this startup. `superseded` also marks the volume as obsolete, so that later startups fail too. */
 function rejectStandaloneMix(self: WaitingPeer, id: number, state: PeerState): Decision | undefined {
-  const standalone = findStandaloneData(state);
-  // This check comes first, so that even a recovery request on this volume cannot discard the standalone peer's writes.
-  if (!wasStandalone(self))
-    return standalone && supersedes(standalone, self) ? { kind: 'superseded', id } : undefined;
+  const peerStandaloneData = findStandaloneData(state);
+  if (!wasStandalone(self)) {
+    // This applies even to a recovery source, so that a recovery cannot discard the standalone peer's writes.
+    const isObsolete = peerStandaloneData && supersedes(peerStandaloneData, self);
+    return isObsolete ? { kind: 'superseded', id } : undefined;
+  }
+  // This server ran standalone. With a recovery request, the operator has chosen its data.
   if (self.isRecoverySource) return undefined;
-  // Both ran standalone, so the operator must choose between them.
-  if (standalone) return { kind: 'reject-standalone', id };
+  // Both servers ran standalone, so the operator must choose between them.
+  if (peerStandaloneData) return { kind: 'reject-standalone', id };
   if (state.kind !== 'serving') return undefined;
   return { kind: supersedes(state, self) ? 'superseded' : 'reject-standalone', id };
 }

@@ -18,11 +18,9 @@ import type { LocalMember } from './local-member.ts';
 import { queryLocalServing } from './query.ts';
 import { watchForStop } from './stop.ts';
 
-/** Polling backs off, because the server logs every poll. */
+/** The polling interval grows from 0.5 to 5 seconds over three minutes, because the server logs every poll. */
 const backOff = (elapsedMs: number) => Math.min(5_000, 500 + elapsedMs / 40);
-/**
- * The retries are limited, because zk-member join, which also runs this code, holds the reconfiguration lock until it exits.
- */
+/** zk-member join holds the reconfiguration lock while it writes the record, so a failed write must not be retried forever. */
 const retryTimeoutMs = 60_000;
 
 export const record = defineSubcommand({
@@ -78,7 +76,7 @@ export async function recordOnceServing(
   const isWaitOver = async () => isCancelled() || (await queryLocalServing(local)) !== undefined;
   await poll(isWaitOver, { deadlineMs: Infinity, intervalMs: backOff });
 
-  // Take the identity from the history, which has it even if the volume was read before ZooKeeper wrote any data.
+  // The volume may have been read before ZooKeeper wrote any data. Its history has the ensemble ID even then.
   const ensembleId = idOf(parseIdentity(volumeState.history?.ensemble));
   let hasWarned = false;
   const write = async (): Promise<'written' | 'given-up' | undefined> => {
@@ -87,8 +85,8 @@ export async function recordOnceServing(
       () => `the ConfigMap ${name} may have been updated; run the command again to confirm that`,
     );
     const result = await writeServedRecord(name, ensembleId);
-    // The API server answers a successful write with the ConfigMap, which `found` stands for.
-    if (result.kind === 'found') return 'written';
+    const isWritten = result.kind === 'found';
+    if (isWritten) return 'written';
     if (!hasWarned) logProblems(commandName, [recordNotWritten(name, result.why)]);
     hasWarned = true;
     // A missing ConfigMap or token is final. A 403 is retried: a restarted API server returns it until it has loaded its roles.

@@ -58,19 +58,20 @@ export function planReplacement(
 }
 
 /**
- * Discards a pending list that was never committed, as when only some servers logged a cut-over. The proof is a leader that was
- * elected in a later epoch, but still has an older list.
- *
- * Keeping the pending list could stop this server from rejoining: it would follow a leader only if a quorum of that list did too.
+ * Discards a pending list that was never committed, as when only some servers logged a cut-over. With that list, this server
+ * might never rejoin, because it would wait for a quorum of the pending list to follow the leader.
  * @param reported the member list of a serving peer. It has a `leaderEpoch` only if that peer is the leader.
  */
 export function withoutAbandonedList(
   state: DynamicConfigState,
   reported: ReportedConfiguration | undefined,
 ): DynamicConfigState {
-  const { version } = parseDynamicConfig(state.pendingList || state.pendingListCopy || '');
-  const isAbandoned =
-    reported !== undefined && version > reported.version && epochOf(version) < (reported.leaderEpoch ?? 0);
+  const pendingVersion = parsePendingVersion(state);
+  if (reported === undefined) return state;
+  const leaderHasOlderList = reported.version < pendingVersion;
+  // A list's version is the zxid of its reconfiguration.
+  const leaderWasElectedLater = (reported.leaderEpoch ?? 0) > epochOf(pendingVersion);
+  const isAbandoned = leaderHasOlderList && leaderWasElectedLater;
   return isAbandoned ? { ...state, isPendingListDiscarded: true } : state;
 }
 
@@ -93,13 +94,16 @@ function planPendingList(start: StartList, state: DynamicConfigState, dataDir: s
 }
 
 /** True if startup writes a list with the version of the pending list, or a later one. */
-function supersedesPendingList(
-  start: StartList,
-  { pendingList, pendingListCopy }: DynamicConfigState,
-): boolean {
-  const pendingVersion = parseDynamicConfig(pendingList || pendingListCopy || '').version;
+function supersedesPendingList(start: StartList, state: DynamicConfigState): boolean {
+  const pendingVersion = parsePendingVersion(state);
   const hasPendingList = pendingVersion > 0n;
-  return hasPendingList && !start.isOnVolume && start.configuration.version >= pendingVersion;
+  const writesList = !start.isOnVolume;
+  return hasPendingList && writesList && start.configuration.version >= pendingVersion;
+}
+
+/** Falls back to startup's copy of the pending list (see `choosePendingListAction`). Returns 0 if neither exists. */
+function parsePendingVersion({ pendingList, pendingListCopy }: DynamicConfigState): bigint {
+  return parseDynamicConfig(pendingList || pendingListCopy || '').version;
 }
 
 /**

@@ -26,17 +26,17 @@ interface DisjointAddresses {
 /**
  * Suppose that a volume last served with prod-0 to prod-2, and is now configured with test-0 to test-2. It may be mounted
  * in the wrong ensemble. A copied ensemble has the same ensemble ID as the original, so only the addresses tell them apart.
- * The two lists must therefore share an address. To confirm an intended change, the operator creates the marker, which
- * makes `mustCompareMembers` false.
+ * The two lists must therefore share an address. To confirm an intended change, the operator creates the marker, and this
+ * check is then skipped.
  */
 export function checkOtherEnsemble(input: VolumeRuleInput): Problem | undefined {
   const disjoint = mustCompareMembers(input.state) ? findUnconfirmedChange(input) : undefined;
   if (!disjoint) return undefined;
-  const { settings, state, stored, ensemble } = input;
-  // A server had no vote if its stored list omits it, or if it follows the servers in ZK_JOIN_SERVERS. It must not get the
-  // usual advice: confirming the change would make its volume a second ensemble, alongside the voters that it followed.
-  const hadNoVote =
-    stored?.has(ensemble.myId) === false || findSourceServers(settings, state, stored).length > 0;
+  const { settings, stored, ensemble } = input;
+  const isUnlisted = stored?.has(ensemble.myId) === false;
+  // A server without a vote must not be advised to confirm the change. Its volume would become a second ensemble, alongside
+  // the voters that it followed.
+  const hadNoVote = isUnlisted || followsSourceEnsemble(input);
   const { before, current } = disjoint;
   const subject = membersSettingName(settings);
   return {
@@ -50,21 +50,27 @@ export function checkOtherEnsemble(input: VolumeRuleInput): Problem | undefined 
   };
 }
 
+function followsSourceEnsemble({ settings, state, stored }: VolumeRuleInput): boolean {
+  return findSourceServers(settings, state, stored).length > 0;
+}
+
 function findUnconfirmedChange({ state, ensemble, stored }: VolumeRuleInput): DisjointAddresses | undefined {
-  // With dynamic membership, the server uses the ports in the member list stored on the volume, so only hosts are compared.
-  if (stored)
-    return isUnlistedInPlace(stored, state, ensemble) ? undefined : findDisjoint(listHosts, stored, ensemble);
-  // ZooKeeper deletes the marker when it starts. If the server restarts before it has served, the marker is gone, but
-  // `lastServed` still has the old addresses. So accept addresses that the previous startup accepted. This works only for
-  // a static list: with a stored list, startup records that list and not the configured addresses.
+  if (stored) {
+    if (isUnlistedInPlace(stored, state, ensemble)) return undefined;
+    // The server takes its ports from the stored list, so only the hosts are compared.
+    return findDisjoint(listHosts, stored, ensemble);
+  }
+  // A confirmation must survive a restart that comes before the server has served. By then ZooKeeper has deleted the marker,
+  // but the history has the confirmed addresses.
   const lastStarted = state.history?.started.members.servers;
-  if (lastStarted?.size && !findDisjointAddresses(lastStarted, ensemble)) return undefined;
+  const wasAcceptedAtLastStartup = lastStarted?.size && !findDisjointAddresses(lastStarted, ensemble);
+  if (wasAcceptedAtLastStartup) return undefined;
   return findDisjointAddresses(state.lastServed?.members.servers, ensemble);
 }
 
 /**
- * True if the stored list omits this server, which still has the host name of its last startup. That is normal during a move,
- * when the list has only the other deployment's servers. A copied volume would have a new host name.
+ * True if the stored list omits this server, and the server's host name is the same as at its last startup. During a move, the
+ * list may have only the other deployment's servers. The unchanged host name then shows that the volume is not a copy.
  */
 export function isUnlistedInPlace(stored: Servers, state: VolumeState, ensemble: Ensemble): boolean {
   const lastHost = state.history?.started.host;

@@ -54,6 +54,7 @@ interface Selector {
 }
 
 export class TreeWalker {
+  /** `statZxid` is the highest zxid in the stat of any znode. */
   readonly totals = { znodes: 0, largestRecordBytes: 0, largestRecordPath: '/', statZxid: 0n };
   readonly #path = new DepthFirstPath();
   readonly #input: Input;
@@ -92,12 +93,12 @@ export class TreeWalker {
         this.#path.read(input, pathBytes);
         this.#next = 'data';
       }
-      // The data is next. This loop or the caller consumes it, so the walk continues at the stat in either case.
       if (!input.has(4)) return { at: 'end-of-input', neededBytes: 4 };
+      // Either the caller reads the data or this loop skips it. In both cases, the walk resumes at the stat.
       this.#next = 'stat';
       const dataBytes = checkedLength(input.view.getInt32(input.at));
       this.#dataBytes = dataBytes;
-      // The caller parses the configuration as a string, so its length field stays unconsumed.
+      // The caller reads the configuration together with its length field, so stop before that field.
       if (this.#path.equals(configPath)) return { at: 'config-data' };
       const dataLength = input.int(); // Unlike `dataBytes`, this is -1 for null data.
       this.#trackLargest(dataBytes);
@@ -159,6 +160,7 @@ class DepthFirstPath {
     const length = Math.min(pathBytes, maxBufferedBytes);
     this.#isCut = length < pathBytes;
     if (length >= this.#bytes.length) {
+      // Grow the buffer, and keep the previous path in it for the comparison below.
       this.#bytes = Buffer.concat([this.#bytes], 2 * length + 1);
       this.#view = new DataView(this.#bytes.buffer, this.#bytes.byteOffset);
     }

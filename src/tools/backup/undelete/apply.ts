@@ -60,6 +60,7 @@ export async function applyWrites(
   plan: Plan,
   versions: VersionPlan,
 ): Promise<WriteFailure | undefined> {
+  // Steps are batched up to the normal size, or up to half of the server's request limit if that is less.
   const maxBytes = Math.min(normalTransactionBytes, writer.maxRequestBytes / 2) - emptyMultiBytes;
   let transaction: Step[] = [];
   let bytes = 0;
@@ -73,8 +74,10 @@ export async function applyWrites(
       // The commit above has created the znode whose data is set here.
       const failure = await setOriginalData(writer, step.row);
       if (failure) return failure;
-    } else transaction.push(step);
-    bytes += step.bytes;
+    } else {
+      transaction.push(step);
+      bytes += step.bytes;
+    }
   }
   return commit(writer, transaction);
 }

@@ -31,7 +31,8 @@ export class MemoryGuard {
   constructor(cgroups = '/sys/fs/cgroup') {
     this.#cgroups = cgroups;
     // Read only the limit of the mounted cgroup, not of its parents, because `#readFree` subtracts that cgroup's usage.
-    this.#limit = readMemoryCeiling(cgroups, '');
+    const noCgroupMembership = '';
+    this.#limit = readMemoryCeiling(cgroups, noCgroupMembership);
     this.#freeAtStart = this.#readFree();
   }
 
@@ -48,11 +49,11 @@ export class MemoryGuard {
   #findShortage(bytes: number): Problem | undefined {
     if (this.#limit === undefined) return undefined;
     const resident = process.memoryUsage.rss();
-    // Two values estimate the total memory that this process may occupy. Each can be too high, so the lower one is used:
-    // - `#freeAtStart` misses the server's later growth, and the files in a memory-backed TMPDIR.
-    // - `freeOrHeld` counts Node's code twice, because that code is both resident and reclaimable page cache.
-    const freeOrHeld = this.#readFree() + resident;
-    const available = Math.min(this.#freeAtStart, freeOrHeld);
+    const freePlusResident = this.#readFree() + resident;
+    // Both values estimate the total memory that this process may occupy. Each can be too high, so the lower one is used:
+    // - `#freeAtStart` ignores the memory that the server, or files in a memory-backed TMPDIR, have taken since.
+    // - `freePlusResident` counts Node's code twice: as resident memory, and as page cache, which counts as free.
+    const available = Math.min(this.#freeAtStart, freePlusResident);
     const needed = resident + bytes + marginBytes;
     return needed > available ? notEnoughMemory(needed, Math.max(0, available), this.#limit) : undefined;
   }

@@ -15,13 +15,13 @@ export interface Original {
   readonly kind: ZnodeMode['kind'];
   readonly sequenceCounter: number;
   /**
-   * The lowest sequence counter with which the parent does not issue this znode's name again: the number in the name plus
-   * one. 0 if the name is not sequential.
+   * The number in a sequential znode's name plus one, or 0 for any other name. The parent's sequence counter must reach this
+   * value, or the parent would issue the name again.
    */
   readonly minParentCounter: number;
   /** The size of a request that creates the znode with its data. */
   readonly createBytes: number;
-  /** The size of the larger request if the znode is restored in two steps: a create without data, and then a setData. */
+  /** A znode can also be restored by two requests: a create without data, and a setData. This is the size of the larger. */
   readonly twoStepBytes: number;
   readonly version: number;
   /** The size of the operations that take a new znode to that version. */
@@ -38,8 +38,9 @@ export interface Tree {
 /** A znode in the serving ensemble. */
 export interface Existing {
   /**
-   * `original` is the very znode that the snapshot and logs describe. A later znode at its path comes from an `undelete` or
-   * from the `application`. An unknown creator is treated as the application.
+   * - `original`: the znode that the snapshot and logs describe still exists.
+   * - `undelete`: an undelete has restored the znode.
+   * - `application`: another client has recreated the path, or the creator is unknown.
    */
   readonly creator: 'original' | 'undelete' | 'application';
   /** Determined only for the application's znodes. */
@@ -162,25 +163,28 @@ function planExisting(
   // Invariant: nothing is written beneath a recreated znode without --beneath-recreated. The application may have
   // initialized new state there, and old children would be mixed into it.
   if (options.beneathRecreated && isParentWritable) draft.writable.add(row);
-  // The application's znode differs from the original if its data differs, or if the original ever had children.
-  const hadChildren = original.sequenceCounter > 0;
-  if (!live.hasOriginalData || hadChildren) draft.recreated.add(row);
+  const originalHadChildren = original.sequenceCounter > 0;
+  const isEquivalentToOriginal = live.hasOriginalData && !originalHadChildren;
+  if (!isEquivalentToOriginal) draft.recreated.add(row);
   const hasSequentialName = original.minParentCounter > 0;
   if (!live.hasOriginalData && hasSequentialName) draft.reusedNames.add(row);
 }
 
-/** A setData request is smaller than a create, so an application can fill a znode beyond what a create can carry. */
+/** Plans a separate setData for data that is too large for a create. A setData request has less overhead, so it may fit. */
 function planLargeValue(draft: Draft, row: Row, original: Original, { maxRequestBytes }: PlanOptions): void {
   if (original.createBytes <= maxRequestBytes) return;
-  (original.twoStepBytes <= maxRequestBytes ? draft.setData : draft.oversized).add(row);
+  if (original.twoStepBytes <= maxRequestBytes) draft.setData.add(row);
+  else draft.oversized.add(row);
 }
 
 /**
- * Invariant: a counter regains its original value, or else the plan reports its znode. An application can depend on numbers
- * that left no child behind: ClickHouse discards an insert whose block number it has used before.
+ * Invariant: a counter regains its original value, or else the plan reports its znode. An application may rely on a number
+ * never being issued twice. For example, ClickHouse discards an insert whose block number it has used before.
  *
- * Invariant: even a lowered counter ends past the restored children. A sequential create fails if its name is taken, and a
- * failed create does not advance the counter, so it would fail forever.
+ * With --allow-lower-counters, a counter may stop short of that value, to keep the increments within the limit.
+ *
+ * Invariant: even then, the counter exceeds the numbers in the restored children's names. Otherwise a sequential create would
+ * find its name taken. A failed create does not advance the counter, so every retry would fail too.
  */
 function planCounters(draft: Draft, tree: Tree, survey: Survey, options: PlanOptions): CounterPlan {
   const [increments, minimums] = [uint32Column(), uint32Column()];

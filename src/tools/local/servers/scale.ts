@@ -26,7 +26,7 @@ export function createScale(
   const { servers } = config;
   /** Includes the servers that a scale-down has removed, so that they can rejoin with their ports and data. */
   const allServersByIndex = [...servers];
-  /** An added or removed server stays here until it is seen voting, so that the next `scale` can complete a failed one. */
+  /** The servers that were removed, or were added and do not vote yet. This set lets the next `scale` finish a failed join. */
   const nonVoters = new Set<LocalServer>();
 
   async function scale(targetSize: number): Promise<void> {

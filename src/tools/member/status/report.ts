@@ -25,7 +25,7 @@ export interface StatusReport extends VolumeReport {
   readonly membershipMode: 'static' | 'dynamic';
   /** Whether the local server is serving. */
   readonly isServing: boolean;
-  /** `server` if the running server reports the current members, or is standalone. `volume` also covers the settings. */
+  /** Where the current members come from: the running `server`, or else the `volume`. The settings count as `volume`. */
   readonly source: 'server' | 'volume';
   /** The version of ZooKeeper's member list. Undefined if the members come from the settings. */
   readonly version: bigint | undefined;
@@ -39,7 +39,7 @@ export interface StatusReport extends VolumeReport {
   readonly isSettled: boolean | undefined;
   /** True if another deployment has all votes, as before and after a cut-over. */
   readonly hasOnlyForeignVoters: boolean;
-  /** What blocks progress: a voter that ignores reconfigurations or, during a move, the reason why this server cannot sync. */
+  /** Why the next change is blocked. If this server is not serving during a move, why it cannot sync with the voters. */
   readonly obstacle: string | undefined;
   /** Undefined if no change is needed or possible. */
   readonly nextChange: MembershipChange | undefined;
@@ -70,7 +70,8 @@ export async function buildReport(local: LocalMember, server: MemberServer): Pro
   const members = await reportMembers(local, current, desired);
   const canPlanChange = serving && list && desired;
   const change = canPlanChange ? await planNextChange(local, list, desired, serving.epoch) : undefined;
-  const staticVoterReason = change && explainStaticVoter(await queryReports(local, listVoters(current)));
+  // A voter with static membership would ignore the change, and so blocks it.
+  const changeObstacle = change && explainStaticVoter(await queryReports(local, listVoters(current)));
   return {
     myId: local.myId,
     membershipMode: server.mode === 'dynamic' ? 'dynamic' : 'static',
@@ -82,8 +83,8 @@ export async function buildReport(local: LocalMember, server: MemberServer): Pro
     desiredMembersError: resolved.kind === 'unknown' ? resolved.why : undefined,
     isSettled: desired ? isSettled(current, desired) : undefined,
     hasOnlyForeignVoters: hasOnlyForeignVoters(local.instance, current),
-    obstacle: serving ? staticVoterReason : await explainMissingSync(local, current),
-    nextChange: staticVoterReason ? undefined : change,
+    obstacle: serving ? changeObstacle : await explainMissingSync(local, current),
+    nextChange: changeObstacle ? undefined : change,
     ...(await reportVolume(local, members)),
   };
 }
