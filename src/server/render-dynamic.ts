@@ -52,8 +52,8 @@ export function renderDynamicVolume(
   switch (outcome?.kind) {
     case undefined:
       return isRestart(server) ? planStartup(server, zooCfg, { kind: 'joined' }) : undecidedPlan;
-    // A preview requests this plan even for a server that cannot bootstrap.
     case 'bootstrapped':
+      // A preview (preview.ts) passes this outcome for every server, including one that cannot bootstrap.
       return mayBootstrap(server) ? planStartup(server, zooCfg, outcome) : undecidedPlan;
     case 'joined':
     case 'voting-for-peer':
@@ -139,11 +139,12 @@ function chooseList(
   outcome: StartupOutcome,
 ): StartList {
   const myServer = localServerLine(ensemble, settings);
-  // In `kept` mode, every line must equal the peers' line, including the client address. Otherwise the server restarts its
-  // election forever. A volume from another image has no stored list, and peers report no list during an election. So the
-  // client addresses come from the copy of /zookeeper/config in the volume's own data (`membersInData`).
-  const listInData = parseMemberList(mode === 'kept' ? (volume.membersInData ?? []) : []);
-  const configured = withClientAddressesOf(configuredServers(ensemble, settings), listInData.servers);
+  // In `kept` mode, the server restarts its election forever unless its lines match the peers', including the client addresses.
+  // The /zookeeper/config znode in the volume's data supplies those addresses when no other list is available: a volume from
+  // another image has no stored list, and peers report no list during an election.
+  const configZnodeLines = mode === 'kept' ? (volume.membersInData ?? []) : [];
+  const configZnodeServers = parseMemberList(configZnodeLines).servers;
+  const configured = withClientAddressesOf(configuredServers(ensemble, settings), configZnodeServers);
   return chooseStartList({ myServer, storedList, configured, outcome });
 }
 
@@ -176,7 +177,7 @@ function planHistory(
   outcome: StartupOutcome,
 ): readonly PlannedFile[] {
   const { ensemble, version, toolkit, time, newVolumeId } = server;
-  // With a stored list, even a single server is an ensemble member, so it gets the files of a server with peers.
+  // `consult-peers` selects the files of an ensemble member. With a stored list, even a single server is a member.
   return planVolumeFiles('consult-peers', outcome, server, {
     zookeeper: version ?? null,
     toolkit,

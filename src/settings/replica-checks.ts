@@ -127,15 +127,16 @@ function checkOrdinalWithinReplicas(replica: Replica, settings: Settings): Probl
   const neededReplicas = replica.ordinal - ordinalStart + 1;
   if (neededReplicas <= replicas) return undefined;
   const subject = displayName(settings, 'replicas');
+  // Joining is not allowed here, so `auto` has resolved to static membership.
+  const isStaticByDetection = settings.origins.membership?.text === 'auto';
   return {
     id: 'ordinal-outside-replicas',
     severity: 'error',
     subject,
     message: `${subject}=${replicas}, but ${describe(replica)} needs at least ${neededReplicas}`,
-    fix:
-      settings.origins.membership?.text === 'auto'
-        ? `the ensemble has static membership: scale back to ${replicas}, roll out ${nativeName(settings, 'membership')}=dynamic, then scale up; or raise ${subject} on every server`
-        : `set ${subject} to the StatefulSet's spec.replicas, and ${nativeName(settings, 'ordinalStart')} to its spec.ordinals.start, if any`,
+    fix: isStaticByDetection
+      ? `the ensemble has static membership: scale back to ${replicas}, roll out ${nativeName(settings, 'membership')}=dynamic, then scale up; or raise ${subject} on every server`
+      : `set ${subject} to the StatefulSet's spec.replicas, and ${nativeName(settings, 'ordinalStart')} to its spec.ordinals.start, if any`,
   };
 }
 
@@ -145,13 +146,15 @@ function checkConfiguredId(replica: Replica, settings: Settings): Problem | unde
   const derivedId = replica.ordinal + idOffset;
   if (myId === derivedId) return undefined;
   const offset = myId - replica.ordinal;
+  const offsetFix =
+    offset < 0 ? '' : `set ${suggestSetting(settings, 'idOffset', String(offset))} on every server, or `;
   const subject = displayName(settings, 'myId');
   return {
     id: 'id-differs-from-ordinal',
     severity: 'error',
     subject,
     message: `${subject}=${myId}, but ${describe(replica)} has the id ${derivedId}: its ordinal plus ${settingsTable.idOffset.env}=${idOffset}`,
-    fix: `for a new server, unset ${subject}; to keep the ID ${myId}, ${offset < 0 ? '' : `set ${suggestSetting(settings, 'idOffset', String(offset))} on every server, or `}list the members with their IDs in ${nativeName(settings, 'members')}`,
+    fix: `for a new server, unset ${subject}; to keep the ID ${myId}, ${offsetFix}list the members with their IDs in ${nativeName(settings, 'members')}`,
   };
 }
 

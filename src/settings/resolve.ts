@@ -101,8 +101,9 @@ function findInExtraConfig(
   { writtenTo, parser }: SettingDefinition,
   entries: ReadonlyMap<string, Origin>,
 ): Origin | undefined {
-  const hasOwnKey = writtenTo !== undefined && 'key' in writtenTo && writtenTo.fixedValue === undefined;
-  const origin = hasOwnKey ? entries.get(writtenTo.key) : undefined;
+  // With a `fixedValue`, the zoo.cfg key holds a constant instead of the setting's value.
+  const keyHoldsValue = writtenTo !== undefined && 'key' in writtenTo && writtenTo.fixedValue === undefined;
+  const origin = keyHoldsValue ? entries.get(writtenTo.key) : undefined;
   return origin?.text && parser.parse(origin.text).ok ? origin : undefined;
 }
 
@@ -139,9 +140,10 @@ export function variableFor({ origins, translatedNames }: Settings, name: Settin
   const { env } = settingsTable[name];
   const { source, displayName: currentName } = origins[name] ?? {};
   if (source === 'flag' && currentName !== undefined) return currentName;
-  const isFromOtherVariable = source === 'variable' && currentName !== translatedNames[name];
-  const isFromNativeFile = currentName === `${env}_FILE`;
-  return isFromOtherVariable || isFromNativeFile ? env : (translatedNames[name] ?? env);
+  const translatedName = translatedNames[name];
+  const isFromUntranslatedVariable = source === 'variable' && currentName !== translatedName;
+  const overridesTranslatedName = isFromUntranslatedVariable || currentName === `${env}_FILE`;
+  return overridesTranslatedName ? env : (translatedName ?? env);
 }
 
 /** Formats a new value for a fix, such as `ZOO_DATA_DIR=/srv` or `dataDir=/srv in /conf/zoo.cfg`. */

@@ -36,20 +36,16 @@ export function selectPeers(server: MemberServer, sources: MemberSources): reado
     ...toIds(ensemble.members),
     ...(mode === 'static' ? [] : toIds(stored)),
   ];
-  const guessedIds = searchesForUnknownMembers(server, sources)
-    ? guessPodIds(server, without(knownIds, toIds(foreign)))
-    : [];
-  const findStoredMember = (id: number) => selectStoredAddresses(sources).find((member) => member.id === id);
+  const ownDeploymentIds = without(knownIds, toIds(foreign));
+  const guessedIds = searchesForUnknownMembers(server, sources) ? guessPodIds(server, ownDeploymentIds) : [];
+  const findMember = (id: number): Member | undefined =>
+    foreign.find((member) => member.id === id) ??
+    findConfiguredMember(server, id) ??
+    selectStoredAddresses(sources).find((member) => member.id === id);
   return [...new Set([...knownIds, ...guessedIds])]
     .filter((id) => id !== ensemble.myId)
     .toSorted((a, b) => a - b)
-    .flatMap(
-      (id) =>
-        foreign.find((member) => member.id === id) ??
-        findConfiguredMember(server, id) ??
-        findStoredMember(id) ??
-        [],
-    );
+    .flatMap((id) => findMember(id) ?? []);
 }
 
 /** Returns the known servers of another deployment. Their addresses do not follow from their IDs. */
@@ -61,6 +57,7 @@ export function selectForeignMembers(
   const stored = selectStoredAddresses(sources).filter(
     (member) => !toIds(ensemble.members).includes(member.id) && isForeign(deployment, toListedServer(member)),
   );
+  // If both lists have an ID, the address in ZK_JOIN_SERVERS (`source`) takes precedence.
   return [...new Map([...stored, ...sources.source].map((member) => [member.id, member])).values()];
 }
 
@@ -83,6 +80,7 @@ export function findRequiredIds(
     return volumeState.isRecoverySource ? voters : toIds(ensemble.members);
   }
   const currentIds = toIds(stored ?? ensemble.members);
+  // The desired members are unavailable before the lookup, or if there is no StatefulSet with a known, nonzero size.
   if (desired?.kind !== 'members') return currentIds;
   // Suppose that the settings name five members, but the StatefulSet has three pods. A restore waits only for those three,
   // because the backup replaces the data of the other two anyway.

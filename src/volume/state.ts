@@ -89,6 +89,7 @@ function stateWithData(parsed: ParsedVolume): VolumeState {
     hasStoredList: history?.membership === 'dynamic',
     isRecoverySource: request !== undefined,
     request,
+    // A recovery request overrides the mark, because the operator has chosen this volume's data.
     supersededByServer: request ? undefined : history?.supersededByServer,
     preparedVoters: undefined,
     incompleteBootstrap: undefined,
@@ -98,8 +99,9 @@ function stateWithData(parsed: ParsedVolume): VolumeState {
 function stateWithoutData(parsed: ParsedVolume): VolumeState {
   const { history, hasOnlyInitialSnapshot, bootstrapMarker } = parsed;
   const agreement = areConfiguredVoters(bootstrapMarker?.voters, parsed) ? bootstrapMarker : undefined;
+  const mayHaveLostWrites = mayHaveRun(parsed) && !isBootstrapWithoutWrites(parsed);
   return {
-    content: mayHaveRun(parsed) && !isBootstrapWithoutWrites(parsed) ? 'lost' : 'empty',
+    content: mayHaveLostWrites ? 'lost' : 'empty',
     history,
     lastServed: lastServedToCheckAgainst(parsed),
     hasOnlyInitialSnapshot,
@@ -134,15 +136,17 @@ function hasNeverLoggedWrite(volume: Volume, history: History): boolean {
 }
 
 /**
+ * True if the volume has no writes, and its server has since agreed to a new bootstrap or been configured with other voters.
+ *
  * Suppose that servers 1 to 3 were bootstrapped by mistake, stored no write, and are now configured as 1 to 5. Treating
- * their empty trees as data would block the second bootstrap, although there is nothing to lose. So a volume without writes
- * stops counting as data once it is configured with other voters, or its server has agreed to a new bootstrap.
+ * their empty trees as data would block the second bootstrap, although there is nothing to lose.
  */
 function isAbandonedBootstrap(parsed: ParsedVolume): boolean {
   const { history, bootstrapMarker, hasOnlyInitialSnapshot } = parsed;
   if (!hasOnlyInitialSnapshot || !history) return false;
   if (bootstrapMarker) return true;
-  return !areConfiguredVoters(quorumOf(history.started).voters, parsed) && !isResizingByOne(parsed);
+  const haveVotersChanged = !areConfiguredVoters(quorumOf(history.started).voters, parsed);
+  return haveVotersChanged && !isResizingByOne(parsed);
 }
 
 /** Startup restricts member list changes so that no write is lost. A volume without writes needs no such restriction. */
@@ -167,8 +171,8 @@ function isBootstrapWithoutWrites({ history, hasOnlyInitialSnapshot }: ParsedVol
 
 /** True if ZooKeeper may have run on the volume since it was last known to be empty. */
 function mayHaveRun({ volume, history }: ParsedVolume): boolean {
-  // A marker is either a recovery request or was written while the volume counted as empty. ZooKeeper deletes the marker
-  // when it starts, so a remaining marker shows that ZooKeeper has not run since.
+  // Unless it holds a recovery request, a marker is written only to an empty volume. ZooKeeper deletes the marker when it
+  // starts, so a volume that still has one is still empty.
   const isStillMarkedEmpty = volume.marker !== undefined && parseRequest(volume.marker) === undefined;
   if (isStillMarkedEmpty) return false;
   return history !== undefined || hasData(volume) || (volume.fingerprint.epoch?.value ?? 0) >= 1;
@@ -190,14 +194,13 @@ function findApplicableRequest(parsed: ParsedVolume): RecoveryRequest | undefine
     request.lastSync !== undefined && request.lastSync !== lastSyncToken(volume.fingerprint);
   if (hasSyncedSince) return undefined;
   if (areConfiguredVoters(request.voters, parsed)) return request;
-  // A request that names no voters applies to any list.
-  const isForOtherVoters = request.voters !== undefined;
-  // A restored backup always keeps its request. Otherwise it would look like a standalone server's data, and startup would
-  // not wait for the peers.
+  const appliesToAnyVoters = request.voters === undefined;
+  // Without its request, a restored backup would look like a standalone server's data, and would not wait for the peers.
   const isRestoredBackup = history !== undefined && isJustRestored(history);
-  if (isForOtherVoters && !isRestoredBackup) return undefined;
-  // `authorizedVoters` are the empty servers that may vote in the recovery. They were too few for a quorum of the old list,
-  // but could be a quorum of the new list and elect a leader without data, so they must be chosen again.
+  const survivesVoterChange = appliesToAnyVoters || isRestoredBackup;
+  if (!survivesVoterChange) return undefined;
+  // The empty servers that may vote in the recovery must be chosen again. With different voters, the earlier choice could
+  // be a quorum by itself, and elect a leader without data.
   return { ...request, authorizedVoters: undefined };
 }
 

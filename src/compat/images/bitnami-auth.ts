@@ -45,7 +45,7 @@ export function readClientAuth(sources: SettingSources): ClientAuth | undefined 
     users:
       users && passwords
         ? pairLists(users, passwords)
-        : listMissing(users ? passwordsName : usersName, enabledBy, sources),
+        : missingListProblem(users ? passwordsName : usersName, enabledBy, sources),
     variableNames: [switchName, usersName, passwordsName],
   };
 }
@@ -105,7 +105,7 @@ function lengthsDiffer(users: ConfiguredVariable, passwords: ConfiguredVariable)
   };
 }
 
-function listMissing(name: string, enabledBy: string, { files }: SettingSources): Problem {
+function missingListProblem(name: string, enabledBy: string, { files }: SettingSources): Problem {
   const file = files.get(`${name}_FILE`);
   if (file && 'code' in file) return fileUnreadable(name, file.path, file.code);
   const state = file ? `${quote(file.path)}, which ${name}_FILE names, is empty` : `${name} is not set`;

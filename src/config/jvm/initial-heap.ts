@@ -12,17 +12,21 @@ const emptyServerBytes = 32 * mebibyte;
 /** Znodes take about twice their snapshot's size in the heap. The rest is room for garbage, so that loading rarely pauses. */
 const heapPerSnapshotByte = 6;
 
-/** These flags presuppose a heap of a known size. The JVM rejects or overrides some of them if it starts smaller. */
+/**
+ * Flags that assume a fixed heap size, and options files, which may contain such flags. The JVM rejects or overrides some of
+ * these flags if the heap starts small.
+ */
 const fixedHeapFlag =
   /^-(?:Xmn|XX:(?:(?:New|Old|MinHeap)Size=|\+(?:AlwaysPreTouch|UseLargePages)$|(?:Flags|VMOptionsFile)=))/;
 
 /**
- * Under load, G1 expands the heap toward its maximum, and fills most of it with garbage. ZooKeeper's garbage dies within a
- * request, so a small young generation collects it as well. Every HotSpot release has the flag, and OpenJ9 ignores it.
+ * The smallest limit for the young generation (-XX:MaxNewSize, which every HotSpot release has and OpenJ9 ignores). Without
+ * a limit, G1 expands the heap under load and fills most of it with garbage. ZooKeeper's garbage lives for only one request,
+ * so a small young generation is enough.
  */
 const minYoungLimitBytes = 192 * mebibyte;
 
-/** Flags that choose or tune a garbage collector. An operator who sets one also decides on the young generation's size. */
+/** Flags that choose or tune a garbage collector, and @files, which may contain such flags. */
 const collectorFlag = /^-XX:(?:[+-]Use\w+GC$|(?:MaxNewSize|NewRatio|MaxGCPauseMillis|GCTimeRatio|G1\w+)=)|^@/;
 
 /** Matches the generated -Xms flag in java.env, and captures the text before it and its size in MiB. */
@@ -41,15 +45,18 @@ function startSmall(heap: ServerHeap, context: ConfigContext): ServerHeap {
   // The operator can still have heap flags in variables such as JAVA_TOOL_OPTIONS. The generated -Xms respects them.
   const userInitialBytes = findFlagBytes(settings, allJvmFlags, 'initial');
   const userMaxBytes = findFlagBytes(settings, allJvmFlags, 'max');
-  const desiredBytes = readFrozenBytes(context) ?? userInitialBytes ?? estimateBytes(context);
+  const desiredBytes = findReadOnlyInitialBytes(context) ?? userInitialBytes ?? estimateBytes(context);
   const bytes = Math.min(desiredBytes, userMaxBytes ?? Infinity);
   if (bytes >= heap.initial.bytes) return heap;
   const initial = { ...toHeapSize(bytes), sourceFlag: undefined };
   const hasHeapFlag = userInitialBytes !== undefined || userMaxBytes !== undefined;
   const isTunedByUser = hasHeapFlag || allJvmFlags.some(({ flag }) => collectorFlag.test(flag));
+  // An operator who tunes the heap or the collector also decides on the young generation's size.
   if (isTunedByUser) return { ...heap, initial };
-  // A young generation above a third of the heap would take space from the serial and parallel collectors' old generation.
-  return { ...heap, initial, maxYoung: toHeapSize(Math.max(minYoungLimitBytes, bytes / 3)) };
+  // With a large initial heap, the limit grows to a third of that heap. A larger share would shrink the old generation of
+  // the serial and parallel collectors.
+  const maxYoungBytes = Math.max(minYoungLimitBytes, bytes / 3);
+  return { ...heap, initial, maxYoung: toHeapSize(maxYoungBytes) };
 }
 
 /** An -Xmx in _JAVA_OPTIONS overrides the command line, and the JVM does not start if it is below the initial size. */
@@ -73,7 +80,8 @@ function toHeapSize(bytes: number): HeapSize {
 function isUnconstrained({ max }: ServerHeap, context: ConfigContext): boolean {
   const { settings, allJvmFlags, memoryLimitBytes } = context;
   const isDefault = settings.origins.heapSize?.source === 'default' && max.sourceFlag === undefined;
-  // A parent cgroup's limit can be the whole node's memory, so it matters only if it has reduced the heap.
+  // `memoryLimitBytes` is the container's own limit. A parent cgroup's limit can be the whole node's memory, so it counts
+  // only if it has reduced the maximum heap.
   const bytesWithoutLimit = heapSize(settings.values.heapSize, undefined)?.bytes;
   const isReducedByParent = max.bytes !== bytesWithoutLimit;
   const hasLimit = memoryLimitBytes !== undefined || isReducedByParent;
@@ -82,21 +90,22 @@ function isUnconstrained({ max }: ServerHeap, context: ConfigContext): boolean {
 
 /**
  * Returns the initial size in a read-only java.env. That size must stay, because startup fails if it has to change the file.
- * Returns Infinity, which means "do not lower it", if the file has no generated size in MiB.
+ * If the file has no generated size in MiB, returns Infinity, so that the initial heap is not lowered.
  */
-function readFrozenBytes({ confFiles }: ConfigContext): number | undefined {
+function findReadOnlyInitialBytes({ confFiles }: ConfigContext): number | undefined {
   const javaEnv = confFiles['java.env'];
   if (!javaEnv?.isReadOnly) return undefined;
-  return Number(generatedInitialFlag.exec(javaEnv.text)?.[2] ?? Infinity) * mebibyte;
+  const mebibytes = generatedInitialFlag.exec(javaEnv.text)?.[2];
+  return mebibytes === undefined ? Infinity : Number(mebibytes) * mebibyte;
 }
 
-/** Grows in steps of `emptyServerBytes`. */
+/** Estimates the heap that the volume's data needs, in whole multiples of `emptyServerBytes`. */
 function estimateBytes({ snapshotBytes = 0 }: ConfigContext): number {
   const dataSteps = Math.floor((snapshotBytes * heapPerSnapshotByte) / emptyServerBytes);
   return emptyServerBytes * (1 + dataSteps);
 }
 
-/** Removes the initial and young sizes from the text of a java.env, because they follow the data even if no setting has changed. */
+/** Removes -Xms and -XX:MaxNewSize from a java.env before a comparison, because they vary with the amount of data. */
 export function withoutInitialHeap(text: string): string {
   return text.replace(generatedInitialFlag, '$1');
 }

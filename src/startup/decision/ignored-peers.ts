@@ -15,7 +15,8 @@ import { hasSourceRetired } from './without-vote.ts';
 export function hideIgnoredPeers(self: LocalState, peers: PeerStates): PeerStates {
   const hide = (id: number, state: PeerState): PeerState => {
     // After a move has transferred the votes to this deployment, the old deployment's servers are no longer members.
-    if (self.foreignIds?.includes(id) && hasSourceRetired(self, peers))
+    const isInOldDeployment = self.foreignIds?.includes(id);
+    if (isInOldDeployment && hasSourceRetired(self, peers))
       return { kind: 'absent', cause: 'source-retired', reason: 'was retired by a cut-over' };
     if (state.kind === 'serving' && isOtherDeployment(self, state))
       return {
@@ -53,18 +54,17 @@ export function listsOnlyOtherHosts(self: LocalState, { configuration }: Serving
   );
 }
 
-/**
- * True if the peer has an unrelated standalone server's data, and evidently has not replaced this ensemble. The evidence is
- * that another member still runs, or that the peer has no client data.
- */
+/** True if the peer has an unrelated standalone server's data, and there is evidence that it has not replaced this ensemble. */
 function isStranger(self: LocalState, state: PeerState, peers: PeerStates): boolean {
+  // These servers must see every peer's data, for the reasons in `hasIrrelevantData`.
   if (self.content !== 'data' || wasStandalone(self) || self.isRecoverySource) return false;
   const standalone = findStandaloneData(state);
   if (!standalone || !isUnrelated(standalone, self)) return false;
   if (state.kind === 'waiting' && isInSuccessor(state.peer, self)) return false;
   const states = [...peers.values()];
-  // If the peer looks like a later installation with client data, only a serving member is enough evidence.
-  if (supersedes(standalone, self)) return states.some(({ kind }) => kind === 'serving');
+  const isLaterInstallationWithData = supersedes(standalone, self);
+  // Such a peer looks like a replacement, so only a serving member shows that this ensemble is still in use.
+  if (isLaterInstallationWithData) return states.some(({ kind }) => kind === 'serving');
   const isEnsembleStillInUse = states.some(runsZooKeeper);
   // The peer must be waiting, because a running peer can receive client data at any moment.
   const hasNoClientData = state.kind === 'waiting' && standalone.isUnused === true;
@@ -75,7 +75,7 @@ function hasIrrelevantData(self: LocalState, peer: WaitingPeer): boolean {
   if (peer.content !== 'data') return false;
   // An empty server must not bootstrap over any data, and a standalone server's data cannot be mixed with any other.
   if (self.content !== 'data' || wasStandalone(self)) return false;
-  // A peer with a restored backup can always be hidden. If the backup replaces this ensemble, restore.ts still sees the peer.
+  // The rules in restore.ts handle a backup that replaces this ensemble. They receive every peer, including the hidden ones.
   if (peer.holdsRestoredBackup) return true;
   if (startedEmptyToVoteFor(self, peer)) return true;
   // A recovery must compare its data with every volume.

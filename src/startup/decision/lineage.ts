@@ -21,10 +21,7 @@ export interface ServingEnsemble extends DataProvenance {
   readonly serverId: number;
 }
 
-/**
- * True if either server's data belongs to the other's ensemble, or if neither has an identity. Data without an identity
- * belongs to a restored or recovered ensemble if it has reached its starting epoch, and to a bootstrapped one unless it is older.
- */
+/** True if either server's data belongs to the other's ensemble, or if neither has an identity. */
 export function isSameEnsemble(self: LocalState, peer: DataProvenance): boolean {
   if (!self.identity && !peer.identity) return true;
   // Before a bootstrap or a recovery, this server proposes the new ensemble's identity. A peer may have adopted it already.
@@ -35,12 +32,10 @@ export function isSameEnsemble(self: LocalState, peer: DataProvenance): boolean 
   return self.identity !== undefined && mayBelongTo(peer, self.identity);
 }
 
-/**
- * Like `belongsTo`, but also handles a peer without an epoch: among running peers, only the leader reports one. Such a peer is
- * assumed to have synced with `ensemble` if it reports no identity, or if `ensemble` was recovered from the peer's ensemble.
- */
+/** Like `belongsTo`, but also handles a peer with an unknown epoch. Among running peers, only the leader reports its epoch. */
 function mayBelongTo(peer: DataProvenance, ensemble: EnsembleIdentity): boolean {
   if (peer.epoch !== undefined) return belongsTo(peer, ensemble);
+  // Assume that the peer has synced with `ensemble` if that is possible: it has no identity, or may have run through a recovery.
   return peer.identity === undefined || wasRecoveredFrom(ensemble, peer.identity);
 }
 
@@ -48,21 +43,21 @@ function mayBelongTo(peer: DataProvenance, ensemble: EnsembleIdentity): boolean 
 export function isInSuccessor({ identity, epoch: peerEpoch = 0 }: DataProvenance, self: LocalState): boolean {
   if (identity === undefined) return false;
   if (descendsFrom(identity, self.identity)) return true;
-  // A backup that was restored onto empty volumes does not name the ensemble that it replaced, so there is no proof. The
-  // peer's ensemble is assumed to be a successor if it looks like one: it was created later by the clock, started above this
-  // volume's epoch, and has held an election since. A newly bootstrapped ensemble never qualifies: it starts at epoch 0.
+  // An ensemble that was restored onto empty volumes does not name the ensemble that it replaced, so it is recognized by its
+  // creation time and epochs. A bootstrapped ensemble never qualifies, because it starts at epoch 0.
   const startedAboveLocalEpoch = identity.epoch > (self.epoch ?? 0);
   const hasElectedLeader = peerEpoch > identity.epoch;
   return isLater(identity, self.identity) && startedAboveLocalEpoch && hasElectedLeader;
 }
 
-/** True if `ensemble` was recovered from the ensemble of `server` (local or a peer), at or after that server's last write. */
+/** True if `ensemble` was recovered from the server's ensemble, at or after the server's last write. */
 export function hasInheritedAllWrites(ensemble: EnsembleIdentity | undefined, server: WaitingPeer): boolean {
   if (ensemble?.forkZxid === undefined || server.lastWrite === undefined) return false;
   // The zxids of a standalone server cannot be compared with an ensemble's.
   if (wasStandalone(server)) return false;
   const [predecessorId] = ensemble.ancestors;
-  return predecessorId === idOf(server.identity) && server.lastWrite.zxid <= ensemble.forkZxid;
+  const lastInheritedZxid = ensemble.forkZxid;
+  return predecessorId === idOf(server.identity) && server.lastWrite.zxid <= lastInheritedZxid;
 }
 
 /** Returns the identity and, if the leader reports it, the epoch of the ensemble that the peers are serving. */
@@ -72,8 +67,8 @@ export function findServingEnsemble(peers: PeerStates): ServingEnsemble | undefi
     .sort((a, b) => (isLater(a.identity, b.identity) ? -1 : 1));
   const leader = newestFirst.find(({ mode }) => mode === 'leader');
   if (leader?.zxid === undefined) return newestFirst[0];
-  // Only the leader's zxid is certain to have the current epoch. But the leader may report an outdated identity, so take
-  // the newest identity that matches its epoch from any serving peer.
+  // The epoch comes from the leader, because only its zxid is certain to be in the current epoch. The leader's identity may be
+  // outdated, so the identity comes from the serving peer with the newest identity that the leader's data belongs to.
   const leaderData = { identity: leader.identity, epoch: epochOf(leader.zxid) };
   const upToDatePeer = newestFirst.find(({ identity }) => identity && belongsTo(leaderData, identity));
   return { serverId: leader.serverId, epoch: leaderData.epoch, identity: upToDatePeer?.identity };

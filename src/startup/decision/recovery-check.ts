@@ -54,18 +54,19 @@ function findLastingBlocker(blockers: readonly Blocker[]): Rejection | undefined
 }
 
 /**
- * With static membership, a recovery needs an election, and assumes that every running peer votes in it. It may never
- * finish if one of them cannot vote.
+ * Finds a running peer that cannot vote. A recovery with static membership counts on the vote of every running peer, so such
+ * a peer could stall it forever.
  *
- * Suppose that server 2 of three started with an empty volume. It has no vote until it has synced with a leader, and no query
- * shows whether it has synced. But if servers 1 and 2 are both running and elect no leader, server 2 must lack its vote.
+ * A peer that started with an empty volume cannot vote until it has synced with a leader. No query reports that sync, so it is
+ * inferred: if enough servers for a quorum are running and still have no leader, the empty peer is not voting.
  */
 function findPeerThatCannotVote(self: LocalState, peers: PeerStates): Rejection | undefined {
   if (self.membershipMode !== 'static') return undefined;
-  // If this server already has a recovery request, it is waiting in startup instead of voting. A missing leader proves nothing.
+  // The inference needs this server's vote. With an earlier recovery request, this server is still waiting in startup.
   if (self.isRecoverySource) return undefined;
   const runningIds = idsWhere(peers, ({ kind }) => kind === 'running-without-quorum');
-  if (!hasQuorum(self.configuredList, [self.id, ...runningIds])) return undefined;
+  const areEnoughRunning = hasQuorum(self.configuredList, [self.id, ...runningIds]);
+  if (!areEnoughRunning) return undefined;
 
   const [id] = idsWhere(
     peers,
@@ -78,12 +79,12 @@ function findPeerThatCannotVote(self: LocalState, peers: PeerStates): Rejection 
 /**
  * True if an earlier recovery from this volume authorized the empty peer to vote without a sync (recovery-election.ts).
  *
- * An empty peer gets this volume's ensemble ID in two ways: by that authorization, or by joining the serving ensemble. If the
- * ensemble has never had a leader, only the authorization is possible.
+ * An empty peer with this volume's ensemble ID either was authorized, or joined while the ensemble was serving. If the
+ * ensemble has never had a leader, the peer must have been authorized.
  */
 function votesForEarlierRecovery({ identity, epoch = 0 }: LocalState, emptyPeer: PeerState): boolean {
   if (identity === undefined || identityOf(emptyPeer)?.id !== identity.id) return false;
-  // A recovered ensemble has a starting epoch far above the volume's. The volume reaches it only by syncing with a leader.
+  // `identity.epoch` is the recovered ensemble's starting epoch. The volume's `epoch` stays below it until a leader is elected.
   const hasNeverHadLeader = epoch < identity.epoch;
   return hasNeverHadLeader;
 }

@@ -77,6 +77,7 @@ export class Exchange {
         .join('');
     const listen = (port: number, address: string | undefined) =>
       this.#io.listen(port, address, (line) => this.#responder.answer(line), {
+        // The reply to `srvr` shows only errors (`reason`). A separate command lists every reason for the wait (`waitReason`).
         reason: () => formatReasons(({ severity }) => severity === 'error'),
         waitReason: () => formatReasons(() => true),
       });

@@ -60,15 +60,16 @@ export async function finishWait(
  * the wait until its JVM opens the client port. Without the announcement, the peers would keep waiting until then.
  */
 async function announceStart({ kind }: StartDecision, exchange: Exchange): Promise<void> {
-  // No peer needs the announcement after `join`, because the ensemble is already serving. Nor after `recover`: the voters
-  // of a recovery have either started, or start only once ZooKeeper runs on this server.
-  if (kind === 'join' || kind === 'recover') return;
+  // The ensemble is already serving, so no peer is waiting for this vote.
+  if (kind === 'join') return;
+  // The voters of a recovery have either started already, or wait until ZooKeeper runs on this server.
+  if (kind === 'recover') return;
   const { self, peers } = exchange;
   const configuredIds = configuredPeerIds(self);
   exchange.announce({ isStarting: true });
   if (kind === 'vote-for-peer') return exchange.waitUntilInformed(configuredIds);
-  // In a bootstrap, each voter needs the replies of all other voters until it starts too.
   const isBootstrap = self.content !== 'data';
+  // A voter needs every other voter's reply to bootstrap, so this server keeps replying until all voters are starting.
   if (isBootstrap) return exchange.waitUntilInformed(configuredIds, isStartingOrObserver);
   const isFirstToStart = !hasAnyMemberStarted(self, peers);
   // In a simultaneous restart, a member that opens its port a moment later would otherwise miss the announcement.
@@ -88,8 +89,8 @@ async function reject(decision: RejectDecision, server: FinishingServer, exchang
   switch (decision.kind) {
     case 'superseded': {
       const error = server.recordSuperseded(decision.id);
-      // The peer that superseded this volume needs the announcement. It keeps waiting until so many obsolete volumes are
-      // marked that the rest cannot form a quorum (`rejectOncePeersAreSuperseded`).
+      // The peer with the newer data counts these announcements. It waits until the servers that have not announced are too
+      // few to form a quorum (`rejectOncePeersAreSuperseded`).
       exchange.announce({ supersededByPeer: decision.id });
       await exchange.waitUntilInformed([decision.id]);
       return error;

@@ -35,6 +35,7 @@ export class ContentCounter {
     let change = 0;
     // The scanner summarizes a large transaction: one operation then stands for `count` operations of the same name.
     for (const { name, path, count = 1 } of operations) {
+      // An operation without a path, such as createSession, changes no znode.
       if (path === undefined) continue;
       if (name.startsWith('create')) change += count;
       else if (name.startsWith('delete')) change -= count;
@@ -55,10 +56,11 @@ export class ContentCounter {
     const afterSnapshot = this.#sumChanges(snapshotEnd, last.zxid);
     const znodes = (snapshot?.znodes ?? builtInZnodes) + afterSnapshot.created - afterSnapshot.deleted;
     const configZnodes = snapshot?.config === undefined ? 0 : 1;
-    // The estimate can fall below zero, because the snapshot may already include the deletes. At least the root exists.
+    // The snapshot may or may not include each change in `duringSnapshot`. Either way, at least the root exists.
+    const minZnodes = Math.max(1, znodes - duringSnapshot.deleted);
     const maxZnodes = Math.max(1, znodes + duringSnapshot.created);
     return {
-      minZnodes: Math.max(1, znodes - duringSnapshot.deleted),
+      minZnodes,
       maxZnodes,
       transactions: countTransactions(state, snapshotStart),
       isEmpty: maxZnodes === builtInZnodes + configZnodes,
@@ -68,6 +70,7 @@ export class ContentCounter {
   #sumChanges(afterZxid: bigint, lastZxid: bigint): { readonly created: number; readonly deleted: number } {
     const totals = { created: 0, deleted: 0 };
     for (const [firstZxid, block] of this.#blocks) {
+      // For a zxid outside this block, the index is clamped: to 0 here, and to the block's end by `subarray`.
       const indexAfter = (zxid: bigint): number => Math.max(0, Number(zxid - firstZxid) + 1);
       for (const change of block.subarray(indexAfter(afterZxid), indexAfter(lastZxid))) {
         if (change > 0) totals.created += change;

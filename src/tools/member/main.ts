@@ -84,17 +84,18 @@ async function runSubcommand(
 }
 
 /**
- * Loads the server's settings and volume. zk-member inherits the container's environment, but not the server's flags or the
- * variables that a start script exported. Startup therefore saves the flags, and the variables that place the server in its
- * ensemble. The first load finds the saved files, and the second applies them. Flags on this command line take precedence.
+ * Loads the server's settings and volume.
+ *
+ * zk-member does not inherit the server's flags, or the variables that a start script exported, so startup saves them in files.
+ * The first load locates those files. If they add anything, a second load applies them. This command's flags take precedence.
  */
 async function loadLocalServer(flags: Flags, { skipsDataParsing }: Subcommand): Promise<Server> {
   const inspection = skipsDataParsing ? 'names' : 'contents';
   const server = loadServer(flags, process.env, { inspection });
   const savedFlags = await readSavedFlags(server);
-  const areAllOverridden = [...savedFlags.keys()].every((flag) => flags.has(flag));
+  const hasNewFlags = [...savedFlags.keys()].some((flag) => !flags.has(flag));
   const hasNewVariables = inheritStartupVariables(server.settings, process.env);
-  if (areAllOverridden && !hasNewVariables) return server;
+  if (!hasNewFlags && !hasNewVariables) return server;
   return loadServer(new Map([...savedFlags, ...flags]), process.env, { inspection });
 }
 

@@ -11,18 +11,18 @@ import { lostWritesFixes, type Redundancy } from './redundancy.ts';
 /**
  * True if the log that follows the snapshot is missing.
  *
- * Suppose that the oldest log starts later than the transaction after the snapshot. If the log starts inside an epoch,
- * the earlier transactions of that epoch are missing. If the log starts a new epoch, nothing need be missing: a snapshot
- * sync or a restore leaves the same files. In that case, only the history can show that a log in between once existed.
+ * A jump in zxids between the snapshot and the oldest log proves a loss if that log starts in the middle of an epoch. A jump
+ * to the start of an epoch is normal after a snapshot sync or a restore. It proves a loss only if the last startup saw a log
+ * in between.
  */
 function isFirstLogMissing(
-  snapshot: DataFile,
+  lastInSnapshot: bigint,
   [oldestLog]: readonly DataFile[],
   logAtLastStartup: bigint,
 ): boolean {
-  if (!oldestLog || oldestLog.zxid <= snapshot.zxid + 1n) return false;
+  if (!oldestLog || oldestLog.zxid <= lastInSnapshot + 1n) return false;
   const startsInsideEpoch = counterOf(oldestLog.zxid) !== 1;
-  const hadLogInBetween = logAtLastStartup > snapshot.zxid && logAtLastStartup < oldestLog.zxid;
+  const hadLogInBetween = logAtLastStartup > lastInSnapshot && logAtLastStartup < oldestLog.zxid;
   return startsInsideEpoch || hadLogInBetween;
 }
 
@@ -39,7 +39,7 @@ export function checkFirstLog(
   if (!snapshot || !first) return undefined;
   // A snapshot can contain transactions after the zxid in its name, and those need no log.
   const lastInSnapshot = onlyInSnapshot?.last ?? snapshot.zxid;
-  if (!isFirstLogMissing({ ...snapshot, zxid: lastInSnapshot }, logs, logAtLastStartup)) return undefined;
+  if (!isFirstLogMissing(lastInSnapshot, logs, logAtLastStartup)) return undefined;
   return {
     id: 'first-transaction-log-missing',
     severity: 'error',
@@ -63,13 +63,14 @@ export function checkLogsForHole(
   const count = countTransactionsAfter(lastRead, log, laterLogs);
   const commands = commandsToCutAtHole(log, laterLogs, state, dataLogDir);
   const transactions = formatTransactions(count);
+  const hasOtherVoters = redundancy !== 'none';
   const lastResort = `; if that is not possible, give up this server's copy of the ${transactions} (on one member at a time, starting with the highest zxid): ${shell`sh -c ${commands.join(' && ')}`}`;
   return {
     id: 'transaction-log-hole',
     severity: 'error',
     subject: log.path,
     message: `${log.path} has an incomplete record at byte ${log.validBytes}, as a full disk leaves; ZooKeeper would stop reading it there, which puts ${transactions} after zxid ${zxidText(lastRead)} at stake`,
-    fix: `${lostWritesFixes[redundancy]}${redundancy === 'none' ? '' : lastResort}`,
+    fix: `${lostWritesFixes[redundancy]}${hasOtherVoters ? lastResort : ''}`,
   };
 }
 

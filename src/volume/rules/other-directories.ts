@@ -32,27 +32,27 @@ export function listOtherDirectories(
   return [...new Set([...knownDirectories, ...nearby])].filter((directory) => !used.includes(directory));
 }
 
-/**
- * Returns the directories that are searched along with their subdirectories: each writable mount, and the configured
- * directories. The search runs only at a server's first startup; afterward, the operator has accepted the layout. It skips a
- * tmpfs, which is empty in a new container, and the mount of ZK_RESTORE_FROM, which holds data on purpose.
- */
+/** Returns the directories that are searched along with their subdirectories: the mounts and the configured directories. */
 export function listSearchRoots(
   volume: Volume,
   containerMounts: readonly Mount[],
   { values: { restoreFrom, dataDir, dataLogDir } }: Settings,
 ): readonly string[] {
-  if (findMissingPart(volume) === undefined || volume.history !== undefined) return [];
+  // After a server's first startup, the operator has accepted the layout.
+  const hasStartedBefore = volume.history !== undefined;
+  if (findMissingPart(volume) === undefined || hasStartedBefore) return [];
   const restoreMount = restoreFrom === undefined ? undefined : findMount(restoreFrom, containerMounts);
-  const mounts = containerMounts
-    .filter(
-      ({ kind, scratch, path }) =>
-        kind !== 'none' && scratch !== 'tmpfs' && !/^\/(?:proc|sys)(?:\/|$)/.test(path),
-    )
-    .map(({ path }) => path);
+  const mounts = containerMounts.filter(mayHoldEarlierData).map(({ path }) => path);
+  // The backup in ZK_RESTORE_FROM is ZooKeeper data too, but it is there on purpose.
   const holdsBackup = (path: string): boolean =>
     path === restoreMount?.path || `${restoreFrom}/`.startsWith(`${path}/`);
   return [...new Set([...mounts, dataDir, dataLogDir])].filter((path) => !holdsBackup(path));
+}
+
+/** A tmpfs is excluded because it is empty in a new container. */
+function mayHoldEarlierData({ kind, scratch, path }: Mount): boolean {
+  const isWritable = kind !== 'none';
+  return isWritable && scratch !== 'tmpfs' && !/^\/(?:proc|sys)(?:\/|$)/.test(path);
 }
 
 /** Returns what the volume lacks that another directory could have, or undefined if there is no reason to look elsewhere. */
@@ -107,6 +107,10 @@ function checkOtherHalf(
   const needsSnapshots = missing === 'snapshots';
   const needsLogs = !needsSnapshots;
   const setting = needsSnapshots ? 'dataDir' : 'dataLogDir';
+  const suggestUsingPath = (path: string): string =>
+    directory.parse(path).ok
+      ? `to use the data, set ${suggestSetting(settings, setting, path)}`
+      : suggestMounting(settings.values[setting]);
   return withData
     .filter(({ hasSnapshots, hasLogs }) => hasSnapshots === needsSnapshots && hasLogs === needsLogs)
     .map(({ path }) => ({
@@ -114,7 +118,7 @@ function checkOtherHalf(
       severity: 'error',
       subject: path,
       message: `${path} contains ${missing}, but ${settings.values[setting]} (${displayName(settings, setting)}) has none; the server would start without them`,
-      fix: `${directory.parse(path).ok ? `to use the data, set ${suggestSetting(settings, setting, path)}` : suggestMounting(settings.values[setting])}; if it is unrelated, rename it: ${renameCommand(`${path}/version-2`, `${path}/version-2.unused`)}`,
+      fix: `${suggestUsingPath(path)}; if it is unrelated, rename it: ${renameCommand(`${path}/version-2`, `${path}/version-2.unused`)}`,
     }));
 }
 
@@ -126,7 +130,8 @@ function suggestUsing(
 ): string {
   const onlySnapshots = withData.find(({ hasSnapshots, hasLogs }) => hasSnapshots && !hasLogs);
   const onlyLogs = withData.find(({ hasSnapshots, hasLogs }) => hasLogs && !hasSnapshots);
-  const dataDir = other.hasLogs && !other.hasSnapshots ? (onlySnapshots ?? other).path : other.path;
+  const lacksSnapshots = other.hasLogs && !other.hasSnapshots;
+  const dataDir = lacksSnapshots && onlySnapshots ? onlySnapshots.path : other.path;
   const dataLogDir = other.hasLogs ? other.path : onlyLogs?.path;
   const areValid = [dataDir, dataLogDir ?? dataDir].every((path) => directory.parse(path).ok);
   if (!areValid) return suggestMounting(settings.values.dataDir);

@@ -41,7 +41,7 @@ export interface Selection {
 }
 
 interface Ancestor {
-  /** Identifies the ancestor without a path string, because the ancestors of one znode all differ in length. */
+  /** The path length, which identifies the ancestor: each ancestor of a znode has a longer path than the one above it. */
   readonly pathBytes: number;
   readonly subtree: Subtree;
   readonly childList: ChildList;
@@ -53,7 +53,7 @@ const lengthPrefixBytes = 4;
 export class Tally {
   readonly #selection: Selection;
   readonly #selectedPathBytes: number;
-  /** Starts with the selected znode, and is empty outside its subtree. */
+  /** A stack, with the selected znode at the bottom. A descendant is pushed only when its first child arrives. */
   readonly #ancestors: Ancestor[] = [];
   readonly #subtrees: Largest<Subtree>;
   readonly #values = new Largest<Value>(maxLargest);
@@ -69,18 +69,12 @@ export class Tally {
 
   readonly add = (znode: ZnodeSize): void => {
     const { pathBytes, parentPathBytes, dataBytes } = znode;
+    // A subtree that is deeper than this znode's parent is complete.
     while ((this.#ancestors.at(-1)?.pathBytes ?? 0) > parentPathBytes) this.#leave();
     const nearest = this.#ancestors.at(-1);
-    if (nearest) {
-      const parent = nearest.pathBytes === parentPathBytes ? nearest : this.#enterPrevious(znode, nearest);
-      addTo(parent.subtree, 1, dataBytes, pathBytes);
-      parent.childList.children += 1;
-      const nameBytes = pathBytes - parentPathBytes - '/'.length;
-      parent.childList.bytes += lengthPrefixBytes + nameBytes;
-    } else {
-      if (!this.#isSelected(znode)) return;
-      this.#enter(this.#selection.path, pathBytes, dataBytes);
-    }
+    if (nearest) this.#addDescendant(znode, nearest);
+    else if (this.#isSelected(znode)) this.#enter(this.#selection.path, pathBytes, dataBytes);
+    else return; // The znode is outside the selected subtree.
     this.#previousDataBytes = dataBytes;
     if (this.#values.accepts(dataBytes))
       this.#values.add(dataBytes, { path: znode.path(), bytes: dataBytes });
@@ -103,8 +97,18 @@ export class Tally {
     return pathBytes === this.#selectedPathBytes && path() === this.#selection.path;
   }
 
+  #addDescendant(znode: ZnodeSize, nearest: Ancestor): void {
+    const { pathBytes, parentPathBytes, dataBytes } = znode;
+    const isParentOnStack = nearest.pathBytes === parentPathBytes;
+    const parent = isParentOnStack ? nearest : this.#enterPrevious(znode, nearest);
+    addTo(parent.subtree, 1, dataBytes, pathBytes);
+    parent.childList.children += 1;
+    const nameBytes = pathBytes - parentPathBytes - '/'.length;
+    parent.childList.bytes += lengthPrefixBytes + nameBytes;
+  }
+
   /**
-   * Makes the previous znode an ancestor, because its first child has arrived. `add` has already counted that znode as a leaf
+   * Makes the previous znode an ancestor, because its first child has arrived. That znode has already been counted as a leaf
    * of `grandparent`. The count is undone here, because `#leave` adds the whole subtree to `grandparent` later.
    */
   #enterPrevious(firstChild: ZnodeSize, grandparent: Ancestor): Ancestor {

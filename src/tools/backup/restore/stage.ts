@@ -96,8 +96,10 @@ function trimExtractedFiles(extracted: DataSet, { snapshot, logs }: DataState, s
 }
 
 /**
- * Moves the staged data to a new epoch, because a server rejects clients that have seen a higher zxid than its own. The
- * sessions are closed in that epoch, because the replaced ensemble may have used the zxids that follow the backup.
+ * Moves the staged data to a new epoch, because a server rejects clients that have seen a higher zxid than its own.
+ *
+ * Also logs one transaction per open session, to close it. These transactions use the new epoch too, because the replaced
+ * ensemble may have used the zxids that directly follow the backup.
  */
 function startEpoch(epoch: number, sessions: ReadonlySet<bigint>, staging: Staging): void {
   for (const name of epochFiles) writeFile(`${staging.snapshot}/${name}`, String(epoch));
@@ -118,14 +120,15 @@ function truncateAndSync(path: string, length: number | undefined): void {
   }
 }
 
-/** The history is the toolkit's record of a volume. The new history says that the data came from a restore. */
+/** Builds the volume history, which records that the data came from a restore. */
 function buildHistory(
   { manifest, provenance }: Backup,
   dirs: DataDirs,
   ensemble: Ensemble | undefined,
 ): History {
+  const backupServerId = Number(manifest?.id) || 1;
   const start = {
-    id: ensemble?.myId ?? (Number(manifest?.id) || 1),
+    id: ensemble?.myId ?? backupServerId,
     zookeeper: manifest?.zookeeper ?? null,
     toolkit: TOOLKIT_VERSION,
     time: chooseRestoreTime(dirs),
@@ -140,8 +143,8 @@ function markPending(
 ): void {
   const { volume } = readVolume(dirs.dataDir, dirs.dataLogDir, 'names');
   const expiry = createExpiry({ volume, time: history.started.time }, lifetimeMs);
-  // After the data is in place, the server may wait a long time for the other members to restart, while they accept new
-  // writes. The restore must be able to expire during that wait too, so the history also records the deadline.
+  // A destructive restore must still expire after its data is in place, so the history records the deadline too. At that
+  // stage, the server may wait a long time for the other members to restart, while they keep accepting writes.
   const restoreDeadline = isDestructive ? expiry.deadline : undefined;
   commitRestore(dirs, { history: { ...history, restoreDeadline }, recovery: request, expiry });
   if (isDestructive)
