@@ -68,8 +68,7 @@ export interface LocalState extends WaitingPeer, KnownPeers {
   readonly membershipMode: MembershipMode;
   /** The modes that the server may switch to, depending on its peers. */
   readonly modes: ModeChoices;
-  readonly memberStatus:
-    // The volume has a stored list.
+  readonly memberStatus: // The volume has a stored list.
     | 'in-stored-list'
     | 'outside-stored-list'
     // The volume has no stored list.
