@@ -33,7 +33,8 @@ export const memoryRules = {
       const isNearLimit = heap.max.bytes > limit * maxHeapFraction;
       if (!isNearLimit || exceedsOwnLimit) return undefined;
       const { subject, assignment, fix } = describeLargeHeap(context, limit);
-      const message = `${assignment} is more than ${maxHeapFraction * 100} % of the container's memory limit of ${mebibytes(limit)} MiB; the JVM, the probes and the page cache need the rest`;
+      const owner = limit === ownLimit ? "the container's" : "a parent cgroup's";
+      const message = `${assignment} is more than ${maxHeapFraction * 100} % of ${owner} memory limit of ${mebibytes(limit)} MiB; the JVM, the probes and the page cache need the rest`;
       return { subject, message, fix };
     },
   },

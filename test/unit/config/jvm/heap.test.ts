@@ -175,3 +175,12 @@ it.each([
   expect(`${plan?.heap.max.text} ${plan?.heap.initial.text}`).toBe(sizes);
   expect(problems.map(({ id }) => id).filter((id) => id.includes('heap'))).toEqual(ids);
 });
+
+it.each([
+  ["the container's memory limit of 1100 MiB", 1100, 1100],
+  ["a parent cgroup's memory limit of 1100 MiB", 4096, 1100],
+])('names %s as the one that the heap is near', (text, limit, ceiling) => {
+  const machine = { memoryLimitBytes: limit * mebibyte, memoryCeilingBytes: ceiling * mebibyte };
+  const { problems } = buildPlan(buildImageServer({ ZOO_MY_ID: '1', ZK_HEAP_SIZE: '1g' }, {}, machine));
+  expect(problems.find(({ id }) => id === 'heap-near-limit')?.message).toContain(text);
+});
