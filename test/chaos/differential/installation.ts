@@ -1,5 +1,5 @@
 // Keeps a ZooKeeper installation with a class archive in .cache, because JVM startup dominates the cost of a history.
-import { existsSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { archivePath, parseArchiveManifest } from '../../../src/zookeeper/class-archive.ts';
@@ -21,7 +21,7 @@ export async function install(release: string): Promise<Installation> {
   const archiveDirectory = join(home, 'class-archive');
   const manifest = join(archiveDirectory, 'manifest');
   // The archive records absolute paths, so it is built in place. Its manifest is written last.
-  if (!existsSync(manifest)) {
+  if (!existsSync(manifest) || hasBrokenLink(join(home, 'lib'))) {
     rmSync(directory, { recursive: true, force: true });
     await execa(launcherPath('zk-class-archive'), {
       env: { ZK_HOME: await releaseHome(release, directory) },
@@ -31,4 +31,9 @@ export async function install(release: string): Promise<Installation> {
   if (!kind) return { home, archiveFlag: '' };
   const option = kind === 'aot-cache' ? 'AOTCache' : 'SharedArchiveFile';
   return { home, archiveFlag: `-XX:${option}=${archivePath(archiveDirectory, kind)}` };
+}
+
+/** The jars are absolute links into .cache, so they break when the checkout is moved. */
+function hasBrokenLink(directory: string): boolean {
+  return readdirSync(directory).some((name) => !existsSync(join(directory, name)));
 }

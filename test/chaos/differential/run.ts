@@ -48,6 +48,9 @@ export async function runHistory(
       for (const step of steps) await step.run(deployment);
       copyVolumes(members);
       const unavailable = await settle(members);
+      // With a broken testbed, plain ZooKeeper would stay down too, and so would justify the outage.
+      if (steps.length === 0 && unavailable.length > 0)
+        throw new Error(`${first(unavailable).name} does not serve, although no fault has occurred`);
       for (const { disk } of unavailable.length === 0 ? members : []) disk.removeSpaceLimit();
       const loss = await workload.findLoss(members.filter((member) => !unavailable.includes(member)));
       if (loss || unavailable.length > 0) saveEvidence(members, evidenceDir);
