@@ -7,10 +7,22 @@ import { removeGuardRecord } from '../../src/volume/guard-record.ts';
 import { listDataFiles } from '../../src/zookeeper/data/files.ts';
 import { children, create } from '../support/client/clients.ts';
 import { flipped } from '../support/data-files/data-set.ts';
-import { printedIds, run } from '../support/process/run.ts';
+import { freePort } from '../support/process/free-port.ts';
+import { printedIds, run, temporaryDirectory } from '../support/process/run.ts';
 import { untilPersisted } from '../support/server/persistence.ts';
 import { type Pod, Pods } from '../support/server/pods.ts';
 import { current } from '../support/server/zookeeper-jars.ts';
+import { createAuthority } from '../support/tls/authority.ts';
+import { projectSecret, secretFiles, valid } from '../support/tls/secrets.ts';
+
+/** Returns a directory with a certificate for servers on loopback. */
+function createTlsDirectory(parent: string): string {
+  const authority = createAuthority('zk', valid);
+  const identity = authority.issue({ commonName: 'zk', names: ['localhost', '127.0.0.1'], validity: valid });
+  const path = join(parent, 'tls');
+  projectSecret(path, secretFiles(identity, [authority]));
+  return path;
+}
 
 /** Kills the server, and cuts its newest log inside the record that creates /lost. */
 async function loseLastWrite(pod: Pod): Promise<void> {
@@ -37,38 +49,46 @@ async function restart(pod: Pod): Promise<readonly string[]> {
   return (await children(pod.address, '/')).toSorted();
 }
 
-it('holds a guarded single server with a cut log until it is salvaged or restored', async () => {
-  await using pods = await Pods.create(
-    1,
-    { ZK_MEMBERSHIP: 'dynamic', ZK_HOLD_ON_VOLUME_ERROR: 'true' },
-    current,
-  );
-  const pod = pods.pod(1);
-  const restore = (...args: string[]) => run('zk-restore', args, pod.environment());
-  await restart(pod);
-  await create(pod.address, '/kept');
-  const backup = join(pods.directory, 'backup.tar');
-  await run('zk-backup', [`--output=${backup}`], pod.environment());
-  expect(printedIds((await restore('--salvage')).stderr)).toEqual(['salvage-while-running']);
+it.for(['plaintext', 'TLS'])(
+  'holds a guarded single server with a cut log until it is salvaged or restored (%s)',
+  async (transport) => {
+    using directory = temporaryDirectory();
+    const tls = transport === 'TLS' && {
+      ZK_TLS_DIR: createTlsDirectory(directory.path),
+      ZK_SECURE_CLIENT_PORT: String(await freePort()),
+    };
+    await using pods = await Pods.create(
+      1,
+      { ZK_MEMBERSHIP: 'dynamic', ZK_HOLD_ON_VOLUME_ERROR: 'true', ...tls },
+      current,
+    );
+    const pod = pods.pod(1);
+    const restore = (...args: string[]) => run('zk-restore', args, pod.environment());
+    await restart(pod);
+    await create(pod.address, '/kept');
+    const backup = join(pods.directory, 'backup.tar');
+    await run('zk-backup', [`--output=${backup}`], pod.environment());
+    expect(printedIds((await restore('--salvage')).stderr)).toEqual(['salvage-while-running']);
 
-  await create(pod.address, '/lost');
-  await loseLastWrite(pod);
-  pod.start();
-  await pod.untilPrinted(/error\[transactions-missing\].*zk-restore --salvage.*on hold/s);
-  await pod.untilAlive();
-  expect(await restore('--salvage')).toMatchObject({ status: 0 });
-  await pod.untilExited();
-  expect(await restart(pod)).toEqual(['kept', 'zookeeper']);
+    await create(pod.address, '/lost');
+    await loseLastWrite(pod);
+    pod.start();
+    await pod.untilPrinted(/error\[transactions-missing\].*zk-restore --salvage.*on hold/s);
+    await pod.untilAlive();
+    expect(await restore('--salvage')).toMatchObject({ status: 0 });
+    await pod.untilExited();
+    expect(await restart(pod)).toEqual(['kept', 'zookeeper']);
 
-  await create(pod.address, '/after-salvage');
-  expect(await restart(pod)).toEqual(['after-salvage', 'kept', 'zookeeper']);
-  await create(pod.address, '/lost');
-  await loseLastWrite(pod);
-  const flag = /--replace=\w+/.exec((await restore(backup)).stderr)?.[0] ?? '';
-  expect(await restore(flag, backup)).toMatchObject({ status: 0 });
-  expect(await restart(pod)).toEqual(['kept', 'zookeeper']);
-  expect(await restart(pod)).toEqual(['kept', 'zookeeper']);
-});
+    await create(pod.address, '/after-salvage');
+    expect(await restart(pod)).toEqual(['after-salvage', 'kept', 'zookeeper']);
+    await create(pod.address, '/lost');
+    await loseLastWrite(pod);
+    const flag = /--replace=\w+/.exec((await restore(backup)).stderr)?.[0] ?? '';
+    expect(await restore(flag, backup)).toMatchObject({ status: 0 });
+    expect(await restart(pod)).toEqual(['kept', 'zookeeper']);
+    expect(await restart(pod)).toEqual(['kept', 'zookeeper']);
+  },
+);
 
 it('warns about the cut log of a standalone server, which has no record, and salvages it', async () => {
   await using pods = await Pods.create(1, {}, current);
@@ -85,12 +105,18 @@ it('warns about the cut log of a standalone server, which has no record, and sal
   expect(await restart(pod)).toEqual(['kept', 'zookeeper']);
 });
 
-it.for(['static', 'dynamic'])(
-  'replaces an ensemble whose logs are all corrupt with the salvage of one member (%s membership)',
-  async (membership) => {
+it.for([
+  ['static', 'plaintext'],
+  ['dynamic', 'plaintext'],
+  ['dynamic', 'TLS'],
+])(
+  'replaces an ensemble whose logs are all corrupt with the salvage of one member (%s membership, %s)',
+  async ([membership, transport]) => {
+    using directory = temporaryDirectory();
+    const tls = transport === 'TLS' && { ZK_QUORUM_TLS_DIR: createTlsDirectory(directory.path) };
     await using pods = await Pods.create(
       3,
-      { ZK_MEMBERSHIP: membership, ZK_AUTO_RESYNC: 'true', ZK_HOLD_ON_VOLUME_ERROR: 'true' },
+      { ZK_MEMBERSHIP: membership, ZK_AUTO_RESYNC: 'true', ZK_HOLD_ON_VOLUME_ERROR: 'true', ...tls },
       current,
     );
     const source = pods.pod(1);
@@ -109,7 +135,7 @@ it.for(['static', 'dynamic'])(
 
     const remainingZxid = async (pod: Pod) => {
       const { stderr } = await run('zk-restore', ['--salvage', '--dry-run'], pod.environment());
-      return BigInt(/up to zxid (\w+)/.exec(stderr)?.[1] ?? -1);
+      return BigInt(/: salvageable: .* up to zxid (\w+)/.exec(stderr)?.[1] ?? -1);
     };
     for (const pod of others) expect(await remainingZxid(pod)).toBeLessThan(await remainingZxid(source));
     const status = await run('zk-member', ['status'], source.environment());

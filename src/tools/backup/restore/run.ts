@@ -122,7 +122,9 @@ async function dryRun(
   const backup = await readBackup(source, scratch && { snapshot: scratch.path, log: scratch.path });
   const state = loadRestoreState(backup, target);
   const isTruncated = findTruncatedLogs(state.logs, state.snapshot?.zxid).length > 0;
-  logResult(backup, isTruncated ? 'truncated' : 'whole', state, settings);
+  const integrity = isTruncated ? 'truncated' : 'whole';
+  // A salvage reads only up to the first loss, so the integrity of that part says nothing about the volume.
+  logResult(backup, options.has('salvage') ? 'salvageable' : integrity, state, settings);
   const approval = await approveRestore(options, dirs, surveyPeers);
   // The epoch is not needed here, but a real restore fails if it would exceed the maximum, so the dry run must fail too.
   if (approval) chooseEpochAbove(backup, dirs, approval.peers);
@@ -178,7 +180,7 @@ async function applyPendingRestore(dirs: DataDirs, heldLock?: Lock): Promise<voi
 /** @param result `whole` is the output's word for a backup that is intact */
 function logResult(
   { path, contents }: Backup,
-  result: 'whole' | 'truncated' | 'staged',
+  result: 'whole' | 'truncated' | 'salvageable' | 'staged',
   state: DataState,
   settings: Settings,
 ): void {
