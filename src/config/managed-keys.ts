@@ -85,11 +85,11 @@ interface KeyOwner {
   readonly definition: SettingDefinition;
   /** The setting's value; undefined if it is unset. */
   readonly value: unknown;
-  /** The constant that the key holds now; undefined if it holds the setting's value. */
+  /** The key's constant, given whether the setting is set. Undefined if the key holds the setting's value. */
   readonly constant: string | undefined;
   /** The constant that the key would hold without the setting, such as `false` for admin.enableServer. */
   readonly constantIfUnset: string | undefined;
-  /** True if the constant does not depend on the setting, as with db.autocreate=false. */
+  /** True if every value of the setting writes the same constant. For example, ZK_ENSEMBLE_STATE needs db.autocreate=false. */
   readonly isAlwaysWritten: boolean;
 }
 

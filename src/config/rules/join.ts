@@ -56,7 +56,7 @@ export const joinRules = {
 
 /** @param holder the existing member that has one of this deployment's IDs */
 export function describeTakenId(settings: Settings, holder: Member, existing: readonly Member[]): Finding {
-  // Suggest the start of the next block of ten, such as 11 after 1 to 3, so that the existing ensemble can still grow.
+  // Suggest the start of the next block of ten, such as 11 after 1 to 3, which usually leaves the existing ensemble room to grow.
   const firstFreeId = Math.ceil(Math.max(1, ...existing.map(({ id }) => id)) / 10) * 10 + 1;
   const subject = `server ID ${holder.id}`;
   return {

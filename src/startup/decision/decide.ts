@@ -2,8 +2,8 @@
 //
 // ZooKeeper assumes that all voters share one history and never lose their disks. If that is false, an election can
 // succeed and silently discard acknowledged writes. The rules in this directory keep a server out of the election until
-// that cannot happen, and prefer downtime to data loss. A wait for a member's data never ends with a timeout, because the
-// peer that is late may be the peer that has the data.
+// that cannot happen, and prefer downtime to data loss. A wait for this ensemble's data never ends with a timeout, because
+// the peer that is late may be the peer that has the data.
 //
 // The rules are pure functions, so that test/explore can run them over sequences of failures. peers/wait.ts queries the
 // peers and carries out the decision.
@@ -23,28 +23,26 @@ import { waitForServedRecord } from './served-record.ts';
 import { yieldToLaterEnsemble } from './sole-voter.ts';
 import type { LocalState } from './state.ts';
 
-/**
- * Returns the decision of the first rule that applies. Each group of rules may assume that the earlier groups have passed:
- *
- * 1. Settle what this volume holds. An expired restore, a recovery that the server ran through, or a peer's restore changes
- *    its data or identity, which every later rule compares. These rules see all peers, including ignored ones.
- * 2. Fail on data that can never be combined. One reply proves that, so the server need not wait for more.
- * 3. Wait for every peer's first reply, so that a fast reply cannot start the server before a slow reply forbids it.
- * 4. Keep away from other ensembles. This precedes 5, so that the server never adopts another ensemble's mode.
- * 5. Match the peers' membership mode, which determines the member list whose quorums the last rules count.
- * 6. Recover, bootstrap, join or wait.
- */
+/** Returns the decision of the first rule that applies. Each group of rules may assume that the earlier groups have passed. */
 export function decide(self: LocalState, allPeers: PeerStates): Decision {
+  // Most rules treat a peer with unrelated data as absent, so that it can neither count as a member nor block this server.
   const peers = hideIgnoredPeers(self, allPeers);
   return (
+    // 1. Settle this volume's data and identity, which every later rule compares. Three events can change them: its restore
+    //    has expired, the ensemble was recovered while this server kept running, or a peer is restoring a backup.
     undoExpiredRestore(self, allPeers) ??
     adoptJoinedEnsemble(self, allPeers) ??
     yieldToRestore(self, allPeers) ??
+    // 2. Fail on data that can never be combined. One reply proves that, so the server need not wait for more.
     rejectIncompatiblePeers(self, peers) ??
+    // 3. Wait for every peer's first reply, so that a fast reply cannot start the server before a slow reply forbids it.
     waitForFirstReplies(self, peers, expectedPeerIds(self, peers)) ??
+    // 4. Keep away from other ensembles, before group 5 could adopt their mode. A later ensemble may be among the hidden peers.
     decideByIdentity(self, peers) ??
     yieldToLaterEnsemble(self, allPeers) ??
+    // 5. Match the peers' membership mode, which determines the member list whose quorums the last rules count.
     alignMembershipMode(self, peers) ??
+    // 6. Recover, bootstrap, join or wait.
     (self.isRecoverySource ? decideRecovery(self, peers) : decideOrdinaryStartup(self, peers))
   );
 }

@@ -4,9 +4,8 @@
 // connection instead, and is then queried with the four-letter commands `srvr` for its role, `envi` for how it was started,
 // and `conf` for its member list.
 //
-// Invariant: only an answer is evidence. ZooKeeper replies even to a command that is missing from its whitelist. A
-// connection that closes without a reply may come from a proxy whose backend is down, but also from a live ZooKeeper that is
-// at `maxClientCnxns` or expects TLS.
+// Invariant: a connection that closes without a reply proves nothing. It may come from a proxy whose backend is down, but also
+// from a live ZooKeeper that is at `maxClientCnxns` or expects TLS. Otherwise, ZooKeeper replies even to a disallowed command.
 
 import type { EnsembleIdentity } from '../../zookeeper/ensemble-id.ts';
 import { parseMemberList } from '../../zookeeper/member-list.ts';
@@ -38,8 +37,8 @@ type Attempt = PortResult | typeof incomplete;
 export type Send = (command: string) => Promise<Reply>;
 
 /**
- * Repeats an incomplete attempt once, because the peer may have opened its port in the middle of the attempt. In that case, a
- * proxy closed the hello connection, and the waiting peer then answered only `srvr`. The second hello reaches the peer.
+ * Repeats an incomplete attempt once. A waiting peer answers a hello and `srvr`, but not `envi`. If it opens its port just after
+ * a proxy has dropped the hello, it looks like a ZooKeeper that answers only `srvr`. The second attempt gets its hello.
  */
 export async function queryClientPort(send: Send, id: number, helloCommand: string): Promise<PortResult> {
   const attempt = async (): Promise<Attempt> => {
@@ -77,7 +76,7 @@ async function queryZooKeeper(send: Send, id: number): Promise<Attempt> {
   if (envi.kind !== 'answer') return envi.kind === 'closed' ? incomplete : describeFailure(envi);
   const { voters, startedAs, identity, membershipMode, keptVersion } = parsePublishedState(envi.text) ?? {};
   const published = { identity, membershipMode };
-  // Without a quorum, a server answers neither conf nor mntr.
+  // Without a quorum, `srvr` reports no mode or `read-only`, and the server cannot be asked for its member list.
   if (mode === undefined || mode === 'read-only')
     return {
       kind: 'running-without-quorum',
@@ -143,6 +142,7 @@ function parseVoterCount(mntr: string): ReportedVoters | undefined {
   return count === undefined ? undefined : { count: Number(count) };
 }
 
+/** A running peer that cannot be queried. It counts as having no quorum, so it blocks a bootstrap and cannot be joined. */
 export function unidentified(queryFailure: string): PeerState {
   return { kind: 'running-without-quorum', reportedVoters: undefined, queryFailure };
 }

@@ -43,6 +43,7 @@ interface RunContext {
 export async function runEnsemble(context: RunContext): Promise<RunResult> {
   const { config, ensemble, shutdown, output } = context;
 
+  // With --detach, the parent process waits for the ensemble's description. The ensemble stops if the parent exits first.
   const reportToParent = watchParent(() => shutdown.requestAs('SIGHUP'));
   const startup = startAndCheckServers(context).then(() => ensemble.describe());
   await Promise.race([startup, shutdown.requested]);
@@ -108,7 +109,8 @@ async function runUserCommand(
   });
   const exitCode = await running.exited;
   shutdown.throwIfServerFailed();
-  // A terminal signals both processes, but Node can report the command's exit first. The exit code then reveals the signal.
+  // Ctrl-C (SIGINT) and closing the terminal (SIGHUP) signal both processes, but Node can report the command's exit first.
+  // The exit code then reveals the signal.
   const wasEndedByTerminal = [exitCodeForSignal('SIGINT'), exitCodeForSignal('SIGHUP')].includes(exitCode);
   const wasInterrupted = wasEndedByTerminal || shutdown.receivedSignal() !== undefined;
   return { exitCode, isFailure: exitCode !== exitCodes.done && !wasInterrupted };

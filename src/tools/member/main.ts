@@ -94,6 +94,7 @@ async function loadLocalServer(flags: Flags, { skipsDataParsing }: Subcommand): 
   const server = loadServer(flags, process.env, { inspection });
   const savedFlags = await readSavedFlags(server);
   const hasNewFlags = [...savedFlags.keys()].some((flag) => !flags.has(flag));
+  // This adds the saved variables to `process.env`.
   const hasNewVariables = inheritStartupVariables(server.settings, process.env);
   if (!hasNewFlags && !hasNewVariables) return server;
   return loadServer(new Map([...savedFlags, ...flags]), process.env, { inspection });

@@ -42,11 +42,12 @@ export function openSalvage(dirs: DataDirs): { readonly source: Source; readonly
 function findLastIntactZxid({ dataDir, dataLogDir }: DataDirs, data: DataSet, replay: VolumeReplay): bigint {
   const { volume } = readVolume(dataDir, dataLogDir);
   const history = parseHistory(volume.history);
+  // A log that existed at the last startup proves that the server had logged the zxid in its name.
   const logAtLastStartup = findLogAtLastStartup(history, findUnusedLogs(data));
   const missingRanges = history ? listMissingRanges(replay, history, volume, logAtLastStartup) : [];
   const mismatches = replay.damage.filter(({ kind }) => kind === 'digest-mismatch');
   const zxidsBeforeLoss = [
-    ...missingRanges.map(({ reached }) => reached),
+    ...missingRanges.map(({ reached: lastBeforeGap }) => lastBeforeGap),
     ...mismatches.map(({ afterZxid }) => afterZxid),
   ];
   const [earliest] = zxidsBeforeLoss.filter((zxid) => zxid < replay.completeZxid).toSorted(compareZxids);
@@ -54,7 +55,7 @@ function findLastIntactZxid({ dataDir, dataLogDir }: DataDirs, data: DataSet, re
 }
 
 /**
- * Tries to lock the volume. Returns a busy lock only if its holder is a startup that is on hold after a volume error.
+ * Locks the volume. If a startup that is on hold already has the lock, returns `busy`, and the salvage proceeds without it.
  * @throws {OperationalError} if a server is running. It would lose the writes that it accepts until its restart.
  */
 export async function lockForSalvage({ dirs, settings }: RestoreDestination): Promise<Lock> {

@@ -1,5 +1,8 @@
 // Recreates deleted znodes in the serving ensemble. It reads which of the znodes exist, plans the writes, rehearses them
 // in transactions that are rolled back, and with --apply writes them. Other clients can change the tree meanwhile.
+//
+// ZooKeeper cannot set a sequence counter or a data version, so both are raised to their old values by repeated writes, called
+// increments. A plain `increments` refers to the counters.
 
 import { exitCodes, OperationalError, type Problem } from '../../../base/problem.ts';
 import { beginResumableWork } from '../../../base/signals.ts';
@@ -38,6 +41,7 @@ export interface Request {
   readonly server: SessionServer;
   readonly credentials: Credentials;
   readonly options: UndeleteOptions;
+  /** The transactions of this and earlier undeletes, which tell a restored znode from one that an application recreated. */
   readonly undeletes: UndeleteTransactions;
   readonly memory: MemoryGuard;
   /** True if the data is from an unrelated ensemble, whose zxids mean nothing to the server. */
@@ -62,6 +66,7 @@ const conflictCodes = ['NodeExists', 'NoNode', 'BadVersion'];
 const authenticationCodes = ['AuthFailed', 'SessionClosedRequireAuth'];
 const maxAttempts = 20;
 
+/** The state of one run of the command. */
 interface Undelete extends Request, Writer {
   /** The deleted znodes that have existed at some point during this run. */
   readonly seen: RowSet;
@@ -135,12 +140,11 @@ async function restoreTree(undelete: Undelete): Promise<Pick<Outcome, 'plan' | '
 async function surveyAndPlan(undelete: Undelete): Promise<{ readonly survey: Survey; readonly plan: Plan }> {
   const { connection, reconstruction, tree, options, progress, seen, maxRequestBytes } = undelete;
   const survey = await surveyTree(connection, reconstruction, progress.undeletes, undelete.isForeign);
-  checkOriginalsAreGone(reconstruction, addressText(undelete.server), (row) => {
-    const live = survey.get(row);
-    return typeof live === 'object' && live.creator === 'original';
-  });
-  // No later plan recreates a znode in `seen`, because a client that removes it does so on purpose. Ancestors that the survey
-  // finds stay out of `seen`: the server may delete an empty container, and the next plan must then restore it.
+  checkOriginalsAreGone(reconstruction, addressText(undelete.server), (row) =>
+    isOriginalPresent(survey, row),
+  );
+  // No later plan recreates a znode in `seen`, because a client that removes it does so on purpose. Only deleted and restored
+  // znodes are added. A surviving ancestor may be an empty container that the server deletes, and must then be restored.
   for (const row of reconstruction.deleted) if (survey.get(row) !== 'missing') seen.add(row);
   for (const row of progress.restored) seen.add(row);
   const plan = planUndelete(tree, survey, {
@@ -151,6 +155,11 @@ async function surveyAndPlan(undelete: Undelete): Promise<{ readonly survey: Sur
     seen,
   });
   return { survey, plan };
+}
+
+function isOriginalPresent(survey: Survey, row: Row): boolean {
+  const live = survey.get(row);
+  return live !== 'missing' && live !== 'unreadable' && live.creator === 'original';
 }
 
 function findObstacles(undelete: Undelete, plan: Plan): readonly Problem[] {
@@ -166,6 +175,7 @@ function findObstacles(undelete: Undelete, plan: Plan): readonly Problem[] {
     );
     obstacles.push(valueTooLarge(sample(plan.oversized), neededBytes, maxRequestBytes));
   }
+  // Each plan is checked against the whole limit, because a rejection after a conflict would leave half a subtree.
   const limit = options['max-counter-increments'];
   if (plan.totalIncrements > limit) obstacles.push(counterTooFar(sample(plan.counters), plan, limit));
   return obstacles;

@@ -25,7 +25,7 @@ export interface StatusReport extends VolumeReport {
   readonly membershipMode: 'static' | 'dynamic';
   /** Whether the local server is serving. */
   readonly isServing: boolean;
-  /** Where the current members come from: the running `server`, or else the `volume`. The settings count as `volume`. */
+  /** `server` if a running server reported the current members or is standalone. Otherwise `volume`, even for the settings. */
   readonly source: 'server' | 'volume';
   /** The version of ZooKeeper's member list. Undefined if the members come from the settings. */
   readonly version: bigint | undefined;
@@ -37,9 +37,9 @@ export interface StatusReport extends VolumeReport {
   readonly desiredMembersError: string | undefined;
   /** Whether the current members are the desired members. Undefined if the desired members are unknown. */
   readonly isSettled: boolean | undefined;
-  /** True if another deployment has all votes, as before and after a cut-over. */
+  /** True if another deployment has all votes: on the new servers before a cut-over, and on the old servers after it. */
   readonly hasOnlyForeignVoters: boolean;
-  /** Why the next change is blocked. If this server is not serving during a move, why it cannot sync with the voters. */
+  /** What blocks progress: for a serving server, the next change; for any other, its sync with the voters during a move. */
   readonly obstacle: string | undefined;
   /** Undefined if no change is needed or possible. */
   readonly nextChange: MembershipChange | undefined;
