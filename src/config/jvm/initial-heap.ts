@@ -24,7 +24,7 @@ const fixedHeapFlag =
  * a limit, G1 expands the heap under load and fills most of it with garbage. ZooKeeper's garbage lives for only one request,
  * so a small young generation is enough.
  */
-const minYoungLimitBytes = 192 * mebibyte;
+const minYoungLimitBytes = 128 * mebibyte;
 
 /** Flags that choose or tune a garbage collector, and @files, which may contain such flags. */
 const collectorFlag = /^-XX:(?:[+-]Use\w+GC$|(?:MaxNewSize|NewRatio|MaxGCPauseMillis|GCTimeRatio|G1\w+)=)|^@/;

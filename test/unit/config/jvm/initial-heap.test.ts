@@ -57,7 +57,7 @@ it.each<[string, Readonly<Record<string, string>>, Machine, string]>([
 });
 
 it.each<[string, Machine, string | undefined]>([
-  ['limits the young generation of a small heap', {}, '192m'],
+  ['limits the young generation of a small heap', {}, '128m'],
   ['raises that limit for a large tree', { snapshotBytes: 200 * mebibyte }, '405m'],
   ['sets no limit for a fixed heap', { memoryLimitBytes: 1024 * mebibyte }, undefined],
   [
