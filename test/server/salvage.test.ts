@@ -144,19 +144,14 @@ it.for([
       await run('zk-restore', ['--salvage', `--replace-ensemble=${ensembleId}`], source.environment()),
     ).toMatchObject({
       status: 0,
-      stderr: expect.stringContaining(
-        'next: run zk-member resync --force on the members that are on hold (2, 3)',
+      stderr: expect.stringMatching(
+        /next: run zk-member resync --force .* on hold \(2, 3\); restart this server.* that was not on hold/,
       ),
     });
     for (const pod of others)
       expect(await run('zk-member', ['resync', '--force'], pod.environment())).toMatchObject({ status: 0 });
     await source.untilExited();
     source.start();
-    await source.untilAlive();
-    for (const pod of others) {
-      await pod.stop();
-      pod.start();
-    }
     await pods.untilAllServe();
     for (const pod of pods.all)
       expect((await children(pod.address, '/')).toSorted()).toEqual(['kept', 'zookeeper']);

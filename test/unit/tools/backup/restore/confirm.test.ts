@@ -48,6 +48,12 @@ it('tells the operator to resync members on hold before the restart', () => {
   expect(formatNextSteps({ replaces: identity.id }, peers)).not.toContain('resync');
 });
 
+it('does not tell the operator to restart a member on hold', () => {
+  const held = new Map(peers).set(4, { kind: 'absent', reason: 'is on hold', cause: 'on-hold' });
+  expect(formatNextSteps({ replaces: identity.id }, held)).toMatch(/any other member that was not on hold$/);
+  expect(formatNextSteps({ replaces: identity.id }, peers)).toMatch(/restart all other members$/);
+});
+
 it('rejects --lost for a server that is not a peer, and proposes no other server', () => {
   expect(() => confirmRestore(flags({ lost: '1' }), undefined, peers)).toThrow(
     expect.objectContaining({ problems: [expect.objectContaining({ fix: '--lost=ID,ID' })] }),
