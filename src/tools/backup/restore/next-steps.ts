@@ -25,7 +25,7 @@ export function formatNextSteps(
     steps.push(
       `fence the lost members (${lostIds.join(', ')}): stop them and delete or detach their volumes`,
     );
-  // A member on hold continues by itself after its resync. A restart could interrupt it just as this server counts on its vote.
+  // A member on hold continues automatically after its resync. A restart could stop it just when this server needs its vote.
   const toRestart = heldIds.length > 0 ? 'any other member that was not on hold' : 'all other members';
   if (replacesEnsemble)
     steps.push(`restart this server, wait until zk-ok succeeds on it, then restart ${toRestart}`);
