@@ -24,9 +24,10 @@ async function configure(directory: string, variables: Readonly<Record<string, s
 }
 
 describe.concurrent('zk-ok --all', () => {
-  it.each(['static', 'dynamic'])(
+  it.for(['static', 'dynamic'])(
     'lists the members before any startup, and then why one waits (%s)',
-    async (mode) => {
+    // The global expect.poll throws once any other concurrent test has finished.
+    async (mode, { expect }) => {
       using directory = temporaryDirectory();
       const env = await configure(directory.path, { ZK_MEMBERSHIP: mode });
       const before = await run('zk-ok', ['--all'], env);
