@@ -10,6 +10,7 @@ export interface Blocker {
   readonly id: number;
   /** The text that the log shows after the peer's name. */
   readonly reason: string;
+  /** The key of the advice to show. It need not describe the peer, because several situations share one piece of advice. */
   readonly cause: BlockCause;
 }
 
@@ -43,7 +44,7 @@ export type BlockCause =
   | 'different-ensemble'
   | 'also-waiting';
 
-/** Some situations reuse the advice of another cause. These aliases name the advice that each of those causes selects. */
+/** Names the advice behind a cause, for the situations that need that advice although the cause does not describe them. */
 const advice = {
   startMissingServers: 'down',
   followFixInPeerLog: 'on-hold',
@@ -53,7 +54,7 @@ const advice = {
 
 /** Describes a peer for which no rule has a more specific explanation. */
 export function describeBlocker(self: WaitingPeer, id: number, state: PeerState | undefined): Blocker {
-  if (state === undefined) return { id, reason: 'no answer yet', cause: 'down' };
+  if (state === undefined) return { id, reason: 'no answer yet', cause: advice.startMissingServers };
   if (state.kind === 'running-without-quorum' && state.queryFailure !== undefined)
     return { id, reason: `is running, but cannot be queried: ${state.queryFailure}`, cause: 'unidentified' };
   switch (state.kind) {

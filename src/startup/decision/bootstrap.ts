@@ -63,12 +63,16 @@ function mayHaveDataFromBeforeBootstrap(state: PeerState | undefined): boolean {
   return isWaitingWithData(state) || startedWithDataAndChangedList(state) || isUnidentified(state);
 }
 
-/** True if this server has recorded the voter, and the voter no longer needs this server's replies. */
+/**
+ * True if this server has recorded the voter, and the voter no longer needs this server's replies.
+ * @param state is always defined here, because configured-list.ts first waits for every peer's first query
+ */
 function isReady(self: WaitingPeer, id: number, state: PeerState | undefined): boolean {
-  if (!self.preparedVoters?.includes(id) || state?.kind === 'absent') return false;
-  // The voter was prepared when it was recorded. It has since left the bootstrap, normally by starting ZooKeeper.
-  const isStillPrepared = state?.kind === 'waiting' && state.peer.isPrepared;
-  if (!isStillPrepared) return true;
+  if (!self.preparedVoters?.includes(id)) return false;
+  // An absent voter may be restarting, and may still have to record this server.
+  if (state?.kind === 'absent') return false;
+  // A recorded voter that is no longer prepared has left the bootstrap, normally by starting ZooKeeper.
+  if (state?.kind !== 'waiting' || !state.peer.isPrepared) return true;
   // The earliest toolkit releases do not report `preparedVoters`.
   return state.peer.preparedVoters?.includes(self.id) ?? true;
 }
@@ -77,8 +81,9 @@ function isReady(self: WaitingPeer, id: number, state: PeerState | undefined): b
  * True if this voter may finish an interrupted bootstrap, instead of waiting forever for a voter that has lost its
  * `initialize` file. Every other voter must be either running, or waiting unprepared.
  *
- * Invariant: every possible quorum includes all running voters, because any of them may have data by now. With three
- * voters, this server may join one running voter. It may not join two, because it could form a quorum with just one of them.
+ * Invariant: every possible quorum includes all running voters, because any of them may have data by now. This server and the
+ * running voters must therefore form a minimal quorum. With three voters, this server may join one running voter. It may not
+ * join two, because it could form a quorum with just one of them.
  */
 function mayStartWithoutUnpreparedVoters(self: WaitingPeer, peers: PeerStates): boolean {
   const runningIds = otherVoterIds(self).filter((id) => peers.get(id)?.kind === 'running-without-quorum');

@@ -1,5 +1,5 @@
-// Finds the peers whose data or member list conflicts with this server's in a way that can end when they restart. The server
-// then waits, even if it could otherwise join an ensemble. incompatible-peers.ts has the conflicts that fail the startup.
+// Finds the peers whose data or member list conflicts with this server's. Restarting such a peer can resolve the conflict, so
+// this server waits, even if it could otherwise join an ensemble. incompatible-peers.ts has the conflicts that fail the startup.
 
 import { distance, type QuorumConfig } from '../../zookeeper/quorum.ts';
 import type { Blocker } from './blocker.ts';
@@ -39,6 +39,7 @@ function findStandaloneConflict(self: WaitingPeer, id: number, state: PeerState)
       reason: "is serving an ensemble that lacks this volume's data",
       cause: 'ensemble-still-running',
     };
+  // This server was the only member, so the peer has been added since, and should have started with an empty volume.
   if (state.kind === 'running-without-quorum' && !hasNoData(state))
     return { id, reason: 'is running with different data', cause: 'added-with-data' };
   if (isWaitingWithData(state))
@@ -60,6 +61,7 @@ function findListConflict(self: WaitingPeer, id: number, state: PeerState): Bloc
   const peerCount = 'voters' in reported ? reported.voters.length : reported.count;
   const peerVoters =
     'voters' in reported ? `the voters ${reported.voters.join(', ')}` : `${peerCount} voters`;
+  // An empty server that is being added gets different advice: a static ensemble can switch to dynamic membership to grow.
   const isScaleUp = self.content !== 'data' && peerCount < ownCount;
   return {
     id,

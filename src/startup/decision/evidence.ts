@@ -10,23 +10,32 @@ import { descendsFrom, isLater } from '../../zookeeper/ensemble-id.ts';
 import type { PeerState, ReportedData } from './peer-state.ts';
 import { type WaitingPeer, wasStandalone } from './state.ts';
 
+/** An ensemble elects its first leader in epoch 1, so a peer in epoch 0 has never been a member. */
+const firstEnsembleEpoch = 1;
+
+/**
+ * Call this only if the two servers' data conflicts: one of them ran standalone, or they belong to different ensembles. A peer
+ * that shares this server's history must then have continued it without this server. A healthy member would match too.
+ */
 export function supersedes(peer: ReportedData, self: WaitingPeer): boolean {
-  return hasContinued(peer, self) || hasReplaced(peer, self);
+  return sharesHistory(peer, self) || hasReplaced(peer, self);
 }
 
-/** True if the peer's data cannot have come from this ensemble. A server that has only run standalone is in epoch 0. */
+/** True if the peer's data cannot have come from this ensemble. */
 export function isUnrelated(peer: ReportedData, self: WaitingPeer): boolean {
-  if (hasContinued(peer, self)) return false;
-  return peer.identity !== undefined || (peer.zxid !== undefined && epochOf(peer.zxid) === 0);
+  if (sharesHistory(peer, self)) return false;
+  const hasOtherIdentity = peer.identity !== undefined;
+  const wasNeverMember = peer.zxid !== undefined && epochOf(peer.zxid) === 0;
+  return hasOtherIdentity || wasNeverMember;
 }
 
-function hasContinued({ identity, zxid = 0n }: ReportedData, self: WaitingPeer): boolean {
+/** True if the peer's data comes from this server's ensemble, or from an ensemble that descends from it. */
+function sharesHistory({ identity, zxid = 0n }: ReportedData, self: WaitingPeer): boolean {
   if (identity) return identity.id === self.identity?.id || descendsFrom(identity, self.identity);
   // Without an identity, compare the epochs of the last writes: a server that continues standalone stays in that epoch.
   // `self.epoch` is only a fallback, because an election raises it even if no write follows.
   const localEpoch = self.lastWrite ? epochOf(self.lastWrite.zxid) : (self.epoch ?? 0);
-  // An ensemble's first epoch is 1, so a peer in epoch 0 has never been a member.
-  return epochOf(zxid) >= Math.max(localEpoch, 1);
+  return epochOf(zxid) >= Math.max(localEpoch, firstEnsembleEpoch);
 }
 
 /** True if the peer belongs to a later installation that has client data. An unused installation replaces nothing. */

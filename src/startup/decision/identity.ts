@@ -22,7 +22,7 @@ import {
   type ServingEnsemble,
 } from './lineage.ts';
 import { hasNoData, identityOf, idsWhere, type PeerState, type PeerStates } from './peer-state.ts';
-import { hasWrites, type LocalState } from './state.ts';
+import { hasWrites, isAttached, type LocalState } from './state.ts';
 
 /**
  * Updates the identity of a server that kept running through a recovery, and so became a member of the new ensemble.
@@ -76,10 +76,8 @@ function isSupersededBy(self: LocalState, serving: ServingEnsemble, peers: PeerS
  * members set their data aside (restore.ts), but does not wait for attached servers. This server must now do the same.
  */
 function hasMissedRestoreWhileAttached(self: LocalState, { identity }: ServingEnsemble): boolean {
-  const hasOnlyForeignVoters = self.foreignIds !== undefined;
-  const isAttached = self.hasSource && hasOnlyForeignVoters;
-  if (!isAttached) return false;
-  // The data is more than a copy if a pending list may have made this server a voter, or if a recovery continues from it.
+  if (!isAttached(self)) return false;
+  // The volume must be kept if a pending list may have made this server a voter, or if the operator is recovering from it.
   if (self.pendingList || self.isRecoverySource) return false;
   // A recovery also descends from the old ensemble, but it records the last inherited zxid in `forkZxid`. A restore does not.
   const isRestore = identity?.forkZxid === undefined;
@@ -94,20 +92,22 @@ function isFormingOtherEnsemble(self: LocalState, state: PeerState): boolean {
 }
 
 /** Waits, unless the other ensemble is a recovery that has kept all of this volume's writes and can use its vote. */
-function waitOrVoteForOtherEnsemble(self: LocalState, members: PeerStates): Decision {
+function waitOrVoteForOtherEnsemble(self: LocalState, otherEnsemble: PeerStates): Decision {
   const wait = (cause: BlockCause): Decision => ({
     kind: 'wait',
-    waitingFor: [...members].map(([id, state]) => ({
+    waitingFor: [...otherEnsemble].map(([id, state]) => ({
       id,
       reason: describeOtherEnsemble(self, state),
       cause,
     })),
   });
-  const hasAllWrites = [...members.values()].every((state) => hasInheritedAllWrites(identityOf(state), self));
-  if (!hasAllWrites) return wait('different-ensemble');
+  const isRecoveryWithAllWrites = [...otherEnsemble.values()].every((state) =>
+    hasInheritedAllWrites(identityOf(state), self),
+  );
+  if (!isRecoveryWithAllWrites) return wait('different-ensemble');
   // A recovered dynamic ensemble starts with a single voter. It needs no votes, and this server joins it once it serves.
   if (self.membershipMode === 'dynamic') return wait('also-waiting');
-  return mayVoteForRecovery(self, members) ? { kind: 'start' } : wait('different-ensemble');
+  return mayVoteForRecovery(self, otherEnsemble) ? { kind: 'start' } : wait('different-ensemble');
 }
 
 /**
@@ -117,12 +117,12 @@ function waitOrVoteForOtherEnsemble(self: LocalState, members: PeerStates): Deci
  * recovered from server 1, and server 2 starts empty to vote for it. If server 3 then returns with older data, servers 2
  * and 3 could elect server 3, and the writes that only server 1 has would be lost.
  */
-function mayVoteForRecovery(self: LocalState, members: PeerStates): boolean {
-  const hasCandidate = [...members.values()].some(
+function mayVoteForRecovery(self: LocalState, recoveredPeers: PeerStates): boolean {
+  const hasCandidate = [...recoveredPeers.values()].some(
     (state) =>
       state.kind === 'running-without-quorum' && state.membershipMode === 'static' && !hasNoData(state),
   );
-  return hasCandidate && !hasQuorum(self.configuredList, [self.id, ...idsWhere(members, hasNoData)]);
+  return hasCandidate && !hasQuorum(self.configuredList, [self.id, ...idsWhere(recoveredPeers, hasNoData)]);
 }
 
 export function describeOtherEnsemble(self: LocalState, state: PeerState): string {

@@ -1,5 +1,5 @@
-// Hides the peers whose replies must not affect this server's startup. Such a peer is treated as absent, so no rule joins it,
-// counts it toward a quorum, or fails because of it.
+// Hides the peers whose replies must not affect this server's startup. Such a peer is treated as absent, so this server does not
+// join it, count it toward a quorum, or fail because of it. A few rules, such as those in restore.ts, also see the hidden peers.
 //
 // For example, server 3 of three comes back with a volume from an earlier installation. Servers 1 and 2 must neither count
 // it as a member, nor stay down because its data conflicts with theirs.
@@ -8,15 +8,21 @@ import { descendsFrom, idOf, isLater } from '../../zookeeper/ensemble-id.ts';
 import { listHosts } from '../../zookeeper/member-list.ts';
 import { findStandaloneData, isUnrelated, supersedes } from './evidence.ts';
 import { hasInheritedAllWrites, isInSuccessor, isSameEnsemble } from './lineage.ts';
-import { type PeerState, type PeerStates, runsZooKeeper, type ServingPeer } from './peer-state.ts';
+import {
+  type PeerState,
+  type PeerStates,
+  type ReportedData,
+  runsZooKeeper,
+  type ServingPeer,
+} from './peer-state.ts';
 import { type LocalState, type WaitingPeer, wasStandalone } from './state.ts';
-import { hasSourceRetired } from './without-vote.ts';
+import { mustIgnoreSource } from './without-vote.ts';
 
 export function hideIgnoredPeers(self: LocalState, peers: PeerStates): PeerStates {
   const hide = (id: number, state: PeerState): PeerState => {
     // After a move has transferred the votes to this deployment, the old deployment's servers are no longer members.
     const isInOldDeployment = self.foreignIds?.includes(id);
-    if (isInOldDeployment && hasSourceRetired(self, peers))
+    if (isInOldDeployment && mustIgnoreSource(self, peers))
       return { kind: 'absent', cause: 'source-retired', reason: 'was retired by a cut-over' };
     if (state.kind === 'serving' && isOtherDeployment(self, state))
       return {
@@ -30,7 +36,7 @@ export function hideIgnoredPeers(self: LocalState, peers: PeerStates): PeerState
         cause: 'unexpected-process',
         reason: "has an unrelated standalone server's data",
       };
-    if (state.kind === 'waiting' && hasIrrelevantData(self, state.peer))
+    if (state.kind === 'waiting' && shouldHideWaitingPeer(self, state.peer))
       return { kind: 'absent', cause: 'conflicting-data', reason: "is waiting with another ensemble's data" };
     return state;
   };
@@ -54,28 +60,39 @@ export function listsOnlyOtherHosts(self: LocalState, { configuration }: Serving
   );
 }
 
+/** An empty server must not bootstrap over any data, and a standalone server's data cannot be mixed with any other. */
+function mustSeeAllData(self: LocalState): boolean {
+  return self.content !== 'data' || wasStandalone(self);
+}
+
 /** True if the peer has an unrelated standalone server's data, and there is evidence that it has not replaced this ensemble. */
 function isStranger(self: LocalState, state: PeerState, peers: PeerStates): boolean {
-  // These servers must see every peer's data, for the reasons in `hasIrrelevantData`.
-  if (self.content !== 'data' || wasStandalone(self) || self.isRecoverySource) return false;
-  const standalone = findStandaloneData(state);
-  if (!standalone || !isUnrelated(standalone, self)) return false;
-  if (state.kind === 'waiting' && isInSuccessor(state.peer, self)) return false;
+  // A recovery must compare its data with every volume.
+  if (mustSeeAllData(self) || self.isRecoverySource) return false;
+  const standalone = findUnrelatedStandaloneData(self, state);
+  if (!standalone) return false;
   const states = [...peers.values()];
-  const isLaterInstallationWithData = supersedes(standalone, self);
-  // Such a peer looks like a replacement, so only a serving member shows that this ensemble is still in use.
-  if (isLaterInstallationWithData) return states.some(({ kind }) => kind === 'serving');
+  // If the peer is a later installation with client data, a member without a quorum could be a leftover like this server.
+  // Only a serving member then shows that this ensemble is still in use.
+  const looksLikeReplacement = supersedes(standalone, self);
+  if (looksLikeReplacement) return states.some(({ kind }) => kind === 'serving');
   const isEnsembleStillInUse = states.some(runsZooKeeper);
   // The peer must be waiting, because a running peer can receive client data at any moment.
   const hasNoClientData = state.kind === 'waiting' && standalone.isUnused === true;
   return isEnsembleStillInUse || hasNoClientData;
 }
 
-function hasIrrelevantData(self: LocalState, peer: WaitingPeer): boolean {
-  if (peer.content !== 'data') return false;
-  // An empty server must not bootstrap over any data, and a standalone server's data cannot be mixed with any other.
-  if (self.content !== 'data' || wasStandalone(self)) return false;
-  // The rules in restore.ts handle a backup that replaces this ensemble. They receive every peer, including the hidden ones.
+function findUnrelatedStandaloneData(self: LocalState, state: PeerState): ReportedData | undefined {
+  const standalone = findStandaloneData(state);
+  if (!standalone || !isUnrelated(standalone, self)) return undefined;
+  // A backup that was restored onto an empty volume names no ancestor, so it looks unrelated even if it is the successor.
+  return state.kind === 'waiting' && isInSuccessor(state.peer, self) ? undefined : standalone;
+}
+
+/** The first check that applies decides. */
+function shouldHideWaitingPeer(self: LocalState, peer: WaitingPeer): boolean {
+  if (peer.content !== 'data' || mustSeeAllData(self)) return false;
+  // The rules in restore.ts handle a peer with a backup, and still see it.
   if (peer.holdsRestoredBackup) return true;
   if (startedEmptyToVoteFor(self, peer)) return true;
   // A recovery must compare its data with every volume.
@@ -95,7 +112,8 @@ function startedEmptyToVoteFor(self: LocalState, peer: WaitingPeer): boolean {
 
 function canFormQuorumWith(self: LocalState, peer: WaitingPeer): boolean {
   if (isSameEnsemble(self, peer)) return true;
-  // A recovered static ensemble may need the votes of the old members whose writes it has inherited.
+  // A recovered static ensemble may need the votes of the old members whose writes it has inherited. A member with
+  // a stored list cannot vote in it, because static and stored lists do not mix in an election (membership-mode.ts).
   return (
     self.membershipMode === 'static' && !peer.hasStoredList && hasInheritedAllWrites(self.identity, peer)
   );

@@ -6,7 +6,8 @@
 //
 // Suppose that an ensemble was scaled down to server 1, which accepted writes, and is now scaled up again. Servers 2 and 3
 // return with obsolete data. Each learns that from server 1, records on its volume that it is superseded, and fails every
-// startup from then on. Server 1 fails last. evidence.ts distinguishes such a server from a stranger at its address.
+// startup from then on. Server 1 cannot form an ensemble with those volumes, so it fails too, and the operator must choose the
+// data to keep. evidence.ts distinguishes server 1 from a stranger at its address.
 
 import { hasQuorum, isSameList, without } from '../../zookeeper/quorum.ts';
 import { type Decision, waitIfBlocked } from './decision.ts';
@@ -17,7 +18,8 @@ import { configuredPeerIds, otherVoterIds, type WaitingPeer, wasStandalone } fro
 export function rejectIncompatiblePeers(self: WaitingPeer, peers: PeerStates): Decision | undefined {
   const rejection = rejectOncePeersAreSuperseded(self, peers);
   if (rejection) return rejection;
-  const checkPeer = self.content === 'data' ? rejectStandaloneMix : rejectBootstrapMismatch;
+  const checkData = wasStandalone(self) ? checkAsFormerStandalone : checkAsFormerMember;
+  const checkPeer = self.content === 'data' ? checkData : rejectBootstrapMismatch;
   const members = [...peers].filter(
     ([id, state]) => configuredPeerIds(self).includes(id) && !isSuperseded(state),
   );
@@ -47,19 +49,23 @@ function rejectOncePeersAreSuperseded(self: WaitingPeer, peers: PeerStates): Dec
   return hasQuorum(self.configuredList, unawareIds) ? undefined : { kind: 'reject-standalone', id };
 }
 
-/** Both decisions fail this startup. `superseded` also marks the volume as obsolete, so that later startups fail too. */
-function rejectStandaloneMix(self: WaitingPeer, id: number, state: PeerState): Decision | undefined {
-  const peerStandaloneData = findStandaloneData(state);
-  if (!wasStandalone(self)) {
-    // This applies even to a recovery source, so that a recovery cannot discard the standalone peer's writes.
-    const isObsolete = peerStandaloneData && supersedes(peerStandaloneData, self);
-    return isObsolete ? { kind: 'superseded', id } : undefined;
-  }
-  // This server ran standalone. With a recovery request, the operator has chosen its data.
+/**
+ * Fails this startup and marks the volume as obsolete if a standalone peer's data supersedes it. This applies even to a recovery
+ * source, so that a recovery cannot discard the standalone peer's writes.
+ */
+function checkAsFormerMember(self: WaitingPeer, id: number, state: PeerState): Decision | undefined {
+  const standalone = findStandaloneData(state);
+  return standalone && supersedes(standalone, self) ? { kind: 'superseded', id } : undefined;
+}
+
+function checkAsFormerStandalone(self: WaitingPeer, id: number, state: PeerState): Decision | undefined {
+  // With a recovery request, the operator has chosen this server's data.
   if (self.isRecoverySource) return undefined;
   // Both servers ran standalone, so the operator must choose between them.
-  if (peerStandaloneData) return { kind: 'reject-standalone', id };
+  if (findStandaloneData(state)) return { kind: 'reject-standalone', id };
   if (state.kind !== 'serving') return undefined;
+  // Standalone data cannot join a serving ensemble, so this startup fails either way. The volume is also marked as obsolete if
+  // that ensemble shares its history, or is a later installation with client data.
   return { kind: supersedes(state, self) ? 'superseded' : 'reject-standalone', id };
 }
 
@@ -75,8 +81,8 @@ function waitForUnknownStandalone(self: WaitingPeer, peers: PeerStates): Decisio
 }
 
 /**
- * Keeps the last reply of a standalone peer that clients have written to. In the example, server 1 is silent while it
- * restarts with the new member list, and servers 2 and 3 must not start in that moment.
+ * Keeps the last reply of a peer that was running standalone, unless it is known to have no client data. In the example, server 1
+ * is silent while it restarts with the new member list, and servers 2 and 3 must not start in that moment.
  */
 export function rememberStandalone(self: WaitingPeer, previous: PeerStates, current: PeerStates): PeerStates {
   if (self.content !== 'data' || wasStandalone(self)) return current;

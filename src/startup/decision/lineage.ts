@@ -21,7 +21,7 @@ export interface ServingEnsemble extends DataProvenance {
   readonly serverId: number;
 }
 
-/** True if either server's data belongs to the other's ensemble, or if neither has an identity. */
+/** True if either server's data belongs to the other's ensemble (or is assumed to: `mayBelongTo`), or neither has an identity. */
 export function isSameEnsemble(self: LocalState, peer: DataProvenance): boolean {
   if (!self.identity && !peer.identity) return true;
   // Before a bootstrap or a recovery, this server proposes the new ensemble's identity. A peer may have adopted it already.
@@ -32,10 +32,14 @@ export function isSameEnsemble(self: LocalState, peer: DataProvenance): boolean 
   return self.identity !== undefined && mayBelongTo(peer, self.identity);
 }
 
-/** Like `belongsTo`, but also handles a peer with an unknown epoch. Among running peers, only the leader reports its epoch. */
+/**
+ * Like `belongsTo`, but also handles a peer with an unknown epoch. Among running peers, only the leader reports its epoch.
+ *
+ * Such a peer is assumed to belong if it has no identity, or may have kept running through a recovery. Otherwise, a healthy
+ * member would block this server. If a leader replies, `findServingEnsemble` supplies its epoch, and nothing is assumed.
+ */
 function mayBelongTo(peer: DataProvenance, ensemble: EnsembleIdentity): boolean {
   if (peer.epoch !== undefined) return belongsTo(peer, ensemble);
-  // Assume that the peer has synced with `ensemble` if that is possible: it has no identity, or may have run through a recovery.
   return peer.identity === undefined || wasRecoveredFrom(ensemble, peer.identity);
 }
 
@@ -45,8 +49,10 @@ export function isInSuccessor({ identity, epoch: peerEpoch = 0 }: DataProvenance
   if (descendsFrom(identity, self.identity)) return true;
   // An ensemble that was restored onto empty volumes does not name the ensemble that it replaced, so it is recognized by its
   // creation time and epochs. A bootstrapped ensemble never qualifies, because it starts at epoch 0.
-  const startedAboveLocalEpoch = identity.epoch > (self.epoch ?? 0);
-  const hasElectedLeader = peerEpoch > identity.epoch;
+  const startingEpoch = identity.epoch;
+  const startedAboveLocalEpoch = startingEpoch > (self.epoch ?? 0);
+  // Until it has elected a leader, the restored ensemble has not served, and so has replaced nothing.
+  const hasElectedLeader = peerEpoch > startingEpoch;
   return isLater(identity, self.identity) && startedAboveLocalEpoch && hasElectedLeader;
 }
 
@@ -68,7 +74,7 @@ export function findServingEnsemble(peers: PeerStates): ServingEnsemble | undefi
   const leader = newestFirst.find(({ mode }) => mode === 'leader');
   if (leader?.zxid === undefined) return newestFirst[0];
   // The epoch comes from the leader, because only its zxid is certain to be in the current epoch. The leader's identity may be
-  // outdated, so the identity comes from the serving peer with the newest identity that the leader's data belongs to.
+  // outdated, so the serving peers' identities are tried, newest first, until one matches the leader's data.
   const leaderData = { identity: leader.identity, epoch: epochOf(leader.zxid) };
   const upToDatePeer = newestFirst.find(({ identity }) => identity && belongsTo(leaderData, identity));
   return { serverId: leader.serverId, epoch: leaderData.epoch, identity: upToDatePeer?.identity };

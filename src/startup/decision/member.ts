@@ -16,8 +16,9 @@ import { decideWithoutVote } from './without-vote.ts';
 
 export function decideAsMember(self: LocalState, peers: PeerStates): Decision {
   if (self.membershipMode === 'static') return decideWithConfiguredList(self, peers);
-  // `foreignIds` is defined only if another deployment has all the votes.
-  if (self.foreignIds) return decideWithoutVote(self, peers, self.foreignIds);
+  const { foreignIds } = self;
+  const areAllVotersForeign = foreignIds !== undefined;
+  if (areAllVotersForeign) return decideWithoutVote(self, peers, foreignIds);
   return decideWithServingPeers(self, peers) ?? decideByMemberStatus(self, peers);
 }
 
@@ -67,7 +68,7 @@ function decideByMemberStatus(self: LocalState, peers: PeerStates): Decision {
       return waitForAllPeers();
     case 'in-configured-list': {
       const decision = decideWithConfiguredList(self, peers);
-      // If this server is the only configured member, `waitingFor` is empty. Name the expected peers in the log instead.
+      // If the only configured member has lost its data, its wait names no peer. Name the servers that were added since.
       if (decision.kind === 'wait' && decision.waitingFor.length === 0) return waitForAllPeers();
       return isBootstrapStep(self, decision) ? (waitForAddedServers(self, peers) ?? decision) : decision;
     }
@@ -84,7 +85,7 @@ function decideByMemberStatus(self: LocalState, peers: PeerStates): Decision {
 function waitForAddedServers(self: LocalState, peers: PeerStates): Decision | undefined {
   const addedIds = without(expectedPeerIds(self, peers), configuredPeerIds(self));
   const unconfirmedIds = addedIds.filter((id) => !isWaitingWithEmptyVolume(peers.get(id)));
-  // While the number of replicas is unknown, further servers may exist, so the wait continues.
+  // While the number of replicas is unknown, further servers may exist, so the wait continues even if it names no peer.
   if (self.knowsDesiredMembers && unconfirmedIds.length === 0) return undefined;
   return waitFor(self, peers, unconfirmedIds);
 }

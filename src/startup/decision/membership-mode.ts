@@ -16,8 +16,9 @@ type ListFormat = 'unversioned' | 'versioned';
 
 /** Returns a decision to switch modes, or undefined if the current mode fits. */
 export function alignMembershipMode(self: LocalState, peers: PeerStates): Decision | undefined {
-  const startsNewEnsemble = wasStandalone(self) || hasAcceptedRecovery(self);
-  const mode = startsNewEnsemble ? self.membershipMode : chooseMode(self, [...peers.values()]);
+  // The ensemble forms around such a server's data, so the peers must match this server's mode instead.
+  if (wasStandalone(self) || hasAcceptedRecovery(self)) return undefined;
+  const mode = chooseMode(self, [...peers.values()]);
   return mode === self.membershipMode ? undefined : { kind: 'switch-mode', mode };
 }
 
@@ -40,14 +41,15 @@ function detectListFormat(self: LocalState, state: PeerState): ListFormat | unde
     case 'standalone':
       return 'unversioned';
     case 'running-without-quorum':
+      if (state.membershipMode === undefined) return undefined;
       if (state.membershipMode === 'static') return 'unversioned';
       // The modes `dynamic` and `kept` have a versioned list. If this server has data, it must adopt that format now, because
       // the peer may need its vote in order to serve.
-      return state.membershipMode && self.content === 'data' ? 'versioned' : undefined;
+      return self.content === 'data' ? 'versioned' : undefined;
     case 'waiting':
       if (state.peer.content !== 'data') return undefined;
       if (state.peer.membershipMode === 'static') return 'unversioned';
-      // This server and the peer may be waiting for each other, so the peer's stored list must decide before the peer runs.
+      // The two servers may be waiting for each other, so this server adopts the format of the peer's stored list now.
       return state.peer.hasStoredList && self.content === 'data' ? 'versioned' : undefined;
     case 'absent':
       return undefined;
@@ -71,5 +73,6 @@ export function inheritKeptVersion(self: LocalState, peers: PeerStates): Pick<St
       return state.keptVersion ?? [];
     return [];
   });
+  // A list's version is the zxid of the reconfiguration that created it.
   return { keptVersion: maxZxid(0n, ...versions) };
 }

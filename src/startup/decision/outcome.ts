@@ -67,6 +67,7 @@ export function proposeIdentity(self: LocalState, uuid: string, time: string): E
  */
 function chooseBootstrapIdentity(self: LocalState, peers: PeerStates): EnsembleIdentity | undefined {
   if ([...peers.values()].some(runsZooKeeper)) return inheritIdentity(self, peers);
+  // `voters` is in ascending order.
   const [lowestId = self.id] = self.configuredList.voters;
   return identityOfferedBy(lowestId, self, peers);
 }
@@ -87,6 +88,7 @@ function inheritIdentity(self: LocalState, peers: PeerStates): EnsembleIdentity 
 
 /** A volume with writes adopts only the identity of an ensemble that it has synced with, or that has its writes. */
 function mayAdopt(self: LocalState, identity: EnsembleIdentity): boolean {
+  // Skip the volume's current identity, so that a peer that still reports it cannot hide a peer with a newer one.
   const isAlreadyAdopted = identity.id === self.identity?.id;
   if (isAlreadyAdopted) return false;
   return !hasWrites(self) || belongsTo(self, identity) || hasInheritedAllWrites(identity, self);

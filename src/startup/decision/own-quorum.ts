@@ -2,7 +2,8 @@
 //
 // Invariant: a volume with writes enters an election only after it has seen a quorum of its own ensemble, or a member that
 // has already passed this check. Silence proves nothing. If all pods start simultaneously, none finds a peer, and a
-// volume that was retained from another ensemble could win the election and overwrite the others.
+// volume that was retained from another ensemble could win the election and overwrite the others. One exception is a peer
+// that is reachable but fails the TLS handshake. It counts toward the quorum, so that a certificate error cannot cause an outage.
 //
 // The wait costs no availability, because the server could not serve without a quorum anyway. In ZooKeeper's read-only mode
 // it could, so that mode disables the rule (`startsWithoutQuorum`). ZK_WAIT_FOR_QUORUM=false disables it too.
@@ -47,9 +48,8 @@ export function hasAnyMemberStarted(self: LocalState, peers: PeerStates): boolea
 }
 
 function countsTowardQuorum(self: LocalState, state: PeerState): boolean {
-  // The peer is up, but cannot report its identity. A certificate error must not keep the ensemble down.
   if (state.kind === 'absent') return state.cause === 'tls-failed';
-  // A prepared voter was interrupted during the bootstrap. It has no data yet, but still has its vote.
+  // `isPrepared` means that the peer was interrupted during the bootstrap. It has no data yet, but its marker lets it vote.
   return state.kind === 'waiting' && (state.peer.isPrepared || hasDataOfEnsemble(self, state.peer));
 }
 

@@ -22,7 +22,7 @@ import {
 } from './state.ts';
 
 /** Returns undefined if the recovery must go ahead. A decision to start or join drops the request; a wait keeps it. */
-export function decideWithoutRecovery(self: LocalState, peers: PeerStates): Decision | undefined {
+export function avoidNeedlessRecovery(self: LocalState, peers: PeerStates): Decision | undefined {
   // If this server last ran standalone, its writes exist only on this volume. Joining an ensemble would discard them.
   if (wasStandalone(self)) return undefined;
 
@@ -54,11 +54,12 @@ function joinOrWait(self: LocalState, peers: PeerStates): Decision {
 }
 
 /**
- * True if the request is left over from an address change that has already taken effect:
+ * True if the request is left over from an address change, which runs as a recovery. `hasNewAddresses` compares the settings with
+ * the list that this server last served with, so it is still true after these events:
  *
  * 1. An earlier startup ran the recovery, and gave this volume the new ensemble's identity.
  * 2. Peers started with that identity, in order to vote for this server.
- * 3. ZooKeeper failed on this server before it deleted the request.
+ * 3. ZooKeeper failed on this server before it served or deleted the request.
  */
 function hasCompletedAddressChange(
   { hasNewAddresses, hasStoredList, identity }: LocalState,

@@ -5,7 +5,7 @@
 //
 // - absent, unless the operator has declared it lost (`--lost`);
 // - serving, which means that it is part of a quorum, or unidentified, because it may be serving;
-// - running without a quorum, because such a peer does not report its last write (`whyWaitForPeer` has the exceptions);
+// - running without a quorum, because such a peer does not report its last write (`whyWaitForRunningPeer` has the exceptions);
 // - waiting with newer data, unless the operator discards that data (`--discard-newer`);
 // - another recovery source that takes precedence.
 
@@ -66,10 +66,11 @@ function whyWaitForRunningPeer(self: LocalState, id: number, peers: PeerStates):
 }
 
 function whyNewerDataCouldBeLost(self: LocalState, runningId: number): ReasonToWait {
-  // With a stored member list, the source starts as the only member, and overwrites any newer data.
-  if (self.membershipMode !== 'static' || self.hasStoredList)
-    return { reason: 'is running and may have newer data', cause: 'may-have-newer-data' };
-  // With a static list, the election picks the newest data, but only among the voters.
+  // Only an election under a static list can preserve a peer's newer data. A source that has a stored list, or is about to
+  // create one, would overwrite that data.
+  const usesStoredList = self.membershipMode !== 'static' || self.hasStoredList;
+  if (usesStoredList) return { reason: 'is running and may have newer data', cause: 'may-have-newer-data' };
+  // The election picks the newest data, but only among the voters.
   if (self.configuredList.voters.includes(runningId)) return undefined;
   return { reason: 'is running as an observer and may have newer data', cause: 'running-observer' };
 }
@@ -90,9 +91,10 @@ function whyWaitForWaitingPeer(self: LocalState, peer: WaitingPeer): ReasonToWai
  * Returns true if the peer is waiting for the first step. Waiting for that peer in turn would be a deadlock.
  */
 function awaitsRestoreAcceptance(peer: WaitingPeer, self: LocalState): boolean {
-  const needsAcceptance = isReplacedBy(peer, self) && !isCoveredByAcceptance(peer, self);
+  if (!isReplacedBy(peer, self)) return false;
+  const maySetDataAside = isCoveredByAcceptance(peer, self);
   // A starting peer has stopped waiting, and is about to run the old ensemble.
-  return needsAcceptance && !peer.isStarting;
+  return !maySetDataAside && !peer.isStarting;
 }
 
 /** A peer that has already completed a recovery of this ensemble is newer, even before its first write. */

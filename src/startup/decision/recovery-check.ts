@@ -62,8 +62,10 @@ function findLastingBlocker(blockers: readonly Blocker[]): Rejection | undefined
  */
 function findPeerThatCannotVote(self: LocalState, peers: PeerStates): Rejection | undefined {
   if (self.membershipMode !== 'static') return undefined;
-  // The inference needs this server's vote. With an earlier recovery request, this server is still waiting in startup.
-  if (self.isRecoverySource) return undefined;
+  // The command normally runs alongside this server's JVM, so this server counts as a running voter. That is not so if the
+  // volume already has a request, because the server is then still waiting in startup.
+  const isWaitingWithPendingRequest = self.isRecoverySource;
+  if (isWaitingWithPendingRequest) return undefined;
   const runningIds = idsWhere(peers, ({ kind }) => kind === 'running-without-quorum');
   const areEnoughRunning = hasQuorum(self.configuredList, [self.id, ...runningIds]);
   if (!areEnoughRunning) return undefined;
@@ -71,20 +73,21 @@ function findPeerThatCannotVote(self: LocalState, peers: PeerStates): Rejection 
   const [id] = idsWhere(
     peers,
     (state) =>
-      state.kind === 'running-without-quorum' && hasNoData(state) && !votesForEarlierRecovery(self, state),
+      state.kind === 'running-without-quorum' && hasNoData(state) && !votesInStartedRecovery(self, state),
   );
   return id === undefined ? undefined : { id, cause: 'running-without-vote' };
 }
 
 /**
- * True if an earlier recovery from this volume authorized the empty peer to vote without a sync (recovery-election.ts).
+ * True if a recovery from this volume has already started its JVMs, has authorized the empty peer to vote (recovery-election.ts),
+ * and has not elected a leader yet.
  *
- * An empty peer with this volume's ensemble ID either was authorized, or joined while the ensemble was serving. If the
- * ensemble has never had a leader, the peer must have been authorized.
+ * An empty peer receives the recovered ensemble's ID in two ways: with that authorization, or by joining the serving ensemble.
+ * An ensemble that has never had a leader has never served, which leaves only the authorization.
  */
-function votesForEarlierRecovery({ identity, epoch = 0 }: LocalState, emptyPeer: PeerState): boolean {
+function votesInStartedRecovery({ identity, epoch = 0 }: LocalState, emptyPeer: PeerState): boolean {
   if (identity === undefined || identityOf(emptyPeer)?.id !== identity.id) return false;
-  // `identity.epoch` is the recovered ensemble's starting epoch. The volume's `epoch` stays below it until a leader is elected.
-  const hasNeverHadLeader = epoch < identity.epoch;
-  return hasNeverHadLeader;
+  // The volume keeps the old ensemble's epoch, which is lower, until the recovered ensemble elects a leader.
+  const startingEpoch = identity.epoch;
+  return epoch < startingEpoch;
 }

@@ -25,21 +25,21 @@ export function decideRecoveryElection(self: LocalState, peers: PeerStates): Dec
 
   // The source waits until a quorum is ready, because an empty server can learn of its authorization only from a waiting source.
   const { configuredList, authorizedVoters = [] } = self;
-  const unreadyIds = otherVoterIds(self).filter((id) => !isReadyToVote(self, peers.get(id)));
-  if (hasQuorum(configuredList, without(configuredList.voters, unreadyIds))) return { kind: 'recover' };
+  const readyIds = configuredList.voters.filter((id) => id === self.id || isReadyToVote(self, peers.get(id)));
+  if (hasQuorum(configuredList, readyIds)) return { kind: 'recover' };
 
   const chosenIds = chooseMoreEmptyVoters(self, peers);
   if (chosenIds.length > 0) return { kind: 'authorize-voters', voters: [...authorizedVoters, ...chosenIds] };
+  const unreadyIds = without(configuredList.voters, readyIds);
   const awaitedIds = peerIds.filter((id) => unreadyIds.includes(id));
   return waitFor(self, peers, awaitedIds);
 }
 
-/**
- * A running or starting peer is ready. So is a waiting member whose writes the recovery keeps, because that member starts as
- * soon as the source is running.
- */
+/** A serving peer needs no case here, because recovery-blockers.ts has already made the source wait for it. */
 function isReadyToVote(self: LocalState, state: PeerState | undefined): boolean {
-  if (state?.kind !== 'waiting') return state?.kind === 'running-without-quorum';
+  if (state?.kind === 'running-without-quorum') return true;
+  if (state?.kind !== 'waiting') return false;
+  // A member whose writes the recovery keeps starts as soon as the source is running.
   return state.peer.isStarting === true || hasInheritedAllWrites(self.proposedIdentity, state.peer);
 }
 
@@ -54,16 +54,19 @@ function chooseMoreEmptyVoters(self: LocalState, peers: PeerStates): readonly nu
   const riskyIds = otherVoterIds(self).filter(
     (id) => isAuthorized(id) || couldElectOlderData(self, id, peers.get(id)),
   );
-  // The source can withhold only the votes of the empty servers that it has not authorized yet.
-  const withheldIds = riskyIds.filter((id) => !isAuthorized(id) && awaitsAuthorization(self, peers.get(id)));
-  const votingAnywayIds = without(riskyIds, withheldIds);
+  // Of the risky votes, the source controls only those of the empty servers that it has not authorized yet.
+  const candidateIds = riskyIds.filter((id) => !isAuthorized(id) && awaitsAuthorization(self, peers.get(id)));
+  const votingAnywayIds = without(riskyIds, candidateIds);
   const chosenIds: number[] = [];
-  for (const id of withheldIds)
+  for (const id of candidateIds)
     if (!hasQuorum(self.configuredList, [...votingAnywayIds, ...chosenIds, id])) chosenIds.push(id);
   return chosenIds;
 }
 
-/** A peer is harmless only if it is absent and declared lost, or if it is waiting with newer data than the source. */
+/**
+ * True if the peer could vote for a server with older data than the source's. That includes an empty peer, and a peer whose data
+ * is unknown. The exceptions are an absent peer that is declared lost, and a peer that is waiting with newer data.
+ */
 function couldElectOlderData(self: LocalState, id: number, state: PeerState | undefined): boolean {
   if (state?.kind === 'absent') return !self.declaredLostIds?.includes(id);
   return state?.kind !== 'waiting' || !isNewer(state.peer.lastWrite, self.lastWrite);

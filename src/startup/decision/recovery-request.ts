@@ -23,7 +23,10 @@ export function buildRecoveryRequest(
   // finish, because peers may have acted on it.
   const mayDiscardWrites = discardsNewer || Boolean(lost?.length);
   const isAccepted = self.proposedIdentity !== undefined;
-  const isLost = (id: number) => lost?.includes(id) && peers.get(id)?.kind === 'absent';
+  // Only a minority of empty servers may be authorized to vote, so the lost ones make room for others. A server that replies
+  // stays authorized even if it is declared lost, because it may already be voting.
+  const isDeclaredLostAndAbsent = (id: number) => lost?.includes(id) && peers.get(id)?.kind === 'absent';
+  const authorizedVoters = self.authorizedVoters?.filter((id) => !isDeclaredLostAndAbsent(id));
   return {
     voters: self.configuredList.voters,
     discardsNewer,
@@ -34,7 +37,6 @@ export function buildRecoveryRequest(
     replaces: self.replacedEnsembleId,
     replacedEpoch: self.replacedEpoch,
     proposedIdentity: self.proposedIdentity,
-    // Only a minority of empty servers may be authorized to vote. Remove the lost ones, so that others can replace them.
-    authorizedVoters: self.authorizedVoters?.filter((id) => !isLost(id)),
+    authorizedVoters,
   };
 }

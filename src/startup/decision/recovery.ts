@@ -9,7 +9,7 @@
 import { type Decision, waitIfBlocked } from './decision.ts';
 import { findServingEnsemble } from './lineage.ts';
 import type { PeerStates } from './peer-state.ts';
-import { decideWithoutRecovery } from './recovery-alternatives.ts';
+import { avoidNeedlessRecovery } from './recovery-alternatives.ts';
 import { findRecoveryBlockers } from './recovery-blockers.ts';
 import { decideRecoveryElection } from './recovery-election.ts';
 import { findReplacedEpoch, needsAcceptance } from './restore.ts';
@@ -18,7 +18,7 @@ import type { LocalState } from './state.ts';
 export function decideRecovery(self: LocalState, peers: PeerStates): Decision {
   return (
     waitIfElectedWithoutSource(self, peers) ??
-    decideWithoutRecovery(self, peers) ??
+    avoidNeedlessRecovery(self, peers) ??
     waitIfBlocked(findRecoveryBlockers(self, peers)) ??
     waitForReplicaCount(self) ??
     acceptRequest(self, peers) ??
@@ -37,7 +37,7 @@ function waitIfElectedWithoutSource(self: LocalState, peers: PeerStates): Decisi
   const serving = findServingEnsemble(peers);
   if (!newEnsemble || serving?.identity?.id !== newEnsemble.id) return undefined;
   // ZooKeeper before 3.6 does not delete the request, so the source may be an ordinary member of the new ensemble by now.
-  // An ensemble that starts at epoch 5 elects its first leader in epoch 6.
+  // `newEnsemble.epoch` is the epoch before the first election, so a volume exceeds it only by syncing with a leader.
   const hasSyncedWithNewEnsemble = (self.epoch ?? 0) > newEnsemble.epoch;
   if (hasSyncedWithNewEnsemble) return undefined;
   const reason = "is serving the recovered ensemble without this volume's data";

@@ -18,7 +18,7 @@ export function restoreInsteadOfBootstrap(self: LocalState, peers: PeerStates, d
     const reason = 'restores the backup in ZK_RESTORE_FROM';
     return { kind: 'wait', waitingFor: [{ id: restorerId, reason, cause: 'also-waiting' }] };
   }
-  // A bootstrap that began before the setting was added can proceed with running peers, which may have data by now.
+  // A bootstrap that is already under way tolerates running peers. A restore must not, because they may have data by now.
   const blockers = expectedPeerIds(self, peers)
     .filter((id) => !isWaitingWithEmptyVolume(peers.get(id)))
     .map((id) => ({ id, reason: 'does not report an empty volume', cause: 'may-have-data' as const }));

@@ -4,7 +4,7 @@
 // 1. The source waits until every other member has restarted and is waiting too. All of them still have their data. If the
 //    restore's deadline (`--expire-after`) passes first, the source undoes the restore.
 // 2. The source accepts the restore by durably recording two values: an identity for the new ensemble (recovery.ts), and
-//    `replacedEpoch`, the highest epoch among the waiting members.
+//    `replacedEpoch`, the highest epoch among the waiting members. From then on, the restore counts as an accepted recovery.
 // 3. The acceptance covers each member whose epoch is at most `replacedEpoch`. A covered member sets its data aside.
 //
 // Suppose that server 1 accepts with epoch 7, and crashes before servers 2 and 3 see that. They resume the old ensemble, and
@@ -25,6 +25,7 @@ import { hasAcceptedRecovery, type LocalState, type WaitingPeer } from './state.
  */
 export function undoExpiredRestore(self: LocalState, peers: PeerStates): Decision | undefined {
   if (!self.isRestoreOverdue || !needsAcceptance(self, peers)) return undefined;
+  // `requiredIds` has only the known members. A reply from any other pod shows that the ensemble is larger.
   const hasOtherMembers =
     self.requiredIds.some((id) => id !== self.id) ||
     [...peers.values()].some(({ kind }) => kind !== 'absent');

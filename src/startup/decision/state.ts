@@ -68,10 +68,15 @@ export interface LocalState extends WaitingPeer, KnownPeers {
   readonly membershipMode: MembershipMode;
   /** The modes that the server may switch to, depending on its peers. */
   readonly modes: ModeChoices;
-  readonly memberStatus: // The volume has a stored list.
+  /**
+   * - `in-stored-list`: the volume has a stored list, in which this server is a member.
+   * - `outside-stored-list`: it has one, but this server was removed or is awaiting promotion.
+   * - `in-configured-list`: it has none, so the list in the settings applies.
+   * - `needs-list-from-peer`: it has none, and must copy one, because the server is added, is attaching, or has lost its list.
+   */
+  readonly memberStatus:
     | 'in-stored-list'
     | 'outside-stored-list'
-    // The volume has no stored list.
     | 'in-configured-list'
     | 'needs-list-from-peer';
   /** The member list of an interrupted reconfiguration, which the ensemble may or may not have committed. */
@@ -140,6 +145,11 @@ export function isIntactMember(self: LocalState): boolean {
 
 export function isListedMember({ memberStatus }: LocalState): boolean {
   return memberStatus === 'in-stored-list' || memberStatus === 'in-configured-list';
+}
+
+/** True during a move, while the server copies a source ensemble that still has all the votes. */
+export function isAttached({ hasSource, foreignIds }: LocalState): boolean {
+  return hasSource === true && foreignIds !== undefined;
 }
 
 /** True if the server has committed to a recovery or restore from its volume. */

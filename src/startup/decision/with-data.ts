@@ -17,23 +17,28 @@ export function decideWithData(self: WaitingPeer, peers: PeerStates): Decision {
   if (!hasListChanged(self)) return { kind: 'start' };
   const oldList = lastServedOrConfiguredList(self);
   const newList = self.configuredList;
-  const unverifiedIds = findAddedVotersThatMayHaveData(self, peers);
-  const waitForVoters = (ids: readonly number[]) => {
-    const awaitedIds = configuredPeerIds(self).filter((id) => ids.includes(id) || unverifiedIds.includes(id));
-    return waitFor(self, peers, awaitedIds);
-  };
+  const addedIdsThatMayHaveData = findAddedVotersThatMayHaveData(self, peers);
 
   const presentIds = oldList.voters.filter(
     (id) => id === self.id || countsTowardOldQuorum(self, peers.get(id)),
   );
-  if (!hasQuorum(oldList, presentIds)) return waitForVoters(without(oldList.voters, presentIds));
+  if (!hasQuorum(oldList, presentIds))
+    return waitForVoters(self, peers, without(oldList.voters, presentIds), addedIdsThatMayHaveData);
 
-  // An empty voter starts only while it sees this server waiting with data. This server therefore keeps waiting until the
-  // new list has a quorum of votes.
+  // An empty voter starts only while it sees this server waiting with data. If this server started first, the empty voters
+  // would never start, and the election could lack a quorum.
   const votingIds = newList.voters.filter((id) => id === self.id || willVote(peers.get(id)));
-  if (!hasQuorum(newList, votingIds)) return waitForVoters(without(newList.voters, votingIds));
+  if (!hasQuorum(newList, votingIds))
+    return waitForVoters(self, peers, without(newList.voters, votingIds), addedIdsThatMayHaveData);
 
-  return unverifiedIds.length > 0 ? waitForVoters(unverifiedIds) : { kind: 'start' };
+  if (addedIdsThatMayHaveData.length > 0) return waitForVoters(self, peers, addedIdsThatMayHaveData);
+  return { kind: 'start' };
+}
+
+/** Names the voters in `idLists` in the log, except those that the operator has removed from the settings. */
+function waitForVoters(self: WaitingPeer, peers: PeerStates, ...idLists: (readonly number[])[]): Decision {
+  const awaitedIds = configuredPeerIds(self).filter((id) => idLists.flat().includes(id));
+  return waitFor(self, peers, awaitedIds);
 }
 
 /**
@@ -57,8 +62,8 @@ function countsTowardOldQuorum(self: WaitingPeer, state: PeerState | undefined):
   }
   if (!runsZooKeeper(state)) return false;
   const voters = reportedVoterIds(state);
-  // A peer that does not report its voters could use any list. If it is serving, it is at least part of a working quorum,
-  // so it is assumed to use the old list.
+  // A peer from another image or an earlier release may report no voters, so its list cannot be verified. As an accepted risk,
+  // such a peer counts if it is serving.
   return voters ? isOldOrNew(voters) : state.kind === 'serving';
 }
 

@@ -35,8 +35,10 @@ function findPeersThatNeedVotes(self: WaitingPeer, peers: PeerStates): readonly 
 
 /** Dynamic membership needs no empty voters: it adds members after they have synced. */
 function awaitsStaticElection(peer: WaitingPeer): boolean {
+  // An ordinary member starts with its configured list, in any mode, unless it has a stored list.
   if (!peer.isRecoverySource) return !peer.hasStoredList;
-  // A recovery source must accept its request first, except in the earliest toolkit releases, which report no mode.
+  // A recovery discards any stored list, so the source's mode decides. The earliest toolkit releases report no mode, and have
+  // no step that accepts a recovery request.
   if (peer.membershipMode === undefined) return true;
   return peer.membershipMode === 'static' && hasAcceptedRecovery(peer);
 }
@@ -68,12 +70,13 @@ function mayVoteAsAddedServer(self: WaitingPeer, peer: WaitingPeer, peers: PeerS
   });
   if (!hasQuorum(oldList, presentIds)) return false;
 
-  // Assume that every peer votes unless it is known to be empty. If two empty servers cannot reach each other, each one
-  // counts the other's vote, so together they still satisfy condition 2.
+  // `emptyVotersAllowed` admits empty servers in ID order while condition 2 holds. A peer that is waiting without data applies
+  // the same order. Any other peer may vote regardless, so its vote is counted first. If two empty servers cannot reach each
+  // other, each one therefore counts the other's vote, and together they still satisfy condition 2.
   const isKnownToBeEmpty = (id: number): boolean =>
     peers.get(id)?.kind === 'waiting' && !isWaitingWithData(peers.get(id));
-  const possibleVoterIds = configuredPeerIds(self).filter((id) => !isKnownToBeEmpty(id));
-  return emptyVotersAllowed(oldList, self.configuredList, possibleVoterIds).includes(self.id);
+  const votingAnywayIds = configuredPeerIds(self).filter((id) => !isKnownToBeEmpty(id));
+  return emptyVotersAllowed(oldList, self.configuredList, votingAnywayIds).includes(self.id);
 }
 
 /**

@@ -30,7 +30,8 @@ export function decideWithoutVote(
   // An interrupted cut-over needs a quorum of both deployments, so it may need this server's vote.
   const isVoterInPendingList = self.pendingList?.voters.includes(self.id) === true;
   if (isVoterInPendingList) return { kind: 'start' };
-  // A running peer may have an outdated member list. It can receive this server's list only if this server starts.
+  // A running peer may have missed a cut-over, and need the newer list from this server, which sends it only while it runs.
+  // Starting is safe, because the stored list came from the ensemble and gives this server no vote.
   const hasMemberList = self.memberStatus !== 'needs-list-from-peer';
   if (hasMemberList && [...peers.values()].some(runsZooKeeper)) return { kind: 'start' };
   return { kind: 'wait', waitingFor: foreignIds.map((id) => describeForeignServer(self, id, peers.get(id))) };
@@ -40,6 +41,7 @@ export function decideWithoutVote(
 interface JoinablePeer {
   readonly id: number;
   readonly mode: string;
+  /** `leaderEpoch` is the peer's epoch if it is the leader, and otherwise 0, which means unknown. */
   readonly configuration: ReportedConfiguration & { readonly leaderEpoch: number };
 }
 
@@ -59,7 +61,7 @@ function listJoinablePeers(
   });
 }
 
-/** Among equal versions the leader's list comes first, because its epoch shows whether a pending list was abandoned. */
+/** Among equal versions the leader comes first, because startup discards a pending list that predates the leader's epoch. */
 function byNewestList({ configuration: a }: JoinablePeer, { configuration: b }: JoinablePeer): number {
   return Number(b.version - a.version) || b.leaderEpoch - a.leaderEpoch;
 }
@@ -68,7 +70,7 @@ function byNewestList({ configuration: a }: JoinablePeer, { configuration: b }: 
  * True if a server without data must ignore the source's addresses. A voter in this deployment shows that the cut-over has
  * happened, after which another ensemble may use those addresses.
  */
-export function hasSourceRetired({ content, foreignIds = [] }: LocalState, peers: PeerStates): boolean {
+export function mustIgnoreSource({ content, foreignIds = [] }: LocalState, peers: PeerStates): boolean {
   if (content === 'data') return false;
   return [...peers].some(([id, state]) => !foreignIds.includes(id) && reportsItselfAsVoter(id, state));
 }

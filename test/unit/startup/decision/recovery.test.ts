@@ -3,7 +3,7 @@
 import { describe } from 'vitest';
 import type { PeerState } from '../../../../src/startup/decision/peer-state.ts';
 import { decideRecovery } from '../../../../src/startup/decision/recovery.ts';
-import { decideWithoutRecovery } from '../../../../src/startup/decision/recovery-alternatives.ts';
+import { avoidNeedlessRecovery } from '../../../../src/startup/decision/recovery-alternatives.ts';
 import { findRecoveryBlockers } from '../../../../src/startup/decision/recovery-blockers.ts';
 import { decideRecoveryElection } from '../../../../src/startup/decision/recovery-election.ts';
 import {
@@ -66,10 +66,10 @@ describe('decideRecovery', () => {
   ]);
 });
 
-describe('decideWithoutRecovery', () => {
+describe('avoidNeedlessRecovery', () => {
   const moved = { hasNewAddresses: true };
 
-  testRule(decideWithoutRecovery, source, [
+  testRule(avoidNeedlessRecovery, source, [
     ['starts normally if a quorum has its data', {}, [member(), absent], start],
     [
       'does not count a member of another ensemble',
@@ -145,7 +145,7 @@ describe('decideWithoutRecovery', () => {
     ],
   ]);
 
-  testRule(decideWithoutRecovery, source, [
+  testRule(avoidNeedlessRecovery, source, [
     [
       'does not join if a waiting peer shows that this server was removed',
       {},
