@@ -27,9 +27,7 @@ export function comparePlan({ files, volumeFiles }: Plan): readonly Comparison[]
   const storedZooCfg = volumeFiles.find(({ path }) => path.endsWith(`/${dynamicConfigDirName}/zoo.cfg`));
   return [
     ...files.map((file) => compareFile(file, (text) => withoutInitialHeap(withoutStartupState(text)))),
-    ...(storedZooCfg
-      ? [compareFile({ path: storedZooCfg.path, text: storedZooCfg.text }, stableEntries)]
-      : []),
+    ...(storedZooCfg ? [compareFile(storedZooCfg, stableEntries)] : []),
   ];
 }
 

@@ -26,8 +26,8 @@ export function checkCustomCommand(
   const code = `${command.join(' ')}\n${readScript(command, environment)}`;
   const kafkaProblem = checkKafkaStart(code, environment);
   if (kafkaProblem) return kafkaProblem;
-  const [subject, configArgument] = serverStart.exec(code) ?? [];
-  if (subject === undefined || providesConfiguration.test(code)) return undefined;
+  const [startCommand, configArgument] = serverStart.exec(code) ?? [];
+  if (startCommand === undefined || providesConfiguration.test(code)) return undefined;
   // Remove the shell's quotes, and expand $NAME and ${NAME}.
   const confDir = configArgument
     ?.replace(/["']/g, '')
@@ -40,9 +40,9 @@ export function checkCustomCommand(
   return {
     id: 'command-lacks-configuration',
     severity: 'warning',
-    subject,
-    message: `the command runs ${subject}, but ${zooCfg} does not exist; a custom command runs unchanged, without a generated configuration`,
-    fix: `replace ${subject}, including its directory, with: exec zk-entrypoint`,
+    subject: startCommand,
+    message: `the command runs ${startCommand}, but ${zooCfg} does not exist; a custom command runs unchanged, without a generated configuration`,
+    fix: `replace ${startCommand}, including its directory, with: exec zk-entrypoint`,
   };
 }
 
@@ -64,6 +64,7 @@ function checkKafkaStart(code: string, environment: NodeJS.ProcessEnv): Problem 
 /** Returns the code of the script that the command runs, directly or as a shell's argument. Returns '' if there is none. */
 function readScript([name, ...args]: readonly [string, ...string[]], { PATH }: NodeJS.ProcessEnv): string {
   const isShell = /^(?:ba|da)?sh$/.test(basename(name));
+  // A shell's operand is a script, as in `sh SCRIPT`, or a command line, as in `sh -c 'exec SCRIPT ARGS'`.
   const operand = isShell ? args.find((arg) => !arg.startsWith('-'))?.replace(/^exec /, '') : name;
   const script = operand?.split(' ')[0];
   // Skip zkServer.sh itself. Its text mentions zoo.cfg, so it would seem to provide a configuration.

@@ -56,16 +56,13 @@ export function readSettings(
   // The first pass can find the directories, because their translation does not depend on the machine.
   const withoutMachine = translate(foreign.image, foreign.zooCfg, unknownMachine);
   const preliminary = resolveSettings({ ...sources, translated: withoutMachine });
-  // A layout is a data directory with its transaction log directory. A volume may be mounted at another image's layout. The
-  // server either adopts that layout as its default, or reports it as `unusedLayout` so that a fix can suggest it.
-  const other = usesDefaultDataDir(preliminary, foreign) ? findVolume(preliminary, storage) : undefined;
-  const adopted = other?.isAdopted ? other.layout : undefined;
-  const machine = inspectMachine(foreign, preliminary, adopted ?? preliminary.values, host, storage);
+  const { adopted, unused } = chooseLayout(preliminary, foreign, storage);
+  const layout: Layout = adopted ?? preliminary.values;
+
+  const machine = inspectMachine(foreign, preliminary, layout, host, storage);
   const translation = withDefaultLayout(translate(foreign.image, foreign.zooCfg, machine), adopted);
   const resolved = resolveSettings({ ...sources, translated: translation });
-  // If no setting defines the members, count the pods in k8szk's list. If nothing suggests an ensemble, assume one server.
-  const withPods = withPodList(resolved, environment, resolveHostname(host, resolved));
-  const settings = withSingleServer(withPods, host);
+  const settings = withDefaultMembers(resolved, environment, host);
 
   const isTranslated = translation.settings.size > 0 || translation.errors.size > 0;
   const layoutProblems = usesDefaultDataDir(settings, foreign)
@@ -73,12 +70,7 @@ export function readSettings(
     : [];
   const problems = [...settings.problems, ...layoutProblems];
   return {
-    settings: {
-      ...settings,
-      problems,
-      unusedLayout: adopted ? undefined : other?.layout,
-      isLayoutAdopted: adopted !== undefined,
-    },
+    settings: { ...settings, problems, unusedLayout: unused, isLayoutAdopted: adopted !== undefined },
     untranslatedSettings: isTranslated ? resolveSettings(sources) : settings,
     translation,
     customConfig: foreign.zooCfg,
@@ -108,6 +100,27 @@ function findZooCfg(image: ImageVariables, sources: SettingSources): CustomConfi
   return readCustomConfig(confDir, image);
 }
 
+/**
+ * A layout is a data directory with its transaction log directory. If a volume is mounted at another image's layout, the server
+ * adopts it as its default, provided that it is the only candidate and has no other image's data. Otherwise that layout
+ * stays unused, and a fix can suggest it.
+ */
+function chooseLayout(
+  settings: Settings,
+  foreign: ForeignConfiguration,
+  storage: Storage,
+): { readonly adopted?: Layout; readonly unused?: Layout } {
+  if (!usesDefaultDataDir(settings, foreign)) return {};
+  const otherLayout = findVolumeAtOtherLayout(settings, storage);
+  if (otherLayout === undefined) return {};
+  return otherLayout.isAdopted ? { adopted: otherLayout.layout } : { unused: otherLayout.layout };
+}
+
+/** If no setting defines the members, counts the pods in k8szk's list. If nothing suggests an ensemble, assumes one server. */
+function withDefaultMembers(settings: Settings, environment: NodeJS.ProcessEnv, host: Host): Settings {
+  return withSingleServer(withPodList(settings, environment, resolveHostname(host, settings)), host);
+}
+
 /** Reads the hostname and the data directory, from which the translation determines the server ID. */
 function inspectMachine(
   { image, zooCfg }: ForeignConfiguration,
@@ -132,7 +145,7 @@ function usesDefaultDataDir({ origins }: Settings, { image, zooCfg }: ForeignCon
 }
 
 /** Finds a volume at another image's data directory, and determines where its transaction logs belong. */
-function findVolume({ values }: Settings, storage: Storage): OtherLayout | undefined {
+function findVolumeAtOtherLayout({ values }: Settings, storage: Storage): OtherLayout | undefined {
   const other = findOtherLayout(values, storage);
   if (other === undefined) return undefined;
   const { keepsLogsWithSnapshots } = inspectDataDirectory(other.layout, storage);

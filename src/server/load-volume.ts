@@ -38,7 +38,7 @@ function readStoredList(
   inspection: Inspection,
 ): { readonly dynamicConfig: DynamicConfigState; readonly failure?: UnreadablePath } {
   // ZooKeeper records a reconfig both in a file and in the transaction log, and a crash can leave it in only one of them.
-  // Compare the two only if the volume has data and last ran with dynamic membership (`hasStoredList`).
+  // The two are compared if the caller wants the logs parsed, and the volume last ran with a stored list.
   const shouldReadLogs = inspection === 'contents' && resolveVolumeState(volume).hasStoredList;
   try {
     const stored = readDynamicConfig(dataDir);

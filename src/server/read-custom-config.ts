@@ -20,9 +20,7 @@ export function readCustomConfig(confDir: string, image: ImageVariables): Custom
   const file = tryReadText(join(confDir, 'zoo.cfg'));
   // With dynamic membership, the generated zoo.cfg is on the volume, and startup creates a link to it here.
   if (!('text' in file) || isLinkToVolume(file.path)) return undefined;
-  // An edited copy of a generated file is the user's only if it is mounted. `findAuthor` in config/conf-files.ts explains why.
-  const isMountedEditedCopy = isEdited(file.text) && isMountPoint(file.path);
-  if (isGenerated(file.text) && !isMountedEditedCopy) return undefined;
+  if (belongsToToolkit(file.path, file.text)) return undefined;
   const entries = parseEntries(file.text);
   const zooCfg = {
     ...file,
@@ -30,14 +28,26 @@ export function readCustomConfig(confDir: string, image: ImageVariables): Custom
     hasByteOrderMark: hasHarmfulByteOrderMark(file.path, file.text),
     dynamic: readDynamicConfigFile(entries),
   };
-  // A file is replaceable if it is ZooKeeper's sample, or a generated file that ZooKeeper has rewritten without the header.
-  // The user did not write such a file, so it is replaced if it conflicts with the settings.
+  // Two kinds of file have no header although the user did not write them: ZooKeeper's sample, and a generated file that
+  // ZooKeeper has rewritten. Such a file is used as long as it agrees with the settings, and is replaced otherwise.
   const isOutdated = isReplaceable(file.text, entries) && conflictsWithSettings(zooCfg, image);
   return isOutdated ? undefined : zooCfg;
 }
 
+/**
+ * A generated file is recognized by its header comment. It becomes the user's once it is both edited and mounted. An edit alone
+ * is not enough, because a startup script may apply the same edit each time the file is regenerated.
+ */
+function belongsToToolkit(path: string, text: string): boolean {
+  const isTakenOverByUser = isEdited(text) && isMountPoint(path);
+  return isGenerated(text) && !isTakenOverByUser;
+}
+
 function conflictsWithSettings(zooCfg: ParsedZooCfg, image: ImageVariables): boolean {
-  return translate(image, zooCfg, unknownMachine).problems.some(({ id }) => id === 'existing-zoo-cfg');
+  // The machine cannot be inspected yet, because this file may be what sets the data directory.
+  const { problems } = translate(image, zooCfg, unknownMachine);
+  const conflictProblemId = 'existing-zoo-cfg';
+  return problems.some(({ id }) => id === conflictProblemId);
 }
 
 function hasHarmfulByteOrderMark(path: string, text: string): boolean {

@@ -37,14 +37,14 @@ function readDirectory(path: string, mounts: readonly Mount[]): Directory {
     mount: findMount(path, mounts),
     // An interrupted restore counts as data, because the next startup finishes moving the backup into place.
     hasData: hasDataFiles || existsSync(restoreRequestPath(path)),
-    isManaged: hasToolkitFiles(path),
+    isManaged: hasStartedServer(path),
     // Unlike `isManaged`, this is true as soon as zk-bootstrap has written any file here, even before a server has started.
     isClaimed: names.some((name) => /^zk-(?:bootstrap|restore)\b/.test(name)),
     hasOtherFiles: names.some((name) => !expectedName.test(name)),
   };
 }
 
-function hasToolkitFiles(path: string): boolean {
+function hasStartedServer(path: string): boolean {
   return existsSync(historyPath(path)) || existsSync(logVolumeIdPath(path));
 }
 
@@ -65,7 +65,7 @@ export function inspectDataDirectory(layout: Layout, storage: Storage): DataDire
 /** True if the transaction logs belong in the data directory instead of the image's separate log directory. */
 function keepsLogsWithSnapshots(volume: Volume, dataDir: Directory, logDir: Directory): boolean {
   if (logDir.hasData) return false;
-  // The image expects the logs in the log directory, so logs in the data directory are reported as misplaced.
+  // The volume was read with the image's layout, so `misplaced` is not an error here. It only shows where the logs are.
   const areLogsInDataDir = volume.misplaced === 'transaction logs';
   if (areLogsInDataDir) return true;
   // Neither directory has logs, so the volume is either new or has lost them. If the log directory was in use, keep it, so
@@ -86,7 +86,7 @@ function mayHaveUsedLogDir(volume: Volume): boolean {
   const history = parseHistory(volume.history);
   // A history without a volume ID comes from an earlier release, which recorded nothing about the log directory.
   if (!history?.volumeId) return true;
-  // The last startup recorded the log directory's modification time only if that directory was separate.
-  const { logDirModifiedMs } = history.started.before;
-  return logDirModifiedMs !== null;
+  // A fingerprint has the log directory's modification time only if that directory is separate.
+  const fingerprintAtLastStartup = history.started.before;
+  return fingerprintAtLastStartup.logDirModifiedMs !== null;
 }

@@ -69,14 +69,15 @@ export function findKeptVersion(
   outcome: StartupOutcome = { kind: 'joined' },
 ): bigint | undefined {
   if (server.mode !== 'kept') return undefined;
-  const storedList = isStoredListValid(server, outcome) ? server.dynamicConfig.storedList : undefined;
+  const storedList = mayUseStoredList(server, outcome) ? server.dynamicConfig.storedList : undefined;
   return chooseList(server, storedList, outcome).configuration.version;
 }
 
 /** True if the volume has everything that the server needs to rejoin its ensemble. */
 function isRestart({ volumeState, dynamicConfig }: MemberServer): boolean {
-  // `hasStoredList` says only that the volume should have a list. The file itself can be missing.
-  if (volumeState.hasStoredList) return dynamicConfig.storedList !== undefined;
+  const lastRanWithStoredList = volumeState.hasStoredList;
+  const isListFilePresent = dynamicConfig.storedList !== undefined;
+  if (lastRanWithStoredList) return isListFilePresent;
   return volumeState.content === 'data' && !volumeState.isRecoverySource;
 }
 
@@ -92,16 +93,17 @@ function planStartup(
   outcome: StartupOutcome,
 ): VolumePlan {
   const { settings, dynamicConfig } = server;
-  const keepsStoredList = isStoredListValid(server, outcome);
+  const keepsStoredList = mayUseStoredList(server, outcome);
   const list = chooseList(server, keepsStoredList ? dynamicConfig.storedList : undefined, outcome);
   const { servers } = list.configuration;
-  const planFiles = keepsStoredList ? planStartFiles : planReplacement;
-  const { written, removed } = planFiles(
-    list,
-    withoutAbandonedList(dynamicConfig, outcome.configuration),
-    settings.values.dataDir,
-    completeZooCfg(server, servers, zooCfg),
-  );
+  // A pending list is abandoned if the leader's list shows that it was never committed.
+  const listsOnVolume = withoutAbandonedList(dynamicConfig, outcome.configuration);
+  const { dataDir } = settings.values;
+  const entries = completeZooCfg(server, servers, zooCfg);
+  // Both write the chosen list. `planStartFiles` removes only the outdated lists, and `planReplacement` removes all others.
+  const { written, removed } = keepsStoredList
+    ? planStartFiles(list, listsOnVolume, dataDir, entries)
+    : planReplacement(list, listsOnVolume, dataDir, entries);
   return {
     prerequisite: 'none',
     volumeFiles: [...written, ...planHistory(server, servers, outcome)],
@@ -134,25 +136,31 @@ function planRecovery(
 }
 
 function chooseList(
-  { ensemble, settings, mode, volume }: MemberServer,
+  server: MemberServer,
   storedList: MemberList | undefined,
   outcome: StartupOutcome,
 ): StartList {
-  const myServer = localServerLine(ensemble, settings);
-  // In `kept` mode, the server restarts its election forever unless its lines match the peers', including the client addresses.
-  // The /zookeeper/config znode in the volume's data supplies those addresses when no other list is available: a volume from
-  // another image has no stored list, and peers report no list during an election.
-  const configZnodeLines = mode === 'kept' ? (volume.membersInData ?? []) : [];
-  const configZnodeServers = parseMemberList(configZnodeLines).servers;
-  const configured = withClientAddressesOf(configuredServers(ensemble, settings), configZnodeServers);
+  const myServer = localServerLine(server.ensemble, server.settings);
+  const configured = configuredWithKnownClientAddresses(server);
   return chooseStartList({ myServer, storedList, configured, outcome });
 }
 
-/** A stored list is valid only if the volume last ran with it (`hasStoredList`). Any other list file is a leftover. */
-function isStoredListValid({ volumeState }: MemberServer, { configuration }: StartupOutcome): boolean {
-  // On a volume without writes, a list that the peers report takes precedence.
+/**
+ * Returns the configured members. In `kept` mode, they get the client addresses from the volume's /zookeeper/config znode,
+ * because a server whose list differs from its peers' restarts its election forever. The znode may be the only source: a volume
+ * from another image has no stored list, and peers report no list during an election.
+ */
+function configuredWithKnownClientAddresses({ ensemble, settings, mode, volume }: MemberServer): Servers {
+  const configZnodeLines = mode === 'kept' ? (volume.membersInData ?? []) : [];
+  const configZnodeServers = parseMemberList(configZnodeLines).servers;
+  return withClientAddressesOf(configuredServers(ensemble, settings), configZnodeServers);
+}
+
+/** False if the list file is a leftover, or if the volume has never logged a write and the peers report a list. */
+function mayUseStoredList({ volumeState }: MemberServer, { configuration }: StartupOutcome): boolean {
+  const lastRanWithStoredList = volumeState.hasStoredList;
   const yieldsToPeers = volumeState.hasOnlyInitialSnapshot && configuration !== undefined;
-  return volumeState.hasStoredList && !yieldsToPeers;
+  return lastRanWithStoredList && !yieldsToPeers;
 }
 
 /** Drops a client port that this server's line already has, and adds the hints that zk-ok reads and ZooKeeper ignores. */
@@ -177,13 +185,15 @@ function planHistory(
   outcome: StartupOutcome,
 ): readonly PlannedFile[] {
   const { ensemble, version, toolkit, time, newVolumeId } = server;
-  // `consult-peers` selects the files of an ensemble member. With a stored list, even a single server is a member.
-  return planVolumeFiles('consult-peers', outcome, server, {
+  // With a stored list, even a single server is a member, and gets the files of a server that has consulted its peers.
+  const completedPrerequisite: Prerequisite = 'consult-peers';
+  return planVolumeFiles(completedPrerequisite, outcome, server, {
     zookeeper: version ?? null,
     toolkit,
     time,
     newVolumeId,
     host: advertisedHost(ensemble),
+    // Also in `kept` mode, because this value tells the next startup that the volume last ran with a stored list.
     membership: 'dynamic',
     members: toMemberList({ ...ensemble, members: toMembers(servers.values()) }),
   });

@@ -44,31 +44,36 @@ export interface ValidConfiguration extends ServerConfiguration {
   readonly heap: ServerHeap;
 }
 
+/** @param outcome undefined until startup has decided it */
 export function renderLaunch(
   server: MemberServer,
   configuration: ValidConfiguration,
   outcome: StartupOutcome | undefined,
 ): LaunchPlan {
-  // This class path entry tells peers how the server started, so it changes between startups. It normally goes in java.env.
+  // This class path entry tells peers how the server started, so it changes between startups.
   const stateEntry = buildStateClassPathEntry(server, outcome);
   const isSingleServer = server.mode === 'static' && configuredQuorum(server.ensemble).voters.length < 2;
+  const { JMXPORT, JMXHOSTNAME } = server.serverEnvironment;
   const launch: JvmLaunch = {
     logDir: server.settings.values.logDir,
     flags: [...recoveryFlags(server, outcome), ...listJvmFlags(server, configuration)],
     clientFlags: clientMaxBufferFlags(server.settings, server.certainJvmFlags),
-    classPathEntry: isSingleServer ? undefined : stateEntry,
-    // Of the variables for zkServer.sh, only JMXPORT and JMXHOSTNAME go in java.env.
-    jmx: server.serverEnvironment,
+    classPathEntry: undefined,
+    jmx: { JMXPORT, JMXHOSTNAME },
     // The guard is the Java add-on against data loss (docs/guard.md).
     guardDirectory: configuration.guard.directory,
   };
-  const plan = chooseCarrier(launch, server);
-  if (!isSingleServer) return plan;
+  if (!isSingleServer) return chooseCarrier({ ...launch, classPathEntry: stateEntry }, server);
 
-  // A single server's java.env may be on a read-only mount, and so must not change. CLASSPATH carries the entry instead.
-  const isEntryFinal = stateEntry !== undefined && outcome !== undefined;
-  if (!isEntryFinal) return plan;
-  const CLASSPATH = [stateEntry, server.jvmEnvironment.CLASSPATH].filter(Boolean).join(':');
+  // An operator can generate the files in advance and mount them read-only. That works only if every startup plans the same
+  // java.env, so a single server gets the entry through CLASSPATH instead, once the outcome has settled its ensemble ID.
+  const plan = chooseCarrier(launch, server);
+  if (stateEntry === undefined || outcome === undefined) return plan;
+  return withClassPathVariable(plan, stateEntry, server);
+}
+
+function withClassPathVariable(plan: LaunchPlan, entry: string, server: MemberServer): LaunchPlan {
+  const CLASSPATH = [entry, server.jvmEnvironment.CLASSPATH].filter(Boolean).join(':');
   return { ...plan, environment: { ...plan.environment, CLASSPATH } };
 }
 

@@ -18,7 +18,7 @@ export interface RecordReader {
   readonly retriesForbidden: boolean;
 }
 
-interface RecordReading {
+interface Interpretation {
   /** True if the record is set, was seen earlier, or is temporarily unreadable. */
   readonly mayHaveServed: boolean;
   /** What the volume must remember from now on. */
@@ -26,20 +26,23 @@ interface RecordReading {
   readonly problem?: Problem;
 }
 
+type WriteResult = { readonly kind: 'written' } | Exclude<ConfigMapResult, { readonly kind: 'found' }>;
+
 export function requestServedRecord(name: string): Promise<ConfigMapResult> {
   return requestConfigMap({ name }, process.env);
 }
 
 /** The entry holds the ensemble ID, by which an operator finds the ensemble's backups. */
-export function writeServedRecord(name: string, ensembleId: string): Promise<ConfigMapResult> {
-  return requestConfigMap({ name, newData: { ensemble: ensembleId } }, process.env);
+export async function writeServedRecord(name: string, ensembleId: string): Promise<WriteResult> {
+  const result = await requestConfigMap({ name, newData: { ensemble: ensembleId } }, process.env);
+  return result.kind === 'found' ? { kind: 'written' } : result;
 }
 
 /**
  * Invariant: once a volume has seen the record, only an operator can clear it, by removing the entry from the same ConfigMap
  * or by setting the entry to an empty string. A reinstallation does neither: it creates a new ConfigMap, with another `uid`.
  */
-export function interpretRecord(reader: RecordReader, result: ConfigMapResult): RecordReading {
+export function interpretRecord(reader: RecordReader, result: ConfigMapResult): Interpretation {
   const { name, seen } = reader;
   if (result.kind === 'found') {
     const { uid, data } = result;
@@ -47,8 +50,9 @@ export function interpretRecord(reader: RecordReader, result: ConfigMapResult): 
       const current = { uid, ensembleId: String(data.ensemble) };
       return { mayHaveServed: true, seen: current, problem: recordIsSet(reader, current) };
     }
-    const wasClearedByOperator = seen?.uid === uid || data.ensemble === '';
-    if (seen === undefined || wasClearedByOperator) return { mayHaveServed: false };
+    const wasRemovedFromSameConfigMap = seen?.uid === uid;
+    const wasSetToEmpty = data.ensemble === '';
+    if (seen === undefined || wasRemovedFromSameConfigMap || wasSetToEmpty) return { mayHaveServed: false };
     return { mayHaveServed: true, seen, problem: recordWasReplaced(reader, seen) };
   }
   if (seen) return { mayHaveServed: true, seen, problem: seenRecordUnreadable(reader, seen, result.why) };
@@ -57,13 +61,14 @@ export function interpretRecord(reader: RecordReader, result: ConfigMapResult): 
   return { mayHaveServed: false, problem: recordInaccessible(name, result.why) };
 }
 
-type PodReader = Pick<RecordReader, 'name' | 'podName' | 'namespace'>;
+/** The names of the ConfigMap, the pod and the namespace, which the messages quote. */
+type ReaderNames = Pick<RecordReader, 'name' | 'podName' | 'namespace'>;
 
-function kubectl({ namespace }: PodReader): string {
+function kubectl({ namespace }: ReaderNames): string {
   return namespace === undefined ? 'kubectl' : shell`kubectl -n ${namespace}`;
 }
 
-function recordIsSet(reader: PodReader, { ensembleId }: SeenRecord): Problem {
+function recordIsSet(reader: ReaderNames, { ensembleId }: SeenRecord): Problem {
   return ensembleHasServed(
     reader,
     `every volume is empty, but the ConfigMap ${reader.name} records that this ensemble has served (ensemble ID: ${ensembleId})`,
@@ -71,7 +76,7 @@ function recordIsSet(reader: PodReader, { ensembleId }: SeenRecord): Problem {
   );
 }
 
-function recordWasReplaced(reader: PodReader, { ensembleId }: SeenRecord): Problem {
+function recordWasReplaced(reader: ReaderNames, { ensembleId }: SeenRecord): Problem {
   return ensembleHasServed(
     reader,
     `every volume is empty, but before the ConfigMap ${reader.name} was created again, it recorded that this ensemble has served (ensemble ID: ${ensembleId})`,
@@ -79,7 +84,7 @@ function recordWasReplaced(reader: PodReader, { ensembleId }: SeenRecord): Probl
   );
 }
 
-export function seenRecordUnreadable(reader: PodReader, { ensembleId }: SeenRecord, why: string): Problem {
+export function seenRecordUnreadable(reader: ReaderNames, { ensembleId }: SeenRecord, why: string): Problem {
   return ensembleHasServed(
     reader,
     `this volume is empty, but the ConfigMap ${reader.name} recorded that this ensemble has served (ensemble ID: ${ensembleId}), and now ${why}`,
@@ -87,7 +92,7 @@ export function seenRecordUnreadable(reader: PodReader, { ensembleId }: SeenReco
   );
 }
 
-function ensembleHasServed(reader: PodReader, evidence: string, startOver: string): Problem {
+function ensembleHasServed(reader: ReaderNames, evidence: string, startOver: string): Problem {
   const restore = `${kubectl(reader)} exec -i ${quoteForShell(reader.podName)} -- zk-restore - < BACKUP`;
   return {
     id: 'ensemble-has-served',

@@ -58,10 +58,12 @@ export function inheritStartupVariables(settings: Settings, environment: NodeJS.
   // If the command has its own member list or a conflicting value, a mix of both sets of variables would describe no server.
   const hasOtherList = listSettings.some((name) => {
     const origin = settings.origins[name];
-    return origin?.source === 'variable' && !variables.has(origin.displayName);
+    const variableName = origin?.source === 'variable' ? origin.displayName : undefined;
+    return variableName !== undefined && !variables.has(variableName);
   });
   const differing = [...variables].filter(([name, value]) => environment[name] !== value);
-  const hasConflict = differing.some(([name]) => environment[name]);
+  const isAlreadySet = (name: string): boolean => Boolean(environment[name]);
+  const hasConflict = differing.some(([name]) => isAlreadySet(name));
   if (hasOtherList || hasConflict) return false;
   for (const [name, value] of differing) environment[name] = String(value);
   return differing.length > 0;

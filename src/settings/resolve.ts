@@ -86,7 +86,7 @@ function resolveSetting(
   return { origin: configured, value: defaultValue.value, problem };
 }
 
-/** Returns the last value of each key in ZK_EXTRA_CONFIG. */
+/** Returns the last value of each key in ZK_EXTRA_CONFIG. An entry has the source `file`, like any other zoo.cfg line. */
 function indexExtraConfig(extraConfig: Origin | Problem | undefined): ReadonlyMap<string, Origin> {
   if (extraConfig === undefined || isProblem(extraConfig)) return new Map();
   const lines = parseExtraConfig(extraConfig.text);
@@ -104,6 +104,7 @@ function findInExtraConfig(
   // With a `fixedValue`, the zoo.cfg key holds a constant instead of the setting's value.
   const keyHoldsValue = writtenTo !== undefined && 'key' in writtenTo && writtenTo.fixedValue === undefined;
   const origin = keyHoldsValue ? entries.get(writtenTo.key) : undefined;
+  // An invalid entry is skipped here, because config/managed-keys.ts reports it.
   return origin?.text && parser.parse(origin.text).ok ? origin : undefined;
 }
 
@@ -138,12 +139,14 @@ export function displayName(settings: Settings, name: SettingName): string {
  */
 export function variableFor({ origins, translatedNames }: Settings, name: SettingName): string {
   const { env } = settingsTable[name];
-  const { source, displayName: currentName } = origins[name] ?? {};
-  if (source === 'flag' && currentName !== undefined) return currentName;
+  const origin = origins[name];
   const translatedName = translatedNames[name];
-  const isFromUntranslatedVariable = source === 'variable' && currentName !== translatedName;
-  const overridesTranslatedName = isFromUntranslatedVariable || currentName === `${env}_FILE`;
-  return overridesTranslatedName ? env : (translatedName ?? env);
+  if (origin?.source === 'flag') return origin.displayName;
+  // Both ZK_TICK_TIME and ZOO_TICK_TIME have the source `variable`, so only the name tells them apart.
+  if (origin?.source === 'variable' && origin.displayName !== translatedName) return env;
+  // Likewise, both ZK_TICK_TIME_FILE and a line in zoo.cfg have the source `file`.
+  if (origin?.displayName === `${env}_FILE`) return env;
+  return translatedName ?? env;
 }
 
 /** Formats a new value for a fix, such as `ZOO_DATA_DIR=/srv` or `dataDir=/srv in /conf/zoo.cfg`. */

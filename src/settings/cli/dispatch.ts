@@ -32,8 +32,8 @@ export interface Command extends CommandSpec {
  * @throws {OperationalError} if the command line is invalid
  */
 export async function dispatch(argv: readonly string[], command: Command): Promise<number> {
-  const { subcommands = {}, positionalChoices = [] } = command;
-  const [name, ...rest] = findSubcommandArgs(argv, positionalChoices) ?? [];
+  const { subcommands = {} } = command;
+  const [name, ...rest] = findSubcommandArgs(argv, Object.keys(subcommands)) ?? [];
   if (name === undefined) return execute(argv, command);
   const subcommand = Object.hasOwn(subcommands, name) ? subcommands[name] : undefined;
   if (subcommand) return execute(rest, subcommand);
@@ -55,11 +55,11 @@ export function findSubcommandArgs(
 }
 
 /**
- * A completion script passes the completion flag and then the typed line, such as `zk-member resync --f`. Once a
- * subcommand's name is followed by another word, that subcommand gets the request, without its own name in the line.
+ * A completion script passes the completion flag and then the typed line. Once a subcommand's name is followed by another word,
+ * that subcommand gets the request: `FLAG zk-member resync --f` becomes `resync FLAG zk-member --f`.
  */
 function redirectCompletion(
-  [, program = '', name = '', ...args]: readonly string[],
+  [_flag, program = '', name = '', ...args]: readonly string[],
   subcommandNames: readonly string[],
 ): readonly string[] | undefined {
   const isNameComplete = args.length > 0 && subcommandNames.includes(name);
