@@ -58,8 +58,9 @@ export async function isGone(local: LocalMember, line: ServerLine | undefined): 
   const { host, client, electionPort } = line;
   const isElectionPortClosed = async (timeoutMs: number) =>
     (await probePeerPort({ host, port: electionPort, timeoutMs }, local.sendCommand)) === 'absent';
-  // If the line has no client port, the query below uses this server's port number. On a shared host, such as localhost,
-  // another member could reply on that port, so only the election port is probed.
+  // If the line has no client port, the query below assumes the local server's port number. On a shared host, such as localhost,
+  // another member could reply on that port, so only the election port is probed. The probe is short, because it blocks a
+  // running member's other election connections.
   const sharesHost = local.instance.settings.values.members?.some((member) => member.host === host);
   if (!client && sharesHost) return isElectionPortClosed(electionProbeMs);
 
@@ -70,10 +71,11 @@ export async function isGone(local: LocalMember, line: ServerLine | undefined): 
     timeoutMs: queryTimeoutMs,
   });
   if (client && provesAbsence(reply)) return true;
-  // Two replies only suggest that the server is gone:
+  // Two replies only suggest that the member is gone:
   // - A closed connection. It can come from a proxy whose backend is down, or from a live server at `maxClientCnxns`.
-  // - No listener on an assumed client port. The server may use another port.
+  // - No listener on an assumed client port. The member may use another port.
   const seemsGone = reply.kind === 'closed' || provesAbsence(reply);
-  // A running server briefly closes its election port when the members change, so both signs are required.
+  // A running server briefly closes its election port when the members change, so both signs are required. This probe is
+  // longer, which gives a proxy without a backend time to close the connection.
   return seemsGone && isElectionPortClosed(queryTimeoutMs);
 }

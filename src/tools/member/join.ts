@@ -31,7 +31,8 @@ export const join = defineSubcommand({
     const { settings } = local.instance;
     const shouldStop = watchForStop();
     const isCancelled = () => shouldStop() || isLeaving(settings);
-    const recording = recordOnceServing(local, server, isCancelled);
+    // The served record is written concurrently. The command waits for that write below, even if `reconcile` throws.
+    const servedRecordWrite = recordOnceServing(local, server, isCancelled);
     const deadlineMs = Number.POSITIVE_INFINITY;
     await acquireReconfigLock(settings, deadlineMs);
     const isDone = await reconcile(local, {
@@ -40,7 +41,7 @@ export const join = defineSubcommand({
       deadlineMs,
       isCancelled,
       log,
-    }).finally(() => recording);
+    }).finally(() => servedRecordWrite);
     warnAboutLoopbackAddresses(local, server.version);
     return isDone ? exitCodes.done : exitCodes.unhealthy;
   },

@@ -67,9 +67,9 @@ async function leaveUnlessDesired(local: LocalMember, deadlineMs: number): Promi
   const isDesired = (id: number) => desired.members.some((member) => member.id === id);
   if (!isDesired(local.myId)) return leaveEnsemble(local, deadlineMs);
 
-  // One update can change both the replicas and the pod template, as a rollback does. Kubernetes then restarts server 1
-  // while servers 2 and 3 are leaving, and their removal needs its vote. If they stopped without being removed, server 1
-  // could wait forever for a quorum. So finish the scale-down first.
+  // One update can change both the replicas and the pod template, as a rollback does. When it scales from 3 to 1, Kubernetes
+  // restarts server 1 while servers 2 and 3 are leaving, and their removal needs its vote. If they stopped without being
+  // removed, server 1 could wait forever for a quorum. So finish the scale-down first.
   const isLeaving = (server: ListedServer) => !isDesired(server.id) && !isForeign(local.instance, server);
   // Only the StatefulSet's replicas can show a scale-down, because a configured list is fixed when the pod starts.
   const isScalingDown = !desired.isConfiguredList && [...readStoredServers(local).values()].some(isLeaving);
@@ -99,6 +99,7 @@ async function leaveEnsemble(local: LocalMember, deadlineMs: number): Promise<nu
   await stopIfSignaled();
   // Tell `zk-member join` to stop. It runs alongside the server and would otherwise add it again.
   markLeaving(instance.settings);
+  // If leaving fails or is interrupted, remove that mark, so that `zk-member join` can run again.
   let isOutOfEnsemble = false;
   using _ = deferCleanup(() => {
     if (!isOutOfEnsemble) unmarkLeaving(instance.settings);

@@ -23,7 +23,7 @@ export interface ReconcileInput extends Membership {
   readonly readyIds: ReadonlySet<number>;
   /** Whether there is still time to wait for missing members that are not ready. */
   readonly mayDelay: boolean;
-  /** The servers that earlier steps removed. A desired server among them must be added again (see `limitPromotions`). */
+  /** The servers that earlier steps removed. A step may remove an observer so that it can return as a voter. */
   readonly removedIds?: readonly number[];
 }
 
@@ -47,7 +47,7 @@ export function planStep(input: ReconcileInput): Step {
   // Add only the servers that are ready. A voter that is down can enlarge the quorum without adding a vote, and so stop
   // the ensemble.
   const join = missing.filter(({ id }) => readyIds.has(id));
-  const startingIds = missing.map(({ id }) => id).filter((id) => !readyIds.has(id));
+  const notReadyIds = missing.map(({ id }) => id).filter((id) => !readyIds.has(id));
   const change: Change = { kind: 'change', join, leave };
 
   // Without a voter, the ensemble could never elect a leader or change its members again.
@@ -56,12 +56,12 @@ export function planStep(input: ReconcileInput): Step {
 
   // Avoid an even number of voters while more servers are starting. For example, one server is scaled to three, and only
   // server 2 is ready. With two voters, the failure of either would stop the ensemble, so wait and add both together.
-  const stopsAtEvenSize = join.length > 0 && startingIds.length > 0 && voterCount % 2 === 0;
-  if (stopsAtEvenSize && mayDelay) return delayAdditions(change, committed, startingIds);
+  const stopsAtEvenSize = join.length > 0 && notReadyIds.length > 0 && voterCount % 2 === 0;
+  if (stopsAtEvenSize && mayDelay) return delayAdditions(change, committed, notReadyIds);
   if (join.length > 0 || leave.length > 0) return limitPromotions(change, committed);
 
   // `limitPromotions` may have removed an observer in order to promote it. Wait until it can be added back as a voter.
-  const rejoiningId = startingIds.find((id) => removedIds.includes(id));
+  const rejoiningId = notReadyIds.find((id) => removedIds.includes(id));
   if (rejoiningId !== undefined)
     return { kind: 'wait', why: `server ${rejoiningId} is syncing as a follower` };
 
@@ -77,19 +77,20 @@ export function planStep(input: ReconcileInput): Step {
 function limitPromotions(change: Change, committed: Servers): Change {
   const promoted = change.join.filter(({ id }) => committed.get(id)?.role === 'observer');
   const otherVoterCount = countVotersAfter(change, committed) - promoted.length;
-  const limit = otherVoterCount - 1;
-  if (promoted.length <= limit) return change;
+  // A minority means fewer than the other voters.
+  const maxPromotions = otherVoterCount - 1;
+  if (promoted.length <= maxPromotions) return change;
   // No promotion is possible, so remove the observers. They then sync as followers, and a later step adds them as voters.
-  if (limit < 1) return { kind: 'change', join: [], leave: promoted.map(({ id }) => id) };
-  const postponed = promoted.slice(limit);
+  if (maxPromotions < 1) return { kind: 'change', join: [], leave: promoted.map(({ id }) => id) };
+  const postponed = promoted.slice(maxPromotions);
   return { ...change, join: change.join.filter((member) => !postponed.includes(member)) };
 }
 
 /** The removals of a change need not wait for its additions, as long as a voter remains. */
-function delayAdditions(change: Change, committed: Servers, startingIds: readonly number[]): Step {
+function delayAdditions(change: Change, committed: Servers, notReadyIds: readonly number[]): Step {
   const removals = { ...change, join: [] };
   if (removals.leave.length > 0 && countVotersAfter(removals, committed) > 0) return removals;
-  return { kind: 'wait', why: `servers ${startingIds.join(', ')} are still starting` };
+  return { kind: 'wait', why: `servers ${notReadyIds.join(', ')} are still starting` };
 }
 
 function countVotersAfter({ join, leave }: Change, committed: Servers): number {

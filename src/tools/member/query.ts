@@ -101,6 +101,7 @@ export async function queryReports(
       queryConfiguration(local, target),
       queryMember(local, target, 'envi'),
     ]);
+    // A reply without a published state comes from a `plain` server: one that the toolkit did not start.
     const startup = envi?.kind === 'answer' ? (parsePublishedState(envi.text) ?? 'plain') : undefined;
     return [target.id, { mode: serving?.mode, list, startup }];
   };

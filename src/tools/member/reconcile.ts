@@ -47,7 +47,7 @@ interface Round {
   readonly epoch: number;
   /** True during the grace period, in which an addition may wait for other new servers. */
   readonly mayDelay: boolean;
-  /** The servers that earlier rounds removed. An ID is added before its request, which may commit even if the reply is lost. */
+  /** The servers that earlier rounds removed. The planner waits for any of them that must return as a voter. */
   readonly removedIds: number[];
 }
 
@@ -57,7 +57,7 @@ export async function reconcile(local: LocalMember, options: ReconcileOptions): 
   const log = withoutRepeats(options.log);
   // These times count from the start of polling, like `elapsedMs`.
   let lastServingMs = 0;
-  let lastNotServingMs = 0;
+  let gracePeriodStartMs = 0;
   let lastExplainedMs = 0;
   const removedIds: number[] = [];
 
@@ -65,7 +65,8 @@ export async function reconcile(local: LocalMember, options: ReconcileOptions): 
     if (options.isCancelled?.()) return 'cancelled';
     const serving = await queryLocalServing(local);
     if (serving === undefined) {
-      lastNotServingMs = elapsedMs;
+      // The grace period does not begin until this server is serving.
+      gracePeriodStartMs = elapsedMs;
       const mayBeElecting = elapsedMs - lastServingMs <= normalElectionMs;
       // Explanations are spaced out, because probing the peers' election ports delays their other connections.
       const isExplanationDue = elapsedMs - lastExplainedMs > normalElectionMs;
@@ -77,8 +78,7 @@ export async function reconcile(local: LocalMember, options: ReconcileOptions): 
       return undefined;
     }
     lastServingMs = elapsedMs;
-    const gracePeriodEndMs = lastNotServingMs + gracePeriodMs;
-    const mayDelay = elapsedMs < gracePeriodEndMs;
+    const mayDelay = elapsedMs < gracePeriodStartMs + gracePeriodMs;
     try {
       const step = await planAndApplyStep(local, options, { epoch: serving.epoch, mayDelay, removedIds });
       if (step.kind === 'done') return 'done';
@@ -119,6 +119,7 @@ function planAndApplyStep(
     // A voter with static membership would ignore the change.
     const why = explainStaticVoter(await queryReports(local, listVoters(committed)));
     if (why !== undefined) return { kind: 'wait', why };
+    // Record the removals first, because the request may commit even if its reply is lost.
     removedIds.push(...step.leave.filter((id) => !removedIds.includes(id)));
     await session.reconfigure({ servers: buildNextServers(local, committed, step), from: version });
     return step;

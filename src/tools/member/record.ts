@@ -75,6 +75,7 @@ export async function recordOnceServing(
   if (name === undefined) return false;
   const isWaitOver = async () => isCancelled() || (await queryLocalServing(local)) !== undefined;
   await poll(isWaitOver, { deadlineMs: Infinity, intervalMs: backOff });
+  if (isCancelled()) return false;
 
   // The volume may have been read before ZooKeeper wrote any data. Its history has the ensemble ID even then.
   const ensembleId = idOf(parseIdentity(volumeState.history?.ensemble));
@@ -85,8 +86,7 @@ export async function recordOnceServing(
       () => `the ConfigMap ${name} may have been updated; run the command again to confirm that`,
     );
     const result = await writeServedRecord(name, ensembleId);
-    const isWritten = result.kind === 'found';
-    if (isWritten) return 'written';
+    if (result.kind === 'written') return 'written';
     if (!hasWarned) logProblems(commandName, [recordNotWritten(name, result.why)]);
     hasWarned = true;
     // A missing ConfigMap or token is final. A 403 is retried: a restarted API server returns it until it has loaded its roles.

@@ -12,6 +12,7 @@ import {
   type MemberList,
   type Servers,
 } from '../../../zookeeper/member-list.ts';
+import type { PublishedState } from '../../../zookeeper/published-state.ts';
 import {
   enableReconfigurationFix,
   findStaticEvidence,
@@ -33,8 +34,9 @@ const silent: ServerReport = { mode: undefined, list: undefined, startup: undefi
 /** Returns one problem for each server that prevents the cut-over. */
 export function checkCutOver(cutOver: CutOver): readonly Problem[] {
   const { current, target, reports } = cutOver;
-  // Version 0 means that the source ensemble has reconfiguration disabled, which `checkVoter` reports. That also forces the
-  // future voters to be observers, so they are skipped to avoid more errors with the same cause.
+  // Version 0 means that the source ensemble has reconfiguration disabled, which `checkVoter` reports. The future voters are
+  // then not checked, because all would fail for the same cause: a server attaches as an observer, and stays one until it adopts
+  // a list with a higher version.
   const canReconfigure = current.version > 0n;
   return listServers(cutOver).flatMap((server) => {
     const report = reports.get(server.id) ?? silent;
@@ -74,14 +76,17 @@ export function cutOverRefused(subject: string, reason: string, fix: string): Pr
   };
 }
 
-/**
- * Rejects a toolkit release that removes foreign members, because that would undo the cut-over. `startup` is the state that
- * the toolkit publishes. It is `plain` for a server without the toolkit, and undefined if the server did not reply.
- */
+/** False if the server did not reply, or if the toolkit did not start it. */
+function isFromToolkit(startup: ServerReport['startup']): startup is PublishedState {
+  return startup !== undefined && startup !== 'plain';
+}
+
+/** Rejects a toolkit release that removes foreign members, because that would undo the cut-over. */
 function checkToolkit({ startup }: ServerReport): Obstacle | undefined {
-  if (startup === undefined || startup === 'plain' || startup.keepsForeignMembers) return undefined;
+  if (!isFromToolkit(startup) || startup.keepsForeignMembers) return undefined;
   // A static server never changes the members. `checkVoter` reports its mode instead.
   if (startup.membershipMode === 'static' || startup.membershipMode === 'kept') return undefined;
+  // A static server does not always publish its mode, so the message allows for both causes.
   return [
     'runs an earlier toolkit release, which would take the membership back, or uses static membership',
     'upgrade the source to this release, with dynamic membership',
@@ -91,20 +96,22 @@ function checkToolkit({ startup }: ServerReport): Obstacle | undefined {
 function checkVoter(report: ServerReport, current: MemberList): Obstacle | undefined {
   const evidence = findStaticEvidence(report);
   if (evidence) return [`${evidence}, and would ignore the change`, enableReconfigurationFix];
-  const isServing = report.mode !== undefined;
-  const isRunning = report.startup !== undefined;
-  if (!isServing && isRunning)
-    return [
-      'is not serving, although ZooKeeper is running',
-      'wait until it is serving; restart it if it stays without a quorum',
-    ];
-  if (!isServing || !isRunning)
+  const hasReportedStartup = report.startup !== undefined;
+  if (!hasReportedStartup)
     return [
       'is not serving, or its client port is unreachable',
       'start it and wait until it is serving; if it is permanently lost, remove it from its ensemble',
     ];
+  const isServing = report.mode !== undefined;
+  if (!isServing)
+    return [
+      'is not serving, although ZooKeeper is running',
+      'wait until it is serving; restart it if it stays without a quorum',
+    ];
   if (report.list === undefined)
     return ['does not report its members', 'add conf to its 4lw.commands.whitelist'];
+  // A server that synced during a reconfiguration keeps the earlier list until the next one. `checkTrial` confirms that it
+  // catches up.
   if (isSameOrEarlierVersionOf(report.list, current)) return undefined;
   return ['serves with a different member list', 'check that it belongs to this ensemble, and restart it'];
 }
@@ -123,10 +130,10 @@ function checkFutureVoter(report: ServerReport, cutOver: CutOver): Obstacle | un
  * syncs with the new ensemble but keeps the old ID. Voters with different IDs would wait for each other at their next restart.
  */
 function checkIdentity({ startup }: ServerReport, { current, reports }: CutOver): Obstacle | undefined {
-  if (startup === undefined || startup === 'plain') return undefined;
+  if (!isFromToolkit(startup)) return undefined;
   const isOutdated = listVoters(current.servers).every(({ id }) => {
     const voterStartup = reports.get(id)?.startup;
-    return typeof voterStartup === 'object' && isLater(voterStartup.identity, startup.identity);
+    return isFromToolkit(voterStartup) && isLater(voterStartup.identity, startup.identity);
   });
   if (!isOutdated) return undefined;
   return [

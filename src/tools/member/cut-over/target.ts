@@ -35,7 +35,8 @@ export async function resolveOwnServers(
         'run the command again when the StatefulSet can be read',
       ),
     );
-  // Without a StatefulSet or ZK_SERVERS to consult, the members follow from the other settings.
+  // Without a StatefulSet or ZK_SERVERS to consult, the members follow from the other settings. A desired member is left
+  // out if the settings specify no address for it.
   const members =
     desired.kind === 'members'
       ? desired.members.flatMap((member) => resolveMember(local, member) ?? [])
@@ -69,6 +70,7 @@ export function rejectIfNeverAttached(local: LocalMember, state: VolumeState, cu
   );
 }
 
+/** No foreign member is left, so a deployment that was attached must have been through a cut-over. Looks for a sign of that. */
 function mayHaveBeenAttached({ history, identity }: VolumeState, { version }: MemberList): boolean {
   // An attached server gets its data from the source. `adopted` data was on the volume before the toolkit first ran.
   if (history?.origin === 'bootstrapped' || history?.origin === 'adopted') return false;

@@ -25,7 +25,10 @@ export interface StatusReport extends VolumeReport {
   readonly membershipMode: 'static' | 'dynamic';
   /** Whether the local server is serving. */
   readonly isServing: boolean;
-  /** `server` if a running server reported the current members or is standalone. Otherwise `volume`, even for the settings. */
+  /**
+   * `server` if a running server reported the current members or is standalone. `volume` if they come from the stored list or,
+   * when there is none, from the settings.
+   */
   readonly source: 'server' | 'volume';
   /** The version of ZooKeeper's member list. Undefined if the members come from the settings. */
   readonly version: bigint | undefined;
@@ -39,7 +42,7 @@ export interface StatusReport extends VolumeReport {
   readonly isSettled: boolean | undefined;
   /** True if another deployment has all votes: on the new servers before a cut-over, and on the old servers after it. */
   readonly hasOnlyForeignVoters: boolean;
-  /** What blocks progress: for a serving server, the next change; for any other, its sync with the voters during a move. */
+  /** If this server is serving, why the next change is blocked. Otherwise, why it cannot sync during a move. */
   readonly obstacle: string | undefined;
   /** Undefined if no change is needed or possible. */
   readonly nextChange: MembershipChange | undefined;

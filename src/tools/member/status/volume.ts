@@ -45,19 +45,19 @@ export async function reportVolume(
   };
 }
 
-/** Returns the data provenance of each serving peer: the ensemble identity that it started with, and its current epoch. */
+/** Returns the data provenance of each serving peer: the identity that it started with, and the ensemble's current epoch. */
 function queryPeerProvenance(
   local: LocalMember,
   members: readonly QueriedMember[],
 ): Promise<readonly DataProvenance[]> {
   // A follower reports the previous epoch until the first write after an election, so use the highest reported epoch.
-  const epoch = Math.max(0, ...members.map(({ serving }) => serving?.epoch ?? 0));
+  const highestEpoch = Math.max(0, ...members.map(({ serving }) => serving?.epoch ?? 0));
   const servingPeers = members.filter(({ id, serving }) => serving && id !== local.myId);
   return Promise.all(
     servingPeers.map(async (peer) => {
       const reply = await queryMember(local, peer, 'envi');
       const published = reply?.kind === 'answer' ? parsePublishedState(reply.text) : undefined;
-      return { epoch, identity: published?.identity };
+      return { epoch: highestEpoch, identity: published?.identity };
     }),
   );
 }
