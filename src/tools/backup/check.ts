@@ -3,7 +3,7 @@
 
 import type { Problem } from '../../base/problem.ts';
 import type { DataSet, Log } from '../../zookeeper/data/files.ts';
-import { type DataState, loadState } from '../../zookeeper/data/state.ts';
+import { type Damage, type DataState, loadState } from '../../zookeeper/data/state.ts';
 import { maxZxid } from '../../zookeeper/data/zxid.ts';
 import { lastApplied } from './fuzzy-snapshot.ts';
 import {
@@ -26,20 +26,24 @@ const minExtraSize = 1024;
  */
 export function loadCompleteState(subject: string, data: DataSet): DataState {
   const state = loadState(data);
-  // A restore leaves out corrupt snapshots. If all snapshots are corrupt, the server will therefore see only the logs,
-  // so also check the logs as if there were no snapshot files.
+  // Logs that begin after epoch 1 count as complete if the initial, empty snapshot exists, even if it is corrupt. A restore
+  // leaves out corrupt snapshots, and the same logs then show a gap. So if no snapshot is valid, also check only the logs.
   const logsOnlyDamage = state.snapshot ? [] : loadState({ ...data, snapshots: [] }).damage;
   const damage = [...state.damage, ...logsOnlyDamage];
   // `last` has a time only if it is a transaction from a log.
   const hasLoadedData = state.snapshot !== undefined || state.last.timeMs !== undefined;
-  // If nothing could be loaded, any damage is reported as the cause.
-  const fatalDamage = hasLoadedData ? damage.find(({ losesData }) => losesData) : damage[0];
-  if (fatalDamage) {
-    const causes = damage.filter((finding) => finding === fatalDamage || finding.kind === 'corrupt-snapshot');
-    throw rejection(incompleteData(subject, causes));
+  if (!hasLoadedData) {
+    const [first] = damage;
+    throw rejection(first ? incompleteData(subject, listCauses(first, damage)) : noData(subject));
   }
-  if (!hasLoadedData) throw rejection(noData(subject));
+  const loss = damage.find(({ losesData }) => losesData);
+  if (loss) throw rejection(incompleteData(subject, listCauses(loss, damage)));
   return state;
+}
+
+/** Returns the fatal damage and the corrupt snapshots, which explain why older logs were needed. */
+function listCauses(fatal: Damage, damage: readonly Damage[]): readonly Damage[] {
+  return damage.filter((finding) => finding === fatal || finding.kind === 'corrupt-snapshot');
 }
 
 /** Returns the warnings for data that restores but may not be what the operator expects. */

@@ -1,7 +1,7 @@
 // Counts the znodes and transactions that a restore would produce, while the backup streams past once.
 //
-// The count is the snapshot's znodes, plus later creates, minus later deletes. Paths are not kept, so it is unknown
-// whether the snapshot includes a change that was made while it was being written. The count is then a range.
+// The count is the snapshot's znodes, plus later creates, minus later deletes. A snapshot is fuzzy: it may or may not include a
+// change that was made while it was written. Finding out would require keeping every path, so the count is then a range.
 import type { DataState } from '../../zookeeper/data/state.ts';
 import type { Transaction } from '../../zookeeper/data/transaction.ts';
 import { maxZxid } from '../../zookeeper/data/zxid.ts';
@@ -98,6 +98,8 @@ export function formatContents({ snapshot }: DataState, contents: Contents): str
   const { minZnodes, maxZnodes, transactions, isEmpty } = contents;
   const count = minZnodes === maxZnodes ? maxZnodes : `${minZnodes} to ${maxZnodes}`;
   const remark = isEmpty ? " (empty: only ZooKeeper's built-in znodes)" : '';
-  const source = snapshot ? `${snapshot.name} and ${transactions} later` : transactions;
-  return `${count} znodes${remark}, from ${source} transactions`;
+  const source = snapshot
+    ? `${snapshot.name} and ${transactions} later transactions`
+    : `${transactions} transactions`;
+  return `${count} znodes${remark}, from ${source}`;
 }

@@ -2,7 +2,7 @@
 import { readText } from '../../base/files.ts';
 import type { Settings } from '../../settings/resolve.ts';
 import { zooCfgPath } from '../../volume/dynamic-config/directory.ts';
-import { type DataDirs, distinctDirs } from '../../volume/volume.ts';
+import type { DataDirs } from '../../volume/volume.ts';
 import { listDataFiles } from '../../zookeeper/data/files.ts';
 import { isGenerated, parseProperties } from '../../zookeeper/zoo-cfg.ts';
 import { logsMissing } from './create/problems.ts';
@@ -35,6 +35,7 @@ export function resolveSourceDirs(settings: Settings): DataDirs {
   const { dataDir, dataLogDir } = resolveDataDirs(settings);
   if (hasLogs(dataLogDir)) return { dataDir, dataLogDir };
   if (hasLogs(dataDir)) return { dataDir, dataLogDir: dataDir };
+  // The server's log directory differs from `dataLogDir` only if an explicit setting has overridden zoo.cfg.
   const serverLogDir = findServerLogDir(settings.values.confDir, dataDir) ?? dataLogDir;
   if (serverLogDir !== dataLogDir) throw rejection(logsMissing(dataDir, dataLogDir, serverLogDir));
   return { dataDir, dataLogDir };
@@ -72,6 +73,6 @@ function readZooCfg(path: string): DataDirs | undefined {
 }
 
 /** Formats the directories for a message, the data directory first. */
-export function formatDirs(dirs: DataDirs): string {
-  return distinctDirs(dirs).toReversed().join(' and ');
+export function formatDirs({ dataDir, dataLogDir }: DataDirs): string {
+  return dataDir === dataLogDir ? dataDir : `${dataDir} and ${dataLogDir}`;
 }

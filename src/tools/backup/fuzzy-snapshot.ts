@@ -2,17 +2,22 @@
 // already contain the effect of zxid 0x15. Replaying logs cannot undo that, so it cannot be restored to an earlier point.
 //
 // `lastApplied` is a lower bound for the end. A point-in-time restore needs an upper bound: `lastZxidByDigest` is cheap but
-// not always available, and `lastZxidByContent` compares the snapshot with the logs. Since ZooKeeper 3.6, a snapshot ends
-// with a trailer, which has a digest of the tree and the zxid at which the digest was computed (`digestZxid`).
+// not always available, and `lastZxidByContent` compares the snapshot with the logs.
 import { type Log, type Snapshot, scanFile } from '../../zookeeper/data/files.ts';
 import { logScanner, type VisitTransaction } from '../../zookeeper/data/log.ts';
 import { snapshotScanner, type ZnodeVisitor } from '../../zookeeper/data/snapshot.ts';
 import { isEmptyTree } from '../../zookeeper/data/state.ts';
 import { counterOf, maxZxid } from '../../zookeeper/data/zxid.ts';
 
-/** Returns the last transaction that the server is known to have applied before it finished the snapshot. */
+/**
+ * Returns the last transaction that the server is known to have applied before it finished the snapshot. That is the highest of:
+ *
+ * - `zxid`: from the file name, where the snapshot started.
+ * - `statZxid`: the highest zxid in any znode.
+ * - `digestZxid`: where the server computed the tree digest, which ZooKeeper 3.6 and later write to the snapshot's trailer.
+ * - `processedZxid`: the server's last zxid, which 3.9 adds to the trailer.
+ */
 export function lastApplied({ zxid, statZxid, digestZxid, processedZxid }: Snapshot): bigint {
-  // `statZxid` is the highest zxid in any znode. `processedZxid` is the server's last zxid, which 3.9 adds to the trailer.
   // A zxid with the counter 0 marks the start of an epoch and is not a transaction.
   return maxZxid(zxid, statZxid, digestZxid, counterOf(processedZxid) === 0 ? 0n : processedZxid);
 }
@@ -67,13 +72,15 @@ function findDeletesAndAclChanges(logs: readonly Log[], snapshotZxid: bigint): D
     for (const { name, path, aclVersion } of operations) {
       if (path === undefined) continue;
       // Only a setACL operation has an ACL version.
-      if (aclVersion !== undefined)
-        aclChanges.set(path, (aclChanges.get(path) ?? new Map()).set(aclVersion, zxid));
-      else if (name.startsWith('create')) created.add(path);
+      if (aclVersion !== undefined) {
+        const zxidByVersion = aclChanges.get(path) ?? new Map<number, bigint>();
+        zxidByVersion.set(aclVersion, zxid);
+        aclChanges.set(path, zxidByVersion);
+      } else if (name.startsWith('create')) created.add(path);
       else if (name.startsWith('delete')) {
         // A znode that was both created and deleted after the snapshot started proves nothing by its absence.
-        const wasCreatedLater = created.delete(path);
-        if (!wasCreatedLater && !deletes.has(path)) deletes.set(path, zxid);
+        if (created.has(path)) created.delete(path);
+        else if (!deletes.has(path)) deletes.set(path, zxid);
       }
     }
   };

@@ -11,8 +11,9 @@ import type { Manifest } from './archive/manifest.ts';
 export function findMaxBuffer(settings: Settings, manifest?: Manifest): number {
   const { values, origins } = settings;
   if (origins.maxBuffer?.source === 'flag' && values.maxBuffer) return values.maxBuffer;
-  // A command run by `kubectl exec` does not see the server's flags, but the generated java.env has the resulting JVM flags.
-  const confFiles = readConfFiles(values.confDir, process.env, undefined);
+  // A command run by `kubectl exec` does not see the server's command-line options. Startup has turned them into JVM flags in
+  // the generated java.env, so the limit is read from there.
+  const confFiles = readConfFiles(values.confDir, process.env, /* serverAccount */ undefined);
   const jvmFlags = [
     ...scriptNames.flatMap((name) => confFiles[name] ?? []).flatMap(possibleFlags),
     ...commandLineJvmFlags(settings, process.env),

@@ -48,12 +48,13 @@ export async function withDataFiles<Result>(
   using scratch = scratchDirectory();
   const extractTo = needed === 'logs' ? { log: scratch.path } : { log: scratch.path, snapshot: scratch.path };
   const source = await openSource(location);
-  const entries = tapEntries(source.entries, beforeEachChunk);
+  const entries = observeChunks(source.entries, beforeEachChunk);
   const { path, data, provenance, manifest } = await extractBackup({ ...source, entries }, extractTo);
   return await read(path, data, provenance, manifest);
 }
 
-async function* tapEntries(entries: Source['entries'], observe: () => void): Source['entries'] {
+/** Passes the entries through, and calls `observe` before each chunk of their content. */
+async function* observeChunks(entries: Source['entries'], observe: () => void): Source['entries'] {
   for await (const entry of entries)
     yield { ...entry, content: entry.content && tap(entry.content, observe) };
 }
@@ -67,13 +68,17 @@ async function withVolumeFiles<Result>(
   try {
     if (needed === 'snapshots and logs')
       return await read(formatDirs(dirs), openDataSet(dataDir, dataLogDir));
-    // Only the logs are needed, so leave `dataDir` unread: `dataLogDir` stands in for the snapshot directory.
-    return await read(dataLogDir, openDataSet(dataLogDir, dataLogDir));
+    return await read(dataLogDir, openLogs(dataLogDir));
   } catch (error) {
     // A file can be private, or the running server can purge it.
     const isFileError = error instanceof Error && 'path' in error;
     throw isFileError ? unreadable(String(error.path), error) : error;
   }
+}
+
+/** Uses the log directory for the snapshots too, so that the data directory need not be readable. */
+function openLogs(dataLogDir: string): DataSet {
+  return openDataSet(dataLogDir, dataLogDir);
 }
 
 /**

@@ -28,7 +28,8 @@ type Parsing = 'while-reading' | 'on-demand';
 export class DataFileCollector {
   /**
    * Maps each snapshot's earliest restorable zxid to the time of that transaction, for `zk-backup verify`. Only the logs have
-   * times, so `addSnapshot` adds the zxid, and `addLog` fills in the time.
+   * times, so `addSnapshot` adds the zxid, and `addLog` fills in the time. zk-backup writes the snapshots first. If another
+   * tool has put the logs first, the time stays undefined.
    */
   readonly restorePointTimesMs = new Map<bigint, number | undefined>();
   readonly contents = new ContentCounter();
@@ -75,8 +76,9 @@ export class DataFileCollector {
     this.#snapshots.set(file.path, scan);
     this.#files.set(file.path, file);
     if (!scan.isValid) return;
+    const snapshot = { ...file, ...scan };
     // A snapshot cannot be restored to a point before the last transaction that it may contain.
-    const earliestRestoreZxid = lastZxidByDigest({ ...file, ...scan });
+    const earliestRestoreZxid = lastZxidByDigest(snapshot);
     if (earliestRestoreZxid) this.restorePointTimesMs.set(earliestRestoreZxid, undefined);
   }
 

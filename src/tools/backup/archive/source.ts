@@ -93,9 +93,10 @@ async function* streamEntries(path: string, chunks: AsyncIterable<Buffer>): Sour
   else yield* tarEntries(stream);
 }
 
-/** Matches a data or epoch file with an added extension. The server itself reads snapshots that end in .gz or .snappy. */
-const fileWithExtension =
-  /^((?:.*\/)?(?:(?:log|snapshot)\.[0-9a-f]+(?:\.gz|\.snappy)?|\w+Epoch))\.(?:gz|gzip|zst|zstd|xz|lzma|lz4?|lzo|bz2|br|snappy|zip|7z|Z)$/;
+const dataOrEpochName = String.raw`(?:log|snapshot)\.[0-9a-f]+(?:\.gz|\.snappy)?|\w+Epoch`;
+const addedExtension = 'gz|gzip|zst|zstd|xz|lzma|lz4?|lzo|bz2|br|snappy|zip|7z|Z';
+/** Captures the path without the added extension: log.1 from log.1.gz, or snapshot.1.snappy from snapshot.1.snappy.gz. */
+const fileWithExtension = new RegExp(String.raw`^((?:.*/)?(?:${dataOrEpochName}))\.(?:${addedExtension})$`);
 
 /**
  * Decompresses files that were compressed one by one, as `gzip version-2/*` does, and restores their names. Skipping such
@@ -106,6 +107,7 @@ export async function* decompressEntries({ path, entries }: Source): Source['ent
   for await (const entry of entries) {
     seenPaths.add(entry.path);
     const [, originalPath] = fileWithExtension.exec(entry.path) ?? [];
+    // snapshot.1.gz stays as it is, because the server reads compressed snapshots. log.1.gz becomes log.1.
     const isReadableByServer = parseFileName(entry.path) !== undefined;
     if (originalPath === undefined || isReadableByServer) yield entry;
     else if (!seenPaths.has(originalPath)) {

@@ -91,6 +91,7 @@ async function* readEntry(stream: ByteStream, header: Header, attributes: Attrib
   }
   if (typeFlags.regularFiles.includes(type)) yield { path, content: expandIfPaxSparse(stored, attributes) };
   if (typeFlags.links.includes(type)) yield { path, content: undefined };
+  // Iterating `stored` again resumes where the consumer stopped, so this skips only the unread bytes.
   await discard(stored);
   await stream.take(paddingFor(bytes).length);
 }
@@ -139,8 +140,8 @@ async function* expandIfPaxSparse(
   const [size] = numbers(/^GNU\.sparse\.(?:real)?size$/);
   if (size === undefined) return yield* stored;
   const data = new ByteStream(stored);
-  const [major] = numbers(/^GNU\.sparse\.major$/);
-  const map = major ? await readInlineMap(data) : numbers(/^GNU\.sparse\.(?:map|offset|numbytes)$/);
+  const isFormat1 = Boolean(numbers(/^GNU\.sparse\.major$/)[0]);
+  const map = isFormat1 ? await readInlineMap(data) : numbers(/^GNU\.sparse\.(?:map|offset|numbytes)$/);
   yield* expandSparse(data, map, size);
 }
 

@@ -54,11 +54,15 @@ export async function collect(dirs: DataDirs, options: CollectOptions): Promise<
       const data = await listFilesAfterLogCatchUp(dirs);
       return openFiles(data, loadStateToBackUp(formatDirs(dirs), data), options);
     } catch (error) {
-      if (!isRetryable(error) || attempt === maxAttempts)
-        throw error instanceof OperationalError ? error : unreadable(formatDirs(dirs), error);
+      const shouldRetry = isRetryable(error) && attempt < maxAttempts;
+      if (!shouldRetry) throw toOperationalError(error, dirs);
     }
     await pause(logCatchUpMs);
   }
+}
+
+function toOperationalError(error: unknown, dirs: DataDirs): OperationalError {
+  return error instanceof OperationalError ? error : unreadable(formatDirs(dirs), error);
 }
 
 /** True if the data looked incomplete, or a file was purged meanwhile. A volume without any data will not improve. */
@@ -79,7 +83,7 @@ function loadStateToBackUp(subject: string, data: DataSet): DataState {
   const state = loadCompleteState(subject, data);
   const { snapshot, last } = state;
   // If the server appends to a log while it is read, the reader can see preallocated zeros and then new records, which looks
-  // like a hole. A second read that gets further shows that the log is intact, and the error makes `collect` try again.
+  // like a hole. `readLog` rereads a log that has changed. If it now gets further, the log is intact, and `collect` tries again.
   const log = state.logs.at(-1);
   if (log?.fault === 'hole' && data.readLog(log).validBytes > log.validBytes)
     throw new OperationalError(exitCodes.files, changedDuringBackup(log.name));
@@ -101,7 +105,7 @@ function openFiles(data: DataSet, state: DataState, options: CollectOptions): Co
       files.push({ ...file, descriptor, bytes: bytes === 'all' ? size : bytes, modifiedMs: mtimeMs });
     }
     // After an election, the server may overwrite a snapshot that has the same zxid, so validate it again now that it is
-    // open. The result is cached, so this reads the file only if it has changed.
+    // open. `readSnapshot` rereads the file only if it has changed.
     if (state.snapshot && !data.readSnapshot(state.snapshot).isValid)
       throw new OperationalError(exitCodes.files, changedDuringBackup(state.snapshot.name));
   } catch (error) {

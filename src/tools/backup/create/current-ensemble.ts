@@ -17,12 +17,15 @@ export async function readCurrentHistory(
   lastZxid: bigint,
   surveyPeers: SurveyPeers,
 ): Promise<string | undefined> {
-  const history = parseHistory(volume.history);
+  const historyText = volume.history;
+  const history = parseHistory(historyText);
   const identity = parseIdentity(history?.ensemble);
   const epoch = Math.max(epochOf(lastZxid), volume.fingerprint.epoch?.value || 0);
-  // `identity.epoch` is the ensemble's starting epoch. An election adds only one, but a recovery skips `epochGap` epochs.
-  const mayHaveJoinedSuccessor = epoch >= (identity?.epoch ?? 0) + epochGap;
-  if (!history || !mayHaveJoinedSuccessor) return volume.history;
+  // Without an identity, the ensemble is assumed to have started at epoch 0, as a bootstrapped ensemble does.
+  const startingEpoch = identity?.epoch ?? 0;
+  // An election increases the epoch by one, but a recovery skips `epochGap` epochs.
+  const mayHaveJoinedSuccessor = epoch >= startingEpoch + epochGap;
+  if (!history || !mayHaveJoinedSuccessor) return historyText;
   const peers = await surveyPeers().catch((error: unknown): PeerStates => {
     // A backup needs only the volume, so it must work without valid server settings.
     if (error instanceof OperationalError) return new Map();
@@ -31,7 +34,8 @@ export async function readCurrentHistory(
   const peerIdentities = [...peers.values()].flatMap((state) => identityOf(state) ?? []);
   const successor = findJoinedSuccessor({ identity, epoch }, peerIdentities);
   if (successor) return renderHistory({ ...history, ensemble: renderIdentity(successor) });
+  // Warn if the recorded ID may be outdated and no peer could confirm or refute it. A single server has no successor to join.
   const hadPeers = history.started.members.servers.size > 1;
   if (identity && hadPeers && peerIdentities.length === 0) logWarnings([ensembleUnconfirmed(identity.id)]);
-  return volume.history;
+  return historyText;
 }

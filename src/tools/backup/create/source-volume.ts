@@ -8,6 +8,7 @@ import type { History } from '../../../volume/history.ts';
 import { readVolume } from '../../../volume/read.ts';
 import { checkMisplaced, checkPendingRestore } from '../../../volume/rules/files.ts';
 import { checkOlderLogs, checkVolumeId } from '../../../volume/rules/history.ts';
+import type { VolumeRuleInput } from '../../../volume/rules/rule.ts';
 import { isPartlyApplied } from '../../../volume/staged-restore.ts';
 import { resolveVolumeState } from '../../../volume/state.ts';
 import type { DataDirs, Volume } from '../../../volume/volume.ts';
@@ -43,11 +44,22 @@ function lacksLogs(volume: Volume, { dataDir, dataLogDir }: DataDirs): boolean {
  * directory, and the logs have not been rolled back since the last startup.
  */
 function runStartupChecks(volume: Volume, dirs: DataDirs, settings: Settings): readonly Problem[] {
+  const input = toRuleInput(volume, dirs, settings);
+  // A half-applied restore leaves a mix of old and new files. Report that cause instead of its symptoms.
+  const rules = isPartlyApplied(dirs)
+    ? [checkPendingRestore]
+    : [checkVolumeId, checkMisplaced, checkOlderLogs];
+  return rules.flatMap((rule) => rule(input) ?? []);
+}
+
+/**
+ * The rules suggest a fix that depends on the number of voters. The members are read from the volume, so that a backup needs
+ * no member settings.
+ */
+function toRuleInput(volume: Volume, dirs: DataDirs, settings: Settings): VolumeRuleInput {
   const state = resolveVolumeState(volume);
-  // The rules use `ensemble` and `mode` only to word their fix. The members come from the volume, so that a backup needs no
-  // member settings.
   const servers = readStoredList(state.history, dirs.dataDir)?.servers ?? state.lastServed?.members.servers;
-  const input = {
+  return {
     volume,
     state,
     settings: { ...settings, values: { ...settings.values, ...dirs } },
@@ -57,14 +69,10 @@ function runStartupChecks(volume: Volume, dirs: DataDirs, settings: Settings): r
       groups: [],
       weights: [],
     },
-    mode: 'static' as const,
+    // This mode makes the rules count `ensemble.members`, which already is the stored list if membership is dynamic.
+    mode: 'static',
     version: undefined,
   };
-  // A half-applied restore leaves a mix of old and new files. Report that cause instead of its symptoms.
-  const rules = isPartlyApplied(dirs)
-    ? [checkPendingRestore]
-    : [checkVolumeId, checkMisplaced, checkOlderLogs];
-  return rules.flatMap((rule) => rule(input) ?? []);
 }
 
 /** Warns if the volume may be out of date, because its server was removed or has been inactive. */
@@ -90,7 +98,7 @@ function isRemoved(volume: Volume, dataDir: string): boolean {
   return storedList !== undefined && !storedList.servers.has(myId);
 }
 
-/** The member list is not part of a backup, so it need not be readable. */
+/** Ignores read errors, because the member list is not part of a backup. */
 function readStoredList(history: History | undefined, dataDir: string): MemberList | undefined {
   return history?.membership === 'dynamic'
     ? ignoreErrors(() => readDynamicConfig(dataDir).storedList)

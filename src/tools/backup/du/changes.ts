@@ -3,6 +3,9 @@
 // A snapshot is fuzzy: it may or may not include a change that was made while it was written. The logs therefore decide the
 // final state of every path that they change, and the snapshot contributes only the znodes that existed when it began.
 //
+// The znodes arrive in depth-first order, so path lengths are enough to follow the tree: a subtree has ended when a znode's
+// parent has a shorter path than the top of that subtree. The root's path counts as 0 bytes.
+//
 // To save memory, each path is a row number (`PathIndex`), and each attribute is a column: a typed array, indexed by row.
 import type { ZnodeOutline, ZnodeSize } from '../../../zookeeper/data/snapshot-tree.ts';
 import type { Operation, Transaction } from '../../../zookeeper/data/transaction.ts';
@@ -37,8 +40,11 @@ export class LoggedChanges {
     for (const operation of operations) this.#addOperation(operation, session);
   }
 
-  /** Returns a visitor for the snapshot's znodes, which passes the final tree to `emit` in depth-first order. */
-  applyTo(emit: Emit): (znode: ZnodeOutline) => void {
+  /**
+   * Returns a visitor for the snapshot's znodes, which passes the final tree to `emit` in depth-first order. That tree includes
+   * the znodes that exist only in the logs.
+   */
+  createSnapshotVisitor(emit: Emit): (znode: ZnodeOutline) => void {
     this.#linkChildren();
     // A stack of the current znode's ancestors that have a changed descendant.
     const ancestorsWithChanges: Ancestor[] = [];
@@ -46,7 +52,6 @@ export class LoggedChanges {
     let droppedPathBytes: number | undefined;
     return (znode) => {
       const { pathBytes, parentPathBytes } = znode;
-      // The snapshot is in depth-first order, so a parent with a shorter path shows that a subtree has ended.
       const isInDroppedSubtree = droppedPathBytes !== undefined && parentPathBytes >= droppedPathBytes;
       if (isInDroppedSubtree) return;
       // Remove the ancestors whose subtrees have ended.
@@ -111,26 +116,18 @@ export class LoggedChanges {
 
   /** Walks the subtree without recursion, because it can be deeper than the call stack. */
   #emitCreatedDescendants(top: Row, topPathBytes: number, emit: Emit): void {
-    let parent = top;
-    let parentPathBytes = topPathBytes;
-    let row = this.#firstChildren.get(top);
-    // Builds the current row's path only if `emit` asks for it.
-    const path = (): string => this.#paths.path(row);
-    while (row !== noRow || parent !== top) {
-      if (row === noRow) {
-        // The parent has no more children, so continue with its next sibling.
-        row = this.#nextSiblings.get(parent);
-        parentPathBytes -= '/'.length + this.#paths.nameBytes(parent);
-        parent = this.#paths.parent(parent);
-      } else if (this.#states.get(row) !== states.created || this.#isClosed(this.#ephemeralOwners.get(row))) {
-        row = this.#nextSiblings.get(row);
-      } else {
-        const pathBytes = parentPathBytes + '/'.length + this.#paths.nameBytes(row);
-        emit({ path, pathBytes, parentPathBytes, dataBytes: this.#dataBytes.get(row) });
-        parent = row;
-        parentPathBytes = pathBytes;
-        row = this.#firstChildren.get(row);
-      }
+    // A stack of the rows to visit. A row's first child is pushed last, so that it is visited before the row's next sibling.
+    const pending = [{ row: this.#firstChildren.get(top), parentPathBytes: topPathBytes }];
+    for (let next = pending.pop(); next; next = pending.pop()) {
+      const { row, parentPathBytes } = next;
+      if (row === noRow) continue;
+      pending.push({ row: this.#nextSiblings.get(row), parentPathBytes });
+      if (this.#states.get(row) !== states.created || this.#isClosed(this.#ephemeralOwners.get(row)))
+        continue;
+      const pathBytes = parentPathBytes + '/'.length + this.#paths.nameBytes(row);
+      const path = (): string => this.#paths.path(row);
+      emit({ path, pathBytes, parentPathBytes, dataBytes: this.#dataBytes.get(row) });
+      pending.push({ row: this.#firstChildren.get(row), parentPathBytes: pathBytes });
     }
   }
 }

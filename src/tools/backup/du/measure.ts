@@ -43,14 +43,14 @@ function tallyNewestValidSnapshot(files: ScannedFiles, selection: Selection): Ta
   for (const snapshot of files.snapshots.toReversed()) {
     const tally = new Tally(selection);
     const changes = files.readChangesAfter(snapshot.zxid);
-    const countWithChanges = changes.applyTo(tally.add);
-    const scan = files.visitZnodes(snapshot, countWithChanges);
+    // The visitor also counts the znodes that the logs create, when it reaches their nearest ancestor in the snapshot.
+    const scan = files.visitZnodes(snapshot, changes.createSnapshotVisitor(tally.add));
     if (scan.isValid) return tally;
   }
   // Without a valid snapshot, all logged changes apply to the initial tree.
   const tally = new Tally(selection);
-  const countWithChanges = files.readChangesAfter(0n).applyTo(tally.add);
-  builtInZnodes.forEach(countWithChanges);
+  const changes = files.readChangesAfter(0n);
+  builtInZnodes.forEach(changes.createSnapshotVisitor(tally.add));
   return tally;
 }
 

@@ -1,5 +1,8 @@
 // Adds up the sizes of znodes that arrive in depth-first order. It keeps only the current znode's ancestors and the largest
 // results, so its memory does not grow with the tree.
+//
+// Each ancestor of a znode has a longer path than the one above it, so path lengths identify the ancestors. The root's path
+// counts as 0 bytes, so that every path is its parent's path, a slash and a name.
 import type { ZnodeSize } from '../../../zookeeper/data/snapshot-tree.ts';
 import { parentOf } from '../../../zookeeper/znode.ts';
 
@@ -8,7 +11,7 @@ export interface Subtree {
   readonly path: string;
   znodes: number;
   dataBytes: number;
-  /** The server keeps the full path of every znode in its heap. */
+  /** The total length of all paths in the subtree. The server keeps the full path of every znode in its heap. */
   pathBytes: number;
 }
 
@@ -41,8 +44,7 @@ export interface Selection {
 }
 
 interface Ancestor {
-  /** The path length, which identifies the ancestor: each ancestor of a znode has a longer path than the one above it. */
-  readonly pathBytes: number;
+  readonly ownPathBytes: number;
   readonly subtree: Subtree;
   readonly childList: ChildList;
 }
@@ -68,13 +70,13 @@ export class Tally {
   }
 
   readonly add = (znode: ZnodeSize): void => {
-    const { pathBytes, parentPathBytes, dataBytes } = znode;
-    // A subtree that is deeper than this znode's parent is complete.
-    while ((this.#ancestors.at(-1)?.pathBytes ?? 0) > parentPathBytes) this.#leave();
+    const { pathBytes, dataBytes } = znode;
+    this.#leaveCompletedSubtrees(znode);
     const nearest = this.#ancestors.at(-1);
+    const isInSelectedSubtree = nearest !== undefined || this.#isSelected(znode);
+    if (!isInSelectedSubtree) return;
     if (nearest) this.#addDescendant(znode, nearest);
-    else if (this.#isSelected(znode)) this.#enter(this.#selection.path, pathBytes, dataBytes);
-    else return; // The znode is outside the selected subtree.
+    else this.#enter(this.#selection.path, pathBytes, dataBytes);
     this.#previousDataBytes = dataBytes;
     if (this.#values.accepts(dataBytes))
       this.#values.add(dataBytes, { path: znode.path(), bytes: dataBytes });
@@ -93,13 +95,20 @@ export class Tally {
     };
   }
 
+  /** In depth-first order, every subtree that begins deeper than the new znode's parent is complete. */
+  #leaveCompletedSubtrees({ parentPathBytes }: ZnodeSize): void {
+    const isComplete = (ancestor: Ancestor | undefined): boolean =>
+      ancestor !== undefined && ancestor.ownPathBytes > parentPathBytes;
+    while (isComplete(this.#ancestors.at(-1))) this.#leave();
+  }
+
   #isSelected({ path, pathBytes }: ZnodeSize): boolean {
     return pathBytes === this.#selectedPathBytes && path() === this.#selection.path;
   }
 
   #addDescendant(znode: ZnodeSize, nearest: Ancestor): void {
     const { pathBytes, parentPathBytes, dataBytes } = znode;
-    const isParentOnStack = nearest.pathBytes === parentPathBytes;
+    const isParentOnStack = nearest.ownPathBytes === parentPathBytes;
     const parent = isParentOnStack ? nearest : this.#enterPrevious(znode, nearest);
     addTo(parent.subtree, 1, dataBytes, pathBytes);
     parent.childList.children += 1;
@@ -118,9 +127,10 @@ export class Tally {
     return this.#enter(parentOf(firstChild.path()), pathBytes, dataBytes);
   }
 
-  #enter(path: string, pathBytes: number, dataBytes: number): Ancestor {
-    const subtree = { path, znodes: 1, dataBytes, pathBytes };
-    const ancestor = { pathBytes, subtree, childList: { path, children: 0, bytes: 0 } };
+  #enter(path: string, ownPathBytes: number, dataBytes: number): Ancestor {
+    // The subtree's totals start with the znode itself.
+    const subtree = { path, znodes: 1, dataBytes, pathBytes: ownPathBytes };
+    const ancestor = { ownPathBytes, subtree, childList: { path, children: 0, bytes: 0 } };
     this.#ancestors.push(ancestor);
     return ancestor;
   }
@@ -135,7 +145,7 @@ export class Tally {
     this.#childLists.add(childList.bytes, childList);
     if (this.#ancestors.length > this.#selection.depth) return;
     this.#subtreeCount += 1;
-    // The root's path has 0 bytes, so its size could equal its only child's. Adding the znode count ranks the root first.
+    // The znode count breaks a tie, so that the root ranks above an only child that has all the bytes.
     this.#subtrees.add(subtree.dataBytes + subtree.pathBytes + subtree.znodes, subtree);
   }
 }

@@ -8,7 +8,7 @@ import { peersOnHold } from './peers.ts';
 export const clientAdvice =
   'stop the client applications before the restored data is served, and start them afterwards: their sessions expire, and a running application can delete its own data to match the backup, as Solr does';
 
-/** A startup serves the data immediately, so it is too late to stop the clients. */
+/** For ZK_RESTORE_FROM: the server serves the data immediately after the restore, so it is too late to stop the clients. */
 export const clientAdviceAtStartup =
   'restart any client application that kept running: its session expires, and it may remember state that the backup lacks';
 
@@ -25,7 +25,8 @@ export function formatNextSteps(
     steps.push(
       `fence the lost members (${lostIds.join(', ')}): stop them and delete or detach their volumes`,
     );
-  // A member on hold continues automatically after its resync. A restart could stop it just when this server needs its vote.
+  // A member that was on hold needs no restart: it starts automatically after its resync. Restarting it could also take away a
+  // vote that is needed for a quorum.
   const toRestart = heldIds.length > 0 ? 'any other member that was not on hold' : 'all other members';
   if (replacesEnsemble)
     steps.push(`restart this server, wait until zk-ok succeeds on it, then restart ${toRestart}`);

@@ -62,8 +62,8 @@ function salvageUpTo({ path, data }: Backup, zxid: bigint): DataState {
 
 function cutAtZxid({ logs, snapshots }: DataSet, targetZxid: bigint): Cut {
   const { lastBefore } = splitLogs(logs, ({ zxid }) => zxid > targetZxid);
-  // If the target is 0x20 and the logs stop at 0x12 or start at 0x21, snapshot.20 may still provide that state.
-  // `isInRange` checks afterward that the snapshot contains nothing later.
+  // A snapshot can be closer to the target than any logged transaction. For example, the target is 0x20, the logs end at 0x12,
+  // and a snapshot starts at 0x20. `isInRange` checks afterward that the snapshot contains nothing later.
   const snapshot = snapshots.findLast(({ zxid }) => zxid <= targetZxid);
   const isSnapshotCloser = snapshot !== undefined && snapshot.zxid > lastBefore.zxid;
   const lastRestored = isSnapshotCloser ? { zxid: snapshot.zxid, timeMs: undefined } : lastBefore;
@@ -77,8 +77,10 @@ function cutAtTime({ data, manifest }: Backup, targetMs: number): Cut {
   const coveredUntilMs = Math.max(manifest ? Date.parse(manifest.time) : 0, lastBefore.timeMs ?? 0);
   const lastZxid = loadState(data).last.zxid;
   if (targetMs <= coveredUntilMs) return { lastRestored: lastBefore, completeUpToZxid: lastZxid };
-  // The target is later than the backup, which may lack the writes in between. Requiring one more zxid makes it unreachable.
-  return { lastRestored: lastBefore, completeUpToZxid: lastZxid + 1n };
+  // The target is later than the backup, so the server may have accepted more writes before it. The cut therefore needs a
+  // transaction that the backup lacks, and `isInRange` rejects it.
+  const firstZxidAfterBackup = lastZxid + 1n;
+  return { lastRestored: lastBefore, completeUpToZxid: firstZxidAfterBackup };
 }
 
 /** Returns the first transaction that is after the target, and the transaction before it. */
@@ -98,13 +100,14 @@ function splitLogs(
 }
 
 function isInRange({ lastRestored, completeUpToZxid }: Cut, range: RestorableRange): boolean {
+  if (completeUpToZxid > range.toZxid) return false;
   const { snapshot } = range.replay;
-  // A snapshot with data provides the state at its own zxid without a log, if its content ends at that zxid.
-  const isCutAtSnapshot = snapshot?.zxid === completeUpToZxid && !isEmptyTree(snapshot);
-  // Any other cut must include the range's first logged transaction. Otherwise a typo, such as 0x9 for 0x100000009, would
-  // select a new server's empty snapshot.0, and the restore would succeed with no data.
-  const earliestZxid = isCutAtSnapshot ? range.snapshotEndZxid : range.from.zxid;
-  return earliestZxid <= lastRestored.zxid && completeUpToZxid <= range.toZxid;
+  // If the target is the snapshot's own zxid, no log is needed. It is enough that the snapshot ends by the cut.
+  const targetsSnapshot = snapshot?.zxid === completeUpToZxid && !isEmptyTree(snapshot);
+  if (targetsSnapshot) return range.snapshotEndZxid <= lastRestored.zxid;
+  // Any other target is in the logs, and the cut must include the range's first logged transaction. Otherwise a typo, such as
+  // 0x9 for 0x100000009, would select a new server's empty snapshot.0, and the restore would succeed with no data.
+  return range.from.zxid <= lastRestored.zxid;
 }
 
 /** Returns the state as if the logs ended at `lastRestored`. The logs must have no gap before that point. */

@@ -5,16 +5,17 @@ import type { ExistingData } from './existing-data.ts';
 
 /**
  * The volume has data, and the operator has not confirmed its replacement.
- * @param ensembleId the value to suggest for --replace-ensemble
+ * @param targetEnsembleId the ensemble to replace. It differs from this volume's ensemble if the peers belong to another one.
  */
-export function volumeHasData(existing: ExistingData, ensembleId = existing.ensembleId): Problem {
+export function volumeHasData(existing: ExistingData, targetEnsembleId = existing.ensembleId): Problem {
   const { dataDir, lastZxid } = existing;
   // --replace=ZXID confirms the loss of the writes up to ZXID. `lastZxid` would be too low as soon as a client wrote again.
   const endOfEpoch = lastZxid | 0xffff_ffffn;
   const thisVolumeFlag = `--replace=${zxidText(endOfEpoch)}`;
   // --replace-ensemble covers only that ensemble's data, so a volume from another ensemble needs both flags.
-  const isMember = ensembleId === existing.ensembleId;
-  const everyMemberFlags = `--replace-ensemble=${ensembleId}${isMember ? '' : ` ${thisVolumeFlag}`}`;
+  const ensembleFlag = `--replace-ensemble=${targetEnsembleId}`;
+  const isVolumeFromTarget = targetEnsembleId === existing.ensembleId;
+  const everyMemberFlags = isVolumeFromTarget ? ensembleFlag : `${ensembleFlag} ${thisVolumeFlag}`;
   const action = `confirm with ${everyMemberFlags} to replace the data of every member, or with ${thisVolumeFlag} for this volume only`;
   return {
     id: 'restore-over-data',

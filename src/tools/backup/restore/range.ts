@@ -3,7 +3,8 @@
 // A snapshot is written while transactions continue. For example, snapshot.10 may already contain the transactions up
 // to zxid 0x15. A transaction cannot be undone, so that snapshot can only be used to restore to 0x15 or later. This file
 // calls 0x15 the snapshot's end. Since ZooKeeper 3.6, a digest in the snapshot's trailer usually reveals the end.
-import { type DataSet, validSnapshots } from '../../../zookeeper/data/files.ts';
+// ZooKeeper changes the tree before it updates the digest, so the end is assumed to be one transaction after the digest's zxid.
+import { type DataSet, type Snapshot, validSnapshots } from '../../../zookeeper/data/files.ts';
 import { type DataState, loadState, replayFrom } from '../../../zookeeper/data/state.ts';
 import { maxZxid, zxidText } from '../../../zookeeper/data/zxid.ts';
 import type { Backup } from '../archive/read.ts';
@@ -67,15 +68,20 @@ function findSnapshotEnd(replay: DataState): bigint | undefined {
   // Without a digest, search the snapshot for the effects of the logged transactions. That requires all of them.
   if (endByDigest === undefined)
     return losesTransactions(replay) ? undefined : lastZxidByContent(snapshot, logs);
-  // `endByDigest` includes one extra transaction as a margin, so it can lie beyond the backup. If the snapshot is known to
-  // reach the backup's last transaction, drop the margin. Otherwise the snapshot would have no restorable point.
-  const reachesEndOfBackup = lastApplied(snapshot) === last.zxid;
-  if (reachesEndOfBackup) return last.zxid;
-  // A follower that has received a snapshot from the leader can keep its old digest: snapshot.20 may have the digest of
-  // zxid 0x12, which says nothing about its end. The snapshot's content is then searched too.
-  const hasDigest = snapshot.digestZxid > 0n;
-  const mayHaveOutdatedDigest = hasDigest && snapshot.digestZxid <= snapshot.zxid;
-  return mayHaveOutdatedDigest ? maxZxid(endByDigest, lastZxidByContent(snapshot, logs)) : endByDigest;
+  // If the snapshot is known to contain the backup's last transaction, it ends there. The extra transaction in `endByDigest`
+  // could lie beyond the backup, and leave the snapshot without a restorable point.
+  if (lastApplied(snapshot) === last.zxid) return last.zxid;
+  if (mayHaveOutdatedDigest(snapshot)) return maxZxid(endByDigest, lastZxidByContent(snapshot, logs));
+  return endByDigest;
+}
+
+/**
+ * A follower that has received a snapshot from the leader can keep its old digest: snapshot.20 may have the digest of zxid
+ * 0x12, which says nothing about its end.
+ */
+function mayHaveOutdatedDigest({ digestZxid, zxid }: Snapshot): boolean {
+  // A new server's empty snapshot has no digest (0), but `lastZxidByDigest` still knows its end.
+  return digestZxid > 0n && digestZxid <= zxid;
 }
 
 /** Returns the first logged transaction at or after the zxid or, if there is none, the end of the replay. */

@@ -69,7 +69,8 @@ async function salvage(options: RawOptions, destination: RestoreDestination): Pr
   prepareAndLockOutOtherRestores(destination);
   const lock = await lockForSalvage(destination);
   const { source, target } = openSalvage(destination.dirs);
-  // A busy lock belongs to a startup that is on hold, so the restore stays pending until the server restarts.
+  // `lockForSalvage` rejects a running server, so a busy lock belongs to a startup that is on hold. `applyPendingRestore` tries
+  // that lock again after staging, and leaves the restore pending if it is still busy.
   const heldLock = lock.kind === 'busy' ? undefined : lock;
   return restore(source, target, options, destination, heldLock);
 }
@@ -88,16 +89,16 @@ async function restore(
   heldLock?: Lock,
 ): Promise<void> {
   const { dirs, surveyPeers } = destination;
-  // The approval is the result of the safety checks on this volume and the peers. Its `request`, if any, tells the next
-  // startup how to treat the other members.
+  // This throws if a safety check fails, and returns undefined if --if-empty skips the backup.
   const approval = await approveRestore(options, dirs, surveyPeers);
   if (approval) {
     const { backup, state } = await stageRestore(source, target, approval, destination);
     logResult(backup, 'staged', state, destination.settings);
     logInfo(name, options.has('for-startup') ? clientAdviceAtStartup : clientAdvice);
   }
-  // This runs without an approval too: if --if-empty has skipped this backup, an earlier run's restore may still be pending.
+  // Even if this backup was skipped, an earlier run's restore may still be pending.
   if (isRestorePending(dirs) && !options.has('for-startup')) await applyPendingRestore(dirs, heldLock);
+  // There is a request only with --replace-ensemble or --lost, which require steps on the other members.
   if (approval?.request) logInfo(name, formatNextSteps(approval.request, approval.peers));
 }
 
@@ -135,16 +136,23 @@ async function cancel(destination: RestoreDestination): Promise<void> {
   prepareAndLockOutOtherRestores(destination);
   const isPartial = isPartlyApplied(dirs);
   if (isPartial) throw rejection(restorePending(dirs.dataDir, isPartial));
-  // A restore with --replace-ensemble that is no longer pending has already replaced the data, and cannot be canceled.
-  const { replaces: replacedEnsembleId, proposedIdentity } = readRecoveryRequest(dirs) ?? {};
-  // Startup proposes the new ensemble's identity when it accepts the restore. The error's advice depends on that step.
-  const isAcceptedByStartup = proposedIdentity !== undefined;
-  if (replacedEnsembleId && !isRestorePending(dirs))
-    throw rejection(restoreApplied(dirs.dataDir, replacedEnsembleId, isAcceptedByStartup));
+  rejectIfAlreadyApplied(dirs);
   const result = isRestorePending(dirs) ? 'canceled the pending restore' : 'no restore is pending';
   await beginUninterruptibleWork('the cancellation');
   cancelRestore(dirs);
   logInfo(name, `${dirs.dataDir}: ${result}`);
+}
+
+/**
+ * A restore with --replace-ensemble leaves a recovery request for the next startup, as `zk-member recover` does. If that request
+ * exists and the restore is no longer pending, the backup has already replaced the data.
+ */
+function rejectIfAlreadyApplied(dirs: DataDirs): void {
+  const request = readRecoveryRequest(dirs);
+  if (!request?.replaces || isRestorePending(dirs)) return;
+  // Startup proposes the new ensemble's identity when it accepts the restore.
+  const isAcceptedByStartup = request.proposedIdentity !== undefined;
+  throw rejection(restoreApplied(dirs.dataDir, request.replaces, isAcceptedByStartup));
 }
 
 /** Continues as the server's user, who must own the data, and locks out a second zk-restore. */

@@ -42,13 +42,15 @@ export function openSalvage(dirs: DataDirs): { readonly source: Source; readonly
 function findLastIntactZxid({ dataDir, dataLogDir }: DataDirs, data: DataSet, replay: VolumeReplay): bigint {
   const { volume } = readVolume(dataDir, dataLogDir);
   const history = parseHistory(volume.history);
-  // A log that existed at the last startup proves that the server had logged the zxid in its name.
-  const logAtLastStartup = findLogAtLastStartup(history, findUnusedLogs(data));
+  // A log that existed at the last startup proves that the server had logged the zxid in its name. A log that never received a
+  // transaction proves nothing, so such logs are excluded.
+  const logsToExclude = findUnusedLogs(data);
+  const logAtLastStartup = findLogAtLastStartup(history, logsToExclude);
   const missingRanges = history ? listMissingRanges(replay, history, volume, logAtLastStartup) : [];
   const mismatches = replay.damage.filter(({ kind }) => kind === 'digest-mismatch');
   const zxidsBeforeLoss = [
     ...missingRanges.map(({ reached: lastBeforeGap }) => lastBeforeGap),
-    ...mismatches.map(({ afterZxid }) => afterZxid),
+    ...mismatches.map(({ afterZxid: lastBeforeMismatch }) => lastBeforeMismatch),
   ];
   const [earliest] = zxidsBeforeLoss.filter((zxid) => zxid < replay.completeZxid).toSorted(compareZxids);
   return earliest ?? replay.completeZxid;

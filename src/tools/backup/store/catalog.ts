@@ -39,20 +39,22 @@ export async function addBackup(
   const store = isStoreUrl(destination.location)
     ? destination.subdirectory(groupOf(description))
     : destination;
-  const existing = await listBackups(store);
-  // The new name must sort last, so its time advances past the existing names. If 14:00:00 and 14:00:01 exist, a backup from
-  // 14:00:00 is named 14:00:02. A name more than a minute ahead is ignored, because it may come from a wrong clock.
-  const hasBackupInMinuteFrom = (timeMs: number): boolean =>
-    existing.some(({ name }) => name >= backupNameAt(timeMs) && name < backupNameAt(timeMs + 60_000));
-  let timeMs = Date.parse(description.manifest.time);
-  const nextName = (): string => {
-    while (hasBackupInMinuteFrom(timeMs)) timeMs += 1000;
-    const name = backupNameAt(timeMs);
-    // The store asks for another name if a concurrent backup takes this one.
-    timeMs += 1000;
-    return name;
-  };
-  return backupIn(store, await store.create(nextName, produce));
+  const names = candidateNames(Date.parse(description.manifest.time), await listBackups(store));
+  // The store asks for another name if a concurrent backup has taken the previous one.
+  return backupIn(store, await store.create(() => names.next().value, produce));
+}
+
+/**
+ * Yields the names that sort after the existing ones, starting at the backup's time. If 14:00:00 and 14:00:01 exist, a backup
+ * from 14:00:00 is named 14:00:02. An existing name that is a minute or more ahead is ignored, as it may come from a wrong clock.
+ */
+function* candidateNames(takenAtMs: number, existing: readonly ListedBackup[]): Generator<string, never> {
+  for (let timeMs = takenAtMs; ; timeMs += 1000) {
+    const candidate = backupNameAt(timeMs);
+    const oneMinuteLater = backupNameAt(timeMs + 60_000);
+    const sortsLast = !existing.some(({ name }) => name >= candidate && name < oneMinuteLater);
+    if (sortsLast) yield candidate;
+  }
 }
 
 /** Returns a name such as zookeeper-20260301T140000Z.tar. */

@@ -2,7 +2,9 @@
 // another if it was restored or recovered from it. A standalone server without an ID counts as an ensemble too.
 import { findJoinedSuccessor } from '../../../startup/decision/lineage.ts';
 import { epochOf } from '../../../zookeeper/data/zxid.ts';
+import type { EnsembleIdentity } from '../../../zookeeper/ensemble-id.ts';
 import { groupOf, lastZxidOf } from '../archive/description.ts';
+import type { Provenance } from '../archive/provenance.ts';
 import { type CatalogEntry, isReadable, newestFirst, type ReadableBackup } from './entry.ts';
 
 export interface BackedUpEnsemble {
@@ -23,21 +25,27 @@ export interface BackedUpEnsemble {
  * Corrects the provenance of each backup whose server had kept running through a recovery, and so still recorded the old ID.
  * zk-backup asks the other members for the new identity, but they may be unreachable, and earlier releases did not ask.
  */
-export function withCurrentEnsembles(entries: readonly CatalogEntry[]): readonly CatalogEntry[] {
-  const provenances = entries.filter(isReadable).map(({ description }) => description.provenance);
-  const identities = provenances.flatMap(({ identity }) => identity ?? []);
-  return entries.map((entry) => {
-    if (!isReadable(entry)) return entry;
-    const { manifest, provenance } = entry.description;
-    // Without an identity, nothing relates the data to the ensemble that was recovered.
-    if (!provenance.identity) return entry;
-    const data = { identity: provenance.identity, epoch: epochOf(lastZxidOf(entry.description)) };
-    const successor = findJoinedSuccessor(data, identities);
-    const successorProvenance = successor && provenances.find(({ identity }) => identity === successor);
-    if (!successorProvenance) return entry;
-    const corrected = { ...successorProvenance, volume: provenance.volume };
-    return { ...entry, description: { manifest, provenance: corrected } };
-  });
+export function withCorrectedEnsembleIds(entries: readonly CatalogEntry[]): readonly CatalogEntry[] {
+  const known = entries.filter(isReadable).map(({ description }) => description.provenance);
+  const knownIdentities = known.flatMap(({ identity }) => identity ?? []);
+  return entries.map((entry) => (isReadable(entry) ? correctBackup(entry, known, knownIdentities) : entry));
+}
+
+/** A backup really belongs to a recovered ensemble if its last zxid has reached that ensemble's much higher starting epoch. */
+function correctBackup(
+  backup: ReadableBackup,
+  known: readonly Provenance[],
+  knownIdentities: readonly EnsembleIdentity[],
+): ReadableBackup {
+  const { manifest, provenance: recorded } = backup.description;
+  // Without an identity, nothing relates the data to the ensemble that was recovered.
+  if (!recorded.identity) return backup;
+  const data = { identity: recorded.identity, epoch: epochOf(lastZxidOf(backup.description)) };
+  const successor = findJoinedSuccessor(data, knownIdentities);
+  // The identities are the objects from `known`, not copies, so they can be compared by reference.
+  const actual = successor && known.find(({ identity }) => identity === successor);
+  if (!actual) return backup;
+  return { ...backup, description: { manifest, provenance: { ...actual, volume: recorded.volume } } };
 }
 
 /** Returns the ensembles, the most recently created first. */

@@ -4,7 +4,7 @@ import { exitCodes, OperationalError } from '../../../base/problem.ts';
 import { groupOf } from '../archive/description.ts';
 import { describeBackups, listDestination } from './catalog.ts';
 import { type CatalogEntry, isReadable, latestNameFirst } from './entry.ts';
-import { withCurrentEnsembles } from './lineage.ts';
+import { withCorrectedEnsembleIds } from './lineage.ts';
 import { openStore } from './open.ts';
 import { backupNotFound } from './problems.ts';
 
@@ -15,7 +15,7 @@ export async function formatBackupList(
 ): Promise<string> {
   const backups = await listDestination(await openStore(location));
   if (backups.length === 0) throw new OperationalError(exitCodes.files, backupNotFound(location));
-  const entries = withCurrentEnsembles(await describeBackups(backups))
+  const entries = withCorrectedEnsembleIds(await describeBackups(backups))
     .toSorted(latestNameFirst)
     .reverse();
   if (json) return entries.map(toJsonLine).join('');

@@ -69,18 +69,20 @@ export function historyForked(
     const { last, time } = backup.description.manifest;
     return `${backup.location} (zxid ${last.zxid}, last write ${last.time ?? `before ${time}`})`;
   };
-  const action = isForStartup ? `run zk-restore ${formatTarget(timeMs)}URL on this server, with` : 'specify';
+  const action = isForStartup
+    ? `run ${formatRestoreCommand(timeMs)} URL on this server, with the URL of one backup`
+    : 'specify the URL of one backup';
   return {
     id: 'backup-history-forked',
     severity: 'error',
     subject: location,
     message: `${location} holds two histories of one ensemble, as after a disk rollback: ${describe(laterWrite)} has a later write than ${describe(higherZxid)}, but no higher zxid`,
-    fix: `${action} the URL of one backup, which gives up the other history's writes; the history that served last is in ${laterWrite.location}, and zk-backup list ${quoteForShell(location)} shows all backups`,
+    fix: `${action}, which gives up the other history's writes; the history that served last is in ${laterWrite.location}, and zk-backup list ${quoteForShell(location)} shows all backups`,
   };
 }
 
-function formatTarget(timeMs: number | undefined): string {
-  return timeMs === undefined ? '' : `--to-time=${new Date(timeMs).toISOString()} `;
+function formatRestoreCommand(timeMs: number | undefined): string {
+  return timeMs === undefined ? 'zk-restore' : `zk-restore --to-time=${new Date(timeMs).toISOString()}`;
 }
 
 export function backupSuperseded(location: string, descendantPrefix: string): Problem {
@@ -102,19 +104,19 @@ export function laterBackupUnreadable(
   const problems = failure.problems.map((problem) => ({
     ...problem,
     message: `${problem.message}; it may have writes that ${readable} lacks`,
-    fix: `${problem.fix}; or, to give up those writes, run zk-restore ${formatTarget(timeMs)}${quoteForShell(readable)}`,
+    fix: `${problem.fix}; or, to give up those writes, run ${formatRestoreCommand(timeMs)} ${quoteForShell(readable)}`,
   }));
   return new OperationalError(failure.status, problems);
 }
 
 /** @param others the number of earlier backups under the same prefix that cannot be read either */
 export function backupSkipped({ location, failure }: UnreadableBackup, others: number): Problem {
-  const subject = others === 0 ? 'an earlier backup' : `${others + 1} earlier backups, such as this one`;
+  const skipped = others === 0 ? 'an earlier backup' : `${others + 1} earlier backups, such as this one`;
   return {
     id: 'backup-skipped',
     severity: 'warning',
     subject: location,
-    message: `skipping ${subject}: ${failure.problems[0]?.message}`,
+    message: `skipping ${skipped}: ${failure.problems[0]?.message}`,
     fix: 'no action is needed, unless a skipped backup has a higher zxid than the selected backup',
   };
 }

@@ -41,12 +41,20 @@ export class Upload {
   readonly #token: string;
   readonly #signals: SignalControl;
   readonly #abortOnStop: Disposable;
-  #mayReplace = true;
+  /** False if the upload must fail rather than replace an object that has the same key. */
+  readonly #mayReplace: boolean;
 
-  private constructor(connection: Connection, signals: SignalControl, id: UploadId, token: string) {
+  private constructor(
+    connection: Connection,
+    signals: SignalControl,
+    id: UploadId,
+    token: string,
+    mayReplace: boolean,
+  ) {
     this.#connection = connection;
     this.#id = id;
     this.#token = token;
+    this.#mayReplace = mayReplace;
     this.#signals = signals;
     this.#abortOnStop = signals.cleanUpRemotelyOnStop(() => this.#abort());
   }
@@ -56,12 +64,13 @@ export class Upload {
     signals: SignalControl,
     Bucket: string,
     Key: string,
+    { mayReplace = true } = {},
   ): Promise<Upload> {
     const token = randomUUID();
     const request = { Bucket, Key, ContentType: 'application/x-tar', Metadata: { upload: token } };
     const { client, send } = connection;
     const starting = send(() => client.send(new CreateMultipartUploadCommand(request))).then(
-      ({ UploadId }) => new Upload(connection, signals, { Bucket, Key, UploadId }, token),
+      ({ UploadId }) => new Upload(connection, signals, { Bucket, Key, UploadId }, token, mayReplace),
     );
     // A signal can arrive before the upload has its ID. The cleanup then waits for the ID, so that it can abort the upload.
     using _ = signals.cleanUpRemotelyOnStop(async () => (await starting).#abort());
@@ -80,8 +89,7 @@ export class Upload {
     nextKey: () => string,
   ): Promise<Upload> {
     for (let tried = 1; ; tried += 1) {
-      const upload = await Upload.start(connection, signals, bucket, nextKey());
-      upload.#mayReplace = false;
+      const upload = await Upload.start(connection, signals, bucket, nextKey(), { mayReplace: false });
       // The last key is used unchecked, and relies on If-None-Match.
       if (tried === maxKeysTried || !(await upload.#isKeyTaken())) return upload;
       await upload.#abort();
@@ -194,12 +202,16 @@ async function splitIntoParts(
     inFlight.push(sent);
     filledBytes = 0;
   };
+  // At the limit, this waits for the oldest part and reuses its buffer, which slows `produce` to the speed of the upload.
+  const nextFreeBuffer = async (): Promise<Buffer> => {
+    const oldest = inFlight.length === maxPartsInFlight ? inFlight.shift() : undefined;
+    return oldest ? await oldest : Buffer.allocUnsafe(partBytes);
+  };
   await produce(async (chunk) => {
     for (let offset = 0; offset < chunk.length; ) {
       if (filledBytes === partBytes) {
         sendBuffer(buffer);
-        const oldest = inFlight.length === maxPartsInFlight ? inFlight.shift() : undefined;
-        buffer = (await oldest) ?? Buffer.allocUnsafe(partBytes);
+        buffer = await nextFreeBuffer();
       }
       const copiedBytes = chunk.copy(buffer, filledBytes, offset);
       filledBytes += copiedBytes;

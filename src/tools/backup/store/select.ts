@@ -18,7 +18,7 @@ import {
   groupByEnsemble,
   isFiledUnder,
   takenAtMs,
-  withCurrentEnsembles,
+  withCorrectedEnsembleIds,
 } from './lineage.ts';
 
 export interface Request {
@@ -64,14 +64,8 @@ export type Selection =
  * @param catalog the backups of the whole destination
  */
 export function selectBackup(prefix: string, catalog: readonly CatalogEntry[], request: Request): Selection {
-  const isUnderPrefix = ({ location }: CatalogEntry): boolean => location.startsWith(prefix);
-  const ensembles = groupByEnsemble(withCurrentEnsembles(catalog));
-  const underPrefix = ensembles.filter(({ backups }) => backups.some(isUnderPrefix));
-  // If the URL names an ensemble, ignore its descendants. Their backups can be under the same prefix, because a server that
-  // kept running through a recovery still records the old ID.
-  const named = underPrefix.find(({ id }) => prefix.endsWith(`/${id}/`));
-  const descendants = named ? findDescendants(named.id, underPrefix) : [];
-  const candidates = underPrefix.filter((ensemble) => !descendants.includes(ensemble));
+  const ensembles = groupByEnsemble(withCorrectedEnsembleIds(catalog));
+  const candidates = listCandidateEnsembles(prefix, ensembles);
   // Each ensemble without descendants ends one line of descent.
   const [latest, ...otherLatest] = candidates.filter(
     ({ id }) => findDescendants(id, candidates).length === 0,
@@ -82,29 +76,56 @@ export function selectBackup(prefix: string, catalog: readonly CatalogEntry[], r
   if (reason) return { kind: 'ambiguous', reason, candidates };
 
   const backup = request.timeMs === undefined ? latest.newest : selectByTime(latest, request.timeMs);
-  const line = candidates.map(({ id }) => id).reverse();
   // A fork matters to a point-in-time restore even if the newest backup is ahead of both branches, because the target time
   // can fall into either branch. Such a restore therefore checks every backup.
   const backupsToCheck = request.timeMs === undefined ? [backup] : latest.backups;
   const fork = findFork(backupsToCheck, latest.backups);
-  if (!request.isForStartup) return fork ?? checkUnreadable(backup, line, catalog.filter(isUnderPrefix));
-  return checkDescendants(backup, ensembles) ?? fork ?? checkUnreadable(backup, line, catalog);
+  // An operator's command considers only the backups under the prefix. A startup considers the whole destination.
+  const superseded = request.isForStartup ? checkDescendants(backup, ensembles) : undefined;
+  const inScope = request.isForStartup ? catalog : catalog.filter((entry) => isUnder(prefix, entry));
+  const skipped = listUnreadable(inScope);
+  const objection = superseded ?? fork ?? checkUnreadable(backup, skipped);
+  if (objection) return objection;
+  // `candidates` is newest first, and a line of descent starts with the oldest ensemble.
+  const line = candidates.map(({ id }) => id).reverse();
+  return { kind: 'selected', backup, line, skipped };
+}
+
+/** Returns the ensembles that the prefix can refer to, in their given order. */
+function listCandidateEnsembles(
+  prefix: string,
+  ensembles: readonly BackedUpEnsemble[],
+): readonly BackedUpEnsemble[] {
+  const underPrefix = ensembles.filter(({ backups }) => backups.some((backup) => isUnder(prefix, backup)));
+  const named = underPrefix.find(({ id }) => prefix.endsWith(`/${id}/`));
+  if (!named) return underPrefix;
+  // The prefix names one ensemble, so ignore its descendants. Their backups can be under the same prefix, because a server that
+  // kept running through a recovery still records the old ID.
+  const descendants = findDescendants(named.id, underPrefix);
+  return underPrefix.filter((ensemble) => !descendants.includes(ensemble));
+}
+
+function isUnder(prefix: string, { location }: CatalogEntry): boolean {
+  return location.startsWith(prefix);
 }
 
 /**
- * Checks an object that ZK_RESTORE_FROM names. The operator has chosen it over the other backups under its prefix.
+ * Checks the backup that ZK_RESTORE_FROM names, if that URL refers to a single S3 object instead of a prefix.
  * @param catalog the backups of the whole destination
  */
-export function checkObjectForStartup(object: ReadableBackup, catalog: readonly CatalogEntry[]): Selection {
-  const entries = withCurrentEnsembles([object, ...catalog]);
-  const ensembles = groupByEnsemble(entries);
-  // `withCurrentEnsembles` may have corrected the object's ensemble ID, so look the object up again.
+export function checkObjectForStartup(backup: ReadableBackup, catalog: readonly CatalogEntry[]): Selection {
+  const ensembles = groupByEnsemble(withCorrectedEnsembleIds([backup, ...catalog]));
+  // Descent follows the corrected ensemble ID, so look up the corrected copy of the backup.
   const corrected = ensembles
     .flatMap(({ backups }) => backups)
-    .find(({ location }) => location === object.location);
-  const ensembleId = groupOf(object.description);
-  const underOtherPrefixes = catalog.filter((entry) => !isFiledUnder(entry, ensembleId));
-  return checkDescendants(corrected ?? object, ensembles) ?? checkUnreadable(object, [], underOtherPrefixes);
+    .find(({ location }) => location === backup.location);
+  const superseded = checkDescendants(corrected ?? backup, ensembles);
+  if (superseded) return superseded;
+  // The operator has chosen this backup over the others under its prefix, so only the other prefixes can block it. A prefix is
+  // named after the ID that the backup records, even if that ID is outdated.
+  const recordedId = groupOf(backup.description);
+  const skipped = listUnreadable(catalog.filter((entry) => !isFiledUnder(entry, recordedId)));
+  return checkUnreadable(backup, skipped) ?? { kind: 'selected', backup, line: [], skipped };
 }
 
 /** The last ensemble of a line of descent is normally the one to restore. Returns a reason to doubt that, if there is one. */
@@ -127,13 +148,15 @@ function findFork(
   backups: readonly ReadableBackup[],
 ): Fork | undefined {
   const latestWriteFirst = backups
-    .map((backup) => ({ backup, zxid: lastZxidOf(backup.description), writeMs: lastWriteMs(backup) }))
-    .filter(({ writeMs }) => !Number.isNaN(writeMs))
+    .flatMap((backup) => {
+      const writeMs = lastWriteMs(backup);
+      return writeMs === undefined ? [] : [{ backup, zxid: lastZxidOf(backup.description), writeMs }];
+    })
     .sort((a, b) => b.writeMs - a.writeMs);
   for (const candidate of candidates) {
     const zxid = lastZxidOf(candidate.description);
     const latestUpToZxid = latestWriteFirst.find((write) => write.zxid <= zxid);
-    // If the time of the candidate's last write is unknown (NaN), the time of the backup is an upper bound.
+    // If the time of the candidate's last write is unknown, the time of the backup is an upper bound.
     const writtenByMs = lastWriteMs(candidate) || takenAtMs(candidate);
     if (latestUpToZxid && latestUpToZxid.writeMs > writtenByMs)
       return { kind: 'forked', higherZxid: candidate, laterWrite: latestUpToZxid.backup };
@@ -157,18 +180,21 @@ function selectByTime({ backups, newest }: BackedUpEnsemble, timeMs: number): Re
  * a higher zxid, which either was taken earlier or had its last write by `timeMs`.
  */
 function isStaleAt(timeMs: number, backup: ReadableBackup, backups: readonly ReadableBackup[]): boolean {
+  const ownWriteMs = lastWriteMs(backup);
   // A backup with a later write has all the earlier writes too.
-  if (lastWriteMs(backup) > timeMs) return false;
-  return backups.some(
-    (other) =>
-      lastZxidOf(other.description) > lastZxidOf(backup.description) &&
-      (takenAtMs(other) < takenAtMs(backup) || lastWriteMs(other) <= timeMs),
-  );
+  if (ownWriteMs !== undefined && ownWriteMs > timeMs) return false;
+  return backups.some((other) => {
+    const hasHigherZxid = lastZxidOf(other.description) > lastZxidOf(backup.description);
+    const otherWriteMs = lastWriteMs(other);
+    const wasWrittenByThen = otherWriteMs !== undefined && otherWriteMs <= timeMs;
+    return hasHigherZxid && (takenAtMs(other) < takenAtMs(backup) || wasWrittenByThen);
+  });
 }
 
-/** Returns NaN if the time is unknown, because the last write is only in the snapshot. Every comparison is then false. */
-function lastWriteMs({ description }: ReadableBackup): number {
-  return Date.parse(String(description.manifest.last.time));
+/** Returns undefined if the time is unknown, because the last write is only in the snapshot. */
+function lastWriteMs({ description }: ReadableBackup): number | undefined {
+  const timeMs = Date.parse(String(description.manifest.last.time));
+  return Number.isNaN(timeMs) ? undefined : timeMs;
 }
 
 /**
@@ -183,14 +209,16 @@ function checkDescendants(
   return descendant && { kind: 'superseded', backup, descendant };
 }
 
+/** Returns the unreadable backups, latest name first. */
+function listUnreadable(entries: readonly CatalogEntry[]): readonly UnreadableBackup[] {
+  return entries.filter(isUnreadable).sort(latestNameFirst);
+}
+
 /** An unreadable backup is known only by the time in its name. It can be skipped only if it is older than `backup`. */
 function checkUnreadable(
   backup: ReadableBackup,
-  line: readonly string[],
-  entries: readonly CatalogEntry[],
-): Selection {
-  const skipped = entries.filter(isUnreadable).sort(latestNameFirst);
-  const [unreadable] = skipped;
-  if (unreadable && unreadable.name >= backup.name) return { kind: 'blocked', backup, unreadable };
-  return { kind: 'selected', backup, line, skipped };
+  latestFirst: readonly UnreadableBackup[],
+): Selection | undefined {
+  const [unreadable] = latestFirst;
+  return unreadable && unreadable.name >= backup.name ? { kind: 'blocked', backup, unreadable } : undefined;
 }
