@@ -24,12 +24,15 @@ const waitWithoutFallbackMs = 30_000;
 /** With these flags the JVM resolves names differently from this process. */
 const resolverFlag = /^-D(?:jdk\.net\.hosts\.file|sun\.net\.spi\.nameservice)/;
 
-/** Waits for the server's name to resolve. Returns true if its address is unusable and listening on all addresses is allowed. */
-export async function mustListenOnAllAddresses(program: string, server: MemberServer): Promise<boolean> {
+/** `as-configured` leaves the choice to the settings. `all-addresses` overrides them, because the server's host is unusable. */
+type BindAddress = 'as-configured' | 'all-addresses';
+
+/** Waits for the server's name to resolve, and logs a problem if the resulting address is unusable. */
+export async function chooseBindAddress(program: string, server: MemberServer): Promise<BindAddress> {
   const { settings, ensemble, isStandalone } = server;
   const host = advertisedHost(ensemble);
-  if (host === undefined || isStandalone || settings.values.quorumListenOnAllIPs) return false;
-  if (server.allJvmFlags.some(({ flag }) => resolverFlag.test(flag))) return false;
+  if (host === undefined || isStandalone || settings.values.quorumListenOnAllIPs) return 'as-configured';
+  if (server.allJvmFlags.some(({ flag }) => resolverFlag.test(flag))) return 'as-configured';
 
   const { locateHost } = await import('./peers/dns.ts');
   let location = await locateHost(host);
@@ -39,16 +42,17 @@ export async function mustListenOnAllAddresses(program: string, server: MemberSe
     const deadlineMs = deadlineAfter(restriction ? waitWithoutFallbackMs : waitWithFallbackMs);
     location = await poll(() => locateHost(host), { deadlineMs, intervalMs: 500 });
   }
-  if (location === 'local') return false;
+  if (location === 'local') return 'as-configured';
   if (location === 'loopback') {
     // A host such as localhost is deliberate, as behind a tunnel.
-    if (isLoopback(host)) return false;
+    if (isLoopback(host)) return 'as-configured';
     // Loopback is also usable if no member is on another machine.
     const locations = await Promise.all(ensemble.members.map((member) => locateHost(member.host)));
-    if (!locations.includes('remote')) return false;
+    if (!locations.includes('remote')) return 'as-configured';
   }
   logProblems(program, [unbindableAddress(host, { location, restriction })]);
-  return !restriction;
+  const mayFallBack = !restriction;
+  return mayFallBack ? 'all-addresses' : 'as-configured';
 }
 
 /** Names the setting or file that forbids listening on all addresses, if there is one. */

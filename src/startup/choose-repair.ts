@@ -80,13 +80,17 @@ export function chooseRepair(server: MemberServer): Repair | undefined {
   try {
     return chooseMostUrgentRepair(server);
   } catch (error) {
-    if (!(error instanceof Error && 'code' in error)) throw error;
+    if (!isFileSystemError(error)) throw error;
     // Validation reports the unreadable paths that are already known.
     if (server.unreadable.length > 0) return undefined;
     const path = 'path' in error ? String(error.path) : `${server.settings.values.dataLogDir}/version-2`;
     const problems = checkReadable([{ path, code: errorCode(error) }], process.getuid?.());
     return { kind: 'report-problems', problems };
   }
+}
+
+function isFileSystemError(error: unknown): error is Error {
+  return error instanceof Error && 'code' in error;
 }
 
 function chooseMostUrgentRepair(server: MemberServer): Repair | undefined {
@@ -105,7 +109,8 @@ function chooseMostUrgentRepair(server: MemberServer): Repair | undefined {
     const reason = findExpiryReason(request.expiry, server);
     return reason === undefined ? { kind: 'force-resync' } : { kind: 'drop-expired-resync', reason };
   }
-  return chooseResyncOrReport(server, findings, request);
+  const dataProblems = findDataProblems(server, findings);
+  return chooseUnusedLog(server, dataProblems) ?? chooseResyncOrReport(server, findings, dataProblems, request);
 }
 
 /** An error other than corruption suggests a wrong setting or mount, so no snapshot may be moved or purged. */
@@ -122,6 +127,7 @@ function chooseCleanup(
   // Temporary snapshots that earlier startups have set aside are kept until they take more space than is left.
   const paths = listSetAsideSnapshots(values);
   if (exceedFreeSpace(paths, values.dataDir)) return { kind: 'remove-temporary-snapshots', paths };
+  // A suffixed file is an error if ZooKeeper would load it, and otherwise only a warning.
   const wouldBeLoaded = (copy: DataFile) =>
     suffixedFileProblem(copy, values, volume, version).severity === 'error';
   const file = suffixedFiles.filter(wouldBeLoaded).find((copy) => isRedundantCopy(copy, values));
@@ -142,35 +148,47 @@ function chooseSpaceRepair({ settings, account }: MemberServer, findings: Findin
   return { kind: 'report-problems', problems: [...findings.errors, volumeFull(fullVolume, settings)] };
 }
 
+/** Returns the validation errors, followed by the problems that a diagnosis of the snapshots and logs finds. */
+function findDataProblems(server: MemberServer, { errors }: Findings): readonly Problem[] {
+  // Only a volume without errors needs the diagnosis, with one exception. The full disk that tore a snapshot may also have
+  // truncated a log, and the log's diagnosis may offer a fix that needs no peer.
+  const needsDiagnosis = errors.every(({ id }) => id === 'snapshot-torn');
+  return needsDiagnosis ? [...errors, ...diagnoseVolume(server)] : errors;
+}
+
+/** A log that never had a transaction can mislead ZooKeeper's replay, so it is set aside. */
+function chooseUnusedLog({ settings, volume }: MemberServer, dataProblems: readonly Problem[]): Repair | undefined {
+  // An operator who investigates an error must find every log in place.
+  if (dataProblems.some(isError)) return undefined;
+  const log = listUnusedLogs(settings.values, volume).at(-1);
+  return log && { kind: 'set-unused-log-aside', log };
+}
+
 function chooseResyncOrReport(
   server: MemberServer,
   { errors, suffixedFiles }: Findings,
+  dataProblems: readonly Problem[],
   request: ResyncRequest | undefined,
 ): Repair | undefined {
   const { settings, volume, version } = server;
-  // A known error makes the diagnosis unnecessary, with one exception. The full disk that tore a snapshot may also have
-  // truncated a log, and the log's diagnosis may offer a fix that needs no peer.
-  const skipsDiagnosis = errors.some(({ id }) => id !== 'snapshot-torn');
-  const dataProblems = [...errors, ...(skipsDiagnosis ? [] : diagnoseVolume(server))];
-  const hasErrors = dataProblems.some(({ severity }) => severity === 'error');
-  // A log that never had a transaction can mislead ZooKeeper's replay. After an error, it stays in place as evidence.
-  const log = hasErrors ? undefined : listUnusedLogs(settings.values, volume).at(-1);
-  if (log) return { kind: 'set-unused-log-aside', log };
-
   const problems = [
     ...dataProblems,
     ...suffixedFiles.map((file) => suffixedFileProblem(file, settings.values, volume, version)),
   ];
   if (request) return { kind: 'resync-on-request', problems, request };
-  const isCorrupt = dataProblems.length > 0 && dataProblems.every(isCorruption);
-  // An error prevents startup, so a resync is always tried, and the report then explains any rejection. Warnings allow startup,
-  // so they lead to a resync only if the other voters can form the quorum that it needs.
-  const canOthersFormQuorum = () => findRedundancy(server) === 'quorum';
-  const triesResync = settings.values.autoResync && (hasErrors || canOthersFormQuorum());
-  if (isCorrupt && triesResync) return { kind: 'resync-corrupt-data', problems };
+  if (shouldResync(server, dataProblems)) return { kind: 'resync-corrupt-data', problems };
   // Validation reports `errors` by itself, so a report is needed only for additional problems.
   const hasFoundMoreThanValidation = problems.length > errors.length;
   return hasFoundMoreThanValidation ? { kind: 'report-problems', problems } : undefined;
+}
+
+function shouldResync(server: MemberServer, dataProblems: readonly Problem[]): boolean {
+  if (!server.settings.values.autoResync) return false;
+  // An error prevents startup, so a resync is always tried, and the report then explains any rejection. Warnings allow startup,
+  // so they lead to a resync only if the other voters can form the quorum that it needs.
+  const isWorthTrying = dataProblems.some(isError) || findRedundancy(server) === 'quorum';
+  const isCorrupt = dataProblems.length > 0 && dataProblems.every(isCorruption);
+  return isCorrupt && isWorthTrying;
 }
 
 function diagnoseVolume(server: MemberServer): readonly Problem[] {
@@ -183,6 +201,10 @@ function diagnoseVolume(server: MemberServer): readonly Problem[] {
     redundancy: findRedundancy(server),
     recordLimit: recordLimit(server),
   });
+}
+
+function isError({ severity }: Problem): boolean {
+  return severity === 'error';
 }
 
 function isCorruption({ id }: Problem): boolean {

@@ -35,23 +35,23 @@ export async function loadDeployment(environment: NodeJS.ProcessEnv): Promise<Lo
   if (!hasMemberSetting) return undefined;
 
   const { clientPort, secureClientPort, tlsDir } = settings.values;
-  const currentList = findCurrentMembers(server);
+  const currentList = findStoredOrSourceList(server);
   const names = resolveHostname(host, settings);
   // While another deployment has all votes, this deployment's servers are attached: they sync, but the member list lacks them.
   const isAttached =
     currentList !== undefined && hasOnlyForeignVoters({ names, settings }, currentList.servers);
-  const attached = isAttached ? await listOwnMembers(server) : [];
+  const attached = isAttached ? await listDeploymentMembers(server) : [];
   return {
     myId: ensemble.myId,
     async readConfiguration() {
-      const list = currentList ?? (await listIntendedMembers(server));
+      const list = currentList ?? (await predictList(server));
       const entries = toEntries(list).set('clientPort', String(clientPort));
       return secureClientPort === undefined
         ? entries
         : entries.set('secureClientPort', String(secureClientPort));
     },
     // Attached servers have no vote, so they are listed as observers.
-    attachedEntries: toEntries(toList(attached.map((member) => ({ ...member, role: 'observer' })))),
+    attachedEntries: toEntries(toListWithClientPorts(attached.map((member) => ({ ...member, role: 'observer' })))),
     // With TLS, startup's network client tries the plaintext port and then the TLS port.
     queryEitherPort:
       tlsDir === undefined
@@ -63,24 +63,25 @@ export async function loadDeployment(environment: NodeJS.ProcessEnv): Promise<Lo
 }
 
 /** Returns the stored member list, or else the servers in ZK_JOIN_SERVERS. Static membership uses neither. */
-function findCurrentMembers({
+function findStoredOrSourceList({
   mode,
   settings,
   volumeState,
   dynamicConfig,
 }: MemberServer): MemberList | undefined {
   if (mode === 'static') return undefined;
-  const source = findSourceServers(settings, volumeState, undefined);
-  return dynamicConfig.storedList ?? (source.length > 0 ? toList(source) : undefined);
+  const { storedList } = dynamicConfig;
+  const source = findSourceServers(settings, volumeState, storedList?.servers);
+  return storedList ?? (source.length > 0 ? toListWithClientPorts(source) : undefined);
 }
 
-/** Only dynamic membership follows the StatefulSet. The other modes use the members in the settings. */
-async function listIntendedMembers(server: MemberServer): Promise<MemberList> {
-  return server.mode === 'dynamic' ? toList(await listOwnMembers(server)) : toMemberList(server.ensemble);
+/** Stands in for a missing list. Dynamic membership follows the StatefulSet, and the other modes follow the settings. */
+async function predictList(server: MemberServer): Promise<MemberList> {
+  return server.mode === 'dynamic' ? toListWithClientPorts(await listDeploymentMembers(server)) : toMemberList(server.ensemble);
 }
 
 /** Returns the StatefulSet's replicas if they are known, and otherwise the members in the settings. */
-async function listOwnMembers(server: MemberServer): Promise<readonly Member[]> {
+async function listDeploymentMembers(server: MemberServer): Promise<readonly Member[]> {
   const { host, settings, ensemble } = server;
   const desired = await fetchDesiredMembers(server);
   if (desired.kind !== 'members' || desired.isConfiguredList) return ensemble.members;
@@ -90,7 +91,7 @@ async function listOwnMembers(server: MemberServer): Promise<readonly Member[]> 
   );
 }
 
-function toList(members: readonly Member[]): MemberList {
+function toListWithClientPorts(members: readonly Member[]): MemberList {
   return buildMemberList(
     members.map((member) => {
       const server = toListedServer(member);

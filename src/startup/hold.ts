@@ -87,12 +87,12 @@ export class VolumeErrorHold {
 
   /** Tells probes and peers why this server is on hold. */
   async #listenOnClientPort(server: MemberServer): Promise<void> {
-    // The peers' decisions must not rely on a volume with an error.
-    const withholdVolumeState = () => undefined;
-    const { listen: listenForPeers } = await createPeerIo(server);
+    // A peer's hello gets no reply, because the peers' decisions must not rely on a volume with an error.
+    const ignoreHello = () => undefined;
+    const { listen } = await createPeerIo(server);
     const { clientPort } = server.settings.values;
-    this.#listener ??= await listenForPeers(clientPort, listenAddress(server), withholdVolumeState, {
-      reason: () => this.#reason,
+    this.#listener ??= await listen(clientPort, listenAddress(server), ignoreHello, {
+      holdReason: () => this.#reason,
     });
   }
 }

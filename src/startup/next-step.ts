@@ -26,7 +26,7 @@ export type NextStep =
       readonly kind: 'wait-for-peers';
       /**
        * True to write the current voters into the recovery request first, so that a later change of the voters cancels it.
-       * A request that an operator created by hand has no voters yet.
+       * Every request is rewritten, although only a request that an operator created by hand lacks the voters.
        */
       readonly addsVotersToRequest: boolean;
     };
@@ -43,18 +43,14 @@ export interface StartupProgress {
 /** @param rules the decision rules; tests pass deliberately broken rules to verify that the simulation finds the data loss */
 export function chooseNextStep(progress: StartupProgress, rules = { decide, buildOutcome }): NextStep {
   const { server, prerequisite, self, peers } = progress;
+  // An ensemble that is or was dynamic may have grown beyond the configured list.
   const mayHaveUnlistedPeers = server.mode !== 'static';
   const needsPeers = mayHaveUnlistedPeers || prerequisite === 'consult-peers';
-  // An empty server must read the served record before it bootstraps. The `wait-for-peers` step reads that record, so even a
-  // server without peers takes that step.
-  const isServedRecordConfigured = self.mayHaveServed;
-  const hasNoPeers = self.queriedIds.length === 0;
-  const needsServedRecord = isServedRecordConfigured && self.content === 'empty' && hasNoPeers;
-  if (!needsPeers && !needsServedRecord) return decideWithoutPeers(progress);
+  if (!needsPeers && !waitsOnlyForServedRecord(self)) return decideWithoutPeers(progress);
 
   // Record on the volume that the ensemble exists. Otherwise, removing ZK_JOIN_SERVERS later could cause a bootstrap.
-  const attachesToExistingEnsemble = self.foreignIds !== undefined;
-  if (attachesToExistingEnsemble && self.content === 'empty') return { kind: 'forbid-bootstrap' };
+  const hasOnlyForeignVoters = self.foreignIds !== undefined;
+  if (hasOnlyForeignVoters && self.content === 'empty') return { kind: 'forbid-bootstrap' };
 
   const waitForPeers: NextStep = { kind: 'wait-for-peers', addsVotersToRequest: self.isRecoverySource };
   const isRestart = self.content === 'data' && !self.isRecoverySource;
@@ -67,6 +63,14 @@ export function chooseNextStep(progress: StartupProgress, rules = { decide, buil
   if (decision.kind === 'start' && isAwaitedByPeer(self, peers)) return waitForPeers;
   if (needsLastWrite(self, peers)) return waitForPeers;
   return { kind: 'start', outcome: rules.buildOutcome(decision, self, peers) };
+}
+
+/**
+ * True for an empty server without peers that has yet to read the served record. It must do so before it bootstraps, and only
+ * `wait-for-peers` reads the record. An empty server with peers takes that step anyway, except before ZooKeeper 3.6.
+ */
+function waitsOnlyForServedRecord({ mayHaveServed = false, content, queriedIds }: LocalState): boolean {
+  return mayHaveServed && content === 'empty' && queriedIds.length === 0;
 }
 
 /**
@@ -85,8 +89,9 @@ function isAwaitedByPeer(self: LocalState, peers: PeerStates): boolean {
  * image wrote has no record of its ensemble. Only its last write can show that it is older than the peers' ensemble.
  */
 function needsLastWrite(self: LocalState, peers: PeerStates): boolean {
-  const hasRecordedStartup = self.startedMs !== undefined;
-  return !hasRecordedStartup && [...peers.values()].some((state) => identityOf(state) !== undefined);
+  // `startedMs` comes from the volume history, which only this toolkit writes.
+  const hasVolumeHistory = self.startedMs !== undefined;
+  return !hasVolumeHistory && [...peers.values()].some((state) => identityOf(state) !== undefined);
 }
 
 /** Decides for a standalone server, or for an empty server before ZooKeeper 3.6, which cannot be kept from voting. */

@@ -1,7 +1,7 @@
 // Checks whether a resync is safe: setting this server's data aside, so that it copies the leader's data instead.
 //
 // Each check returns the reason against the resync, or undefined if there is none. It first inspects this server, and then
-// queries the peers; decision/resync.ts evaluates their replies. `zk-member resync --force` skips these checks.
+// queries the peers; decision/resync.ts evaluates their replies. The callers run no check for `zk-member resync --force`.
 
 import { basename } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -30,7 +30,7 @@ const fixes = {
     'check the storage, then run: zk-member resync; archive and remove the set-aside data to re-enable automatic resync',
   noPeer: `if the data is corrupt and no other fix is shown, ${replaceDataFixes.none}`,
   neededForQuorum: `if the data is corrupt and no other fix is shown, ${replaceDataFixes.minority}`,
-  noQuorum:
+  othersAreDown:
     'start the other members; if a majority of the volumes is corrupt or lost, run zk-member resync --force on the corrupt ones and zk-member recover on the newest intact one, which gives up the writes that it lacks; if none is intact and no other fix is shown, restore a backup with zk-restore, which discards every write that is not in it, or see "Accept a loss" in docs/repair.md',
 };
 
@@ -139,6 +139,7 @@ export function toResyncProblem(server: Server, decision: ResyncDecision): Probl
 
 function refuseWithoutQuorum(server: Server, reason: string): Problem {
   // The fix depends on what the other voters amount to without this server: a quorum, a minority, or none.
+  // If the members are unknown, assume a quorum, whose fix is the general one: start the other members.
   const otherVoters = hasEnsemble(server) ? findRedundancy(server) : 'quorum';
   switch (otherVoters) {
     case 'none':
@@ -146,7 +147,7 @@ function refuseWithoutQuorum(server: Server, reason: string): Problem {
     case 'minority':
       return resyncRefused(server, reason, fixes.neededForQuorum);
     case 'quorum':
-      return resyncRefused(server, reason, fixes.noQuorum);
+      return resyncRefused(server, reason, fixes.othersAreDown);
   }
 }
 

@@ -12,58 +12,60 @@ import { toListedServer, toMemberList } from '../zookeeper/member-list.ts';
 import { toQuorumConfig, without } from '../zookeeper/quorum.ts';
 
 /** What the server knows about its members apart from its settings. */
-export interface MemberSources {
+export interface MemberFacts {
   /** Undefined if the volume has no stored list. */
   readonly stored: readonly Member[] | undefined;
-  /** Looked up only once the server has to wait for its peers. Undefined during the single survey of an ordinary restart. */
+  /** True while the server waits for its peers or checks a resync. False for the quick survey of an ordinary restart. */
+  readonly isFullSurvey: boolean;
+  /** Looked up only for a full survey. */
   readonly desired: DesiredMembers | undefined;
   /** The servers in ZK_JOIN_SERVERS, for as long as that setting applies. */
-  readonly source: readonly Member[];
+  readonly joinServers: readonly Member[];
   readonly holdsRestoredBackup: boolean;
   readonly wasSoleVoter: boolean;
-  /** True if none of the addresses that the server last served with is still configured, as on a copied volume. */
-  readonly hasNewAddresses: boolean;
+  /** True if none of the addresses that the server last served with is still configured. */
+  readonly isCopiedOrRenamed: boolean;
 }
 
 /** Returns the peers to query, in the order of their IDs. A member whose address is unknown is omitted. */
-export function selectPeers(server: MemberServer, sources: MemberSources): readonly Member[] {
-  const { mode, ensemble } = server;
-  const { stored = [] } = sources;
-  const foreign = selectForeignMembers(server, sources);
-  const knownIds = [
-    ...toIds(foreign),
-    ...findRequiredIds(server, sources),
-    ...toIds(ensemble.members),
-    ...(mode === 'static' ? [] : toIds(stored)),
-  ];
-  const ownDeploymentIds = without(knownIds, toIds(foreign));
-  const guessedIds = searchesForUnknownMembers(server, sources) ? guessPodIds(server, ownDeploymentIds) : [];
+export function selectPeers(server: MemberServer, facts: MemberFacts): readonly Member[] {
+  const foreign = selectForeignMembers(server, facts);
+  // The first address found is used. A foreign member comes first, because the settings would map its ID to a local pod.
   const findMember = (id: number): Member | undefined =>
     foreign.find((member) => member.id === id) ??
     findConfiguredMember(server, id) ??
-    selectStoredAddresses(sources).find((member) => member.id === id);
+    selectStoredAddresses(facts).find((member) => member.id === id);
+  return listPeerIds(server, facts, toIds(foreign)).flatMap((id) => findMember(id) ?? []);
+}
+
+function listPeerIds(server: MemberServer, facts: MemberFacts, foreignIds: readonly number[]): readonly number[] {
+  const { mode, ensemble } = server;
+  // A stored ID counts even if its stored address must not be queried, because the settings may supply another address.
+  const storedIds = mode === 'static' ? [] : toIds(facts.stored ?? []);
+  const knownIds = [...foreignIds, ...findRequiredIds(server, facts), ...toIds(ensemble.members), ...storedIds];
+  const ownDeploymentIds = without(knownIds, foreignIds);
+  const guessedIds = searchesForUnknownMembers(server, facts) ? guessPodIds(server, ownDeploymentIds) : [];
   return [...new Set([...knownIds, ...guessedIds])]
     .filter((id) => id !== ensemble.myId)
-    .toSorted((a, b) => a - b)
-    .flatMap((id) => findMember(id) ?? []);
+    .toSorted((a, b) => a - b);
 }
 
 /** Returns the known servers of another deployment. Their addresses do not follow from their IDs. */
 export function selectForeignMembers(
   { host, settings, ensemble }: MemberServer,
-  sources: MemberSources,
+  facts: MemberFacts,
 ): readonly Member[] {
   const deployment = { names: resolveHostname(host, settings), settings };
-  const stored = selectStoredAddresses(sources).filter(
+  const stored = selectStoredAddresses(facts).filter(
     (member) => !toIds(ensemble.members).includes(member.id) && isForeign(deployment, toListedServer(member)),
   );
-  // If both lists have an ID, the address in ZK_JOIN_SERVERS (`source`) takes precedence.
-  return [...new Map([...stored, ...sources.source].map((member) => [member.id, member])).values()];
+  // If both lists have an ID, the address in ZK_JOIN_SERVERS takes precedence.
+  return [...new Map([...stored, ...facts.joinServers].map((member) => [member.id, member])).values()];
 }
 
 /** A copied or renamed volume stores the addresses of the original ensemble, which must not be queried. */
-export function selectStoredAddresses({ stored = [], hasNewAddresses }: MemberSources): readonly Member[] {
-  return hasNewAddresses ? [] : stored;
+export function selectStoredAddresses({ stored = [], isCopiedOrRenamed }: MemberFacts): readonly Member[] {
+  return isCopiedOrRenamed ? [] : stored;
 }
 
 /**
@@ -72,7 +74,7 @@ export function selectStoredAddresses({ stored = [], hasNewAddresses }: MemberSo
  */
 export function findRequiredIds(
   { mode, ensemble, volumeState }: MemberServer,
-  { stored, desired, holdsRestoredBackup }: MemberSources,
+  { stored, desired, holdsRestoredBackup }: MemberFacts,
 ): readonly number[] {
   if (mode !== 'dynamic') {
     const { voters } = toQuorumConfig(toMemberList(ensemble), ensemble.myId);
@@ -89,14 +91,14 @@ export function findRequiredIds(
 }
 
 /**
- * A dynamic ensemble may have grown since this volume last served, so a waiting server also tries the next pod names. A
+ * A dynamic ensemble may have grown since this volume last served, so a full survey also tries the next pod names. A
  * sole voter tries them at every startup: it is a quorum by itself, and would otherwise serve stale data without noticing.
  */
-function searchesForUnknownMembers({ mode }: Server, { desired, wasSoleVoter }: MemberSources): boolean {
-  const isWaitingForPeers = desired !== undefined;
-  return mode === 'dynamic' && (isWaitingForPeers || wasSoleVoter);
+function searchesForUnknownMembers({ mode }: Server, { isFullSurvey, wasSoleVoter }: MemberFacts): boolean {
+  return mode === 'dynamic' && (isFullSurvey || wasSoleVoter);
 }
 
+// These limits are a heuristic. The search need not reach every pod, because any serving member reports the whole list.
 const podsBeyondKnownMembers = 2;
 const minGuessedPods = 5;
 

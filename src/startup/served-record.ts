@@ -26,22 +26,27 @@ export function createRecordCheck(
   { nowMs, print }: Pick<PeerIo, 'nowMs' | 'print'>,
   request = requestServedRecord,
 ): RecordCheck | undefined {
-  const name = values.servedRecord;
-  if (name === undefined) return undefined;
+  const recordName = values.servedRecord;
+  if (recordName === undefined) return undefined;
   let lastReadMs = -Infinity;
   let lastLogMs = -Infinity;
   let forbiddenReads = 0;
   let lastProblem: Problem | undefined;
   return async () => {
     if (nowMs() - lastReadMs < readIntervalMs) return { allowsBootstrap: false, problem: lastProblem };
-    const result = await request(name);
+    const result = await request(recordName);
     lastReadMs = nowMs();
     forbiddenReads = result.kind === 'inaccessible' && result.isForbidden ? forbiddenReads + 1 : 0;
-    const pod = { name, podName: host.name, namespace: readNamespace() };
-    const retriesForbidden = forbiddenReads <= maxForbiddenReads;
     // The volume keeps a copy of the record, the "seen record", which forbids a bootstrap even if the ConfigMap is lost.
-    const reader = { ...pod, seen: readSeenRecord(values), retriesForbidden };
-    const { mayHaveServed, problem, seen: recordToKeep } = interpretRecord(reader, result);
+    const context = {
+      name: recordName,
+      podName: host.name,
+      namespace: readNamespace(),
+      seen: readSeenRecord(values),
+      retriesForbidden: forbiddenReads <= maxForbiddenReads,
+    };
+    const { mayHaveServed, problem, seen: recordToKeep } = interpretRecord(context, result);
+    // An existing copy is removed only once an operator has cleared the record in the ConfigMap.
     if (recordToKeep) writeSeenRecord(values, recordToKeep);
     else removeSeenRecord(values);
 
@@ -57,17 +62,17 @@ export function createRecordCheck(
 
 /**
  * A dynamic server that cannot read its StatefulSet never reaches the record check. If its volume has seen the record before,
- * this returns the error that the check would report, so that the operator still sees the fix.
+ * this returns the error that the check would report, so that the operator still sees the fix. Otherwise, it returns nothing.
  */
-export function explainSeenRecord(
+export function explainUncheckableRecord(
   { settings: { values }, host }: Server,
   desired: DesiredMembers,
 ): Problem[] {
-  const name = values.servedRecord;
-  if (name === undefined || desired.kind !== 'unknown') return [];
+  const recordName = values.servedRecord;
+  if (recordName === undefined || desired.kind !== 'unknown') return [];
   const seen = readSeenRecord(values);
-  const pod = { name, podName: host.name, namespace: readNamespace() };
-  return seen ? [seenRecordUnreadable(pod, seen, desired.why)] : [];
+  const context = { name: recordName, podName: host.name, namespace: readNamespace() };
+  return seen ? [seenRecordUnreadable(context, seen, desired.why)] : [];
 }
 
 /**

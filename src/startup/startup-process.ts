@@ -1,7 +1,7 @@
 // Holds the state of the process that prepares a server. The startup pipeline may run several times in that process, but
 // the process drops its root privileges, locks the volume and logs each warning only once.
 
-import { dropPrivileges, type Owner } from '../base/accounts.ts';
+import { dropPrivileges } from '../base/accounts.ts';
 import { makeDirectory } from '../base/directories.ts';
 import { logProblems } from '../base/log.ts';
 import { OperationalError, type Problem } from '../base/problem.ts';
@@ -41,10 +41,9 @@ export class StartupProcess {
    * runs as root, so a symlink that the server's user has planted cannot redirect a privileged write.
    */
   acquireVolume(server: Server, directories = baseDirectories(server)): void {
-    if (this.hasAcquiredVolume) {
-      this.#makeDirectories(server, directories, undefined);
-    } else {
-      this.#makeDirectories(server, directories, server.account);
+    const isFirstCall = !this.hasAcquiredVolume;
+    this.#makeDirectories(server, directories, isFirstCall);
+    if (isFirstCall) {
       this.hasAcquiredVolume = true;
       if (server.account) dropPrivileges(server.account);
       if (this.#shouldLock) this.#lockVolume(server);
@@ -55,7 +54,8 @@ export class StartupProcess {
   }
 
   /** The server logs to the console, so it can run without its log directory. */
-  #makeDirectories({ settings }: Server, directories: readonly string[], owner: Owner | undefined): void {
+  #makeDirectories({ settings, account }: Server, directories: readonly string[], isFirstCall: boolean): void {
+    const owner = isFirstCall ? account : undefined;
     const { logDir, confDir, dataDir, dataLogDir } = settings.values;
     for (const directory of directories) {
       try {
@@ -63,7 +63,8 @@ export class StartupProcess {
       } catch (error) {
         const isOptional = directory === logDir && ![confDir, dataDir, dataLogDir].includes(logDir);
         if (!isOptional || !(error instanceof OperationalError)) throw error;
-        if (!this.hasAcquiredVolume) this.logOnce(error.problems.map(logDirectoryUnavailable));
+        // A later call may run as another user and fail with another message, which `logOnce` would not suppress.
+        if (isFirstCall) this.logOnce(error.problems.map(logDirectoryUnavailable));
       }
     }
   }

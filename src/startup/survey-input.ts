@@ -28,47 +28,46 @@ import type { QuorumPortFallback } from './peers/addresses.ts';
 import type { SurveyInput } from './peers/survey-once.ts';
 import {
   findRequiredIds,
-  type MemberSources,
+  type MemberFacts,
   selectForeignMembers,
   selectPeers,
   selectStoredAddresses,
   toIds,
 } from './select-peers.ts';
 
-/** @param desired the StatefulSet's replicas; undefined if the API server has not been queried */
+/** @param desired the StatefulSet's replicas; undefined for a quick survey, which does not query the API server */
 export function buildSurveyInput(server: MemberServer, desired?: DesiredMembers): SurveyInput {
   const lists = findVolumeLists(server);
-  const sources = collectMemberSources(server, lists, desired);
-  const peers = selectPeers(server, sources);
-  const configuredList = toMemberList(server.ensemble);
+  const facts = collectMemberFacts(server, lists, desired);
+  const otherMembers = selectPeers(server, facts);
   const self: LocalState = {
     ...describeVolume(server),
     content: classifyContent(server, desired),
     ...describeMemberLists(server, lists),
     ...describeLineParser(server),
-    hasNewAddresses: server.volumeState.content === 'data' && sources.hasNewAddresses,
+    hasNewAddresses: server.volumeState.content === 'data' && facts.isCopiedOrRenamed,
     startsWithoutQuorum: !server.settings.values.waitForQuorum || hasReadOnlyMode(server),
-    queriedIds: toIds(peers),
-    requiredIds: findRequiredIds(server, sources),
+    queriedIds: toIds(otherMembers),
+    requiredIds: findRequiredIds(server, facts),
     // `none` means that there is no replica count to query, as outside Kubernetes, so no answer is outstanding.
     knowsDesiredMembers: server.mode !== 'dynamic' || desired?.kind === 'members' || desired?.kind === 'none',
-    foreignIds: findForeignIds(server, lists, sources),
-    hasSource: sources.source.length > 0,
+    foreignIds: findForeignIds(server, lists, facts),
+    hasSource: facts.joinServers.length > 0,
     hosts: listKnownHosts(lists, [
       ...(server.settings.values.joinServers ?? []),
       ...server.ensemble.members,
-      ...peers,
+      ...otherMembers,
     ]),
   };
   return {
     self,
-    otherMembers: peers,
-    storedMembers: selectStoredAddresses(sources),
-    members: configuredList,
+    otherMembers,
+    storedMembers: selectStoredAddresses(facts),
+    members: toMemberList(server.ensemble),
     lastMembers: lists.lastServed,
     clientPort: server.settings.values.clientPort,
     quorumPortFallback: chooseQuorumPortFallback(server),
-    notes: server.mode === 'dynamic' && desired ? explainWait(server, self, desired, peers) : [],
+    notes: server.mode === 'dynamic' && desired ? explainWait(server, self, desired, otherMembers) : [],
   };
 }
 
@@ -93,36 +92,42 @@ function findVolumeLists({ dynamicConfig, volumeState }: Server): VolumeLists {
   return { lastServed: storedList, storedList, pending: isPending ? proposed : undefined };
 }
 
-function collectMemberSources(
+function collectMemberFacts(
   server: MemberServer,
-  { lastServed, storedList, pending }: VolumeLists,
+  lists: VolumeLists,
   desired: DesiredMembers | undefined,
-): MemberSources {
+): MemberFacts {
   const { ensemble, settings, volumeState } = server;
-  // If the last served list shares no address with the settings, the volume was copied or the servers were renamed. A move
-  // is the exception: the stored list may name only the other deployment, while this server keeps its host name.
-  const isUnlistedByMove =
-    storedList !== undefined && isUnlistedInPlace(storedList.servers, volumeState, ensemble);
-  const hasNewAddresses =
-    !isUnlistedByMove && findDisjointAddresses(lastServed?.servers, ensemble) !== undefined;
-  const isCopiedOrRenamed = storedList !== undefined && hasNewAddresses;
+  const { lastServed, storedList, pending } = lists;
+  const isCopiedOrRenamed = detectCopyOrRename(server, lists);
+  // A stored list decides whether ZK_JOIN_SERVERS still applies. On a copy, that list describes the original ensemble, so the
+  // setting is ignored.
+  const ignoresJoinServers = storedList !== undefined && isCopiedOrRenamed;
   return {
     stored: storedList && toMembers([...storedList.servers.values(), ...(pending?.servers.values() ?? [])]),
+    isFullSurvey: desired !== undefined,
     desired,
-    source: isCopiedOrRenamed ? [] : findSourceServers(settings, volumeState, storedList?.servers),
+    joinServers: ignoresJoinServers ? [] : findSourceServers(settings, volumeState, storedList?.servers),
     holdsRestoredBackup: holdsRestoredBackup(server),
     wasSoleVoter: lastServed !== undefined && toQuorumConfig(lastServed, ensemble.myId).voters.length === 1,
-    hasNewAddresses,
+    isCopiedOrRenamed,
   };
+}
+
+/** If the last served list shares no address with the settings, the volume was copied or the servers were renamed. */
+function detectCopyOrRename({ ensemble, volumeState }: MemberServer, { lastServed, storedList }: VolumeLists): boolean {
+  // A move is the exception: the stored list may name only the other deployment, while this server keeps its host name.
+  if (storedList !== undefined && isUnlistedInPlace(storedList.servers, volumeState, ensemble)) return false;
+  return findDisjointAddresses(lastServed?.servers, ensemble) !== undefined;
 }
 
 /** Returns the IDs of another deployment's servers if they hold all the votes, as during a move. Otherwise undefined. */
 function findForeignIds(
   server: MemberServer,
   { storedList }: VolumeLists,
-  sources: MemberSources,
+  facts: MemberFacts,
 ): readonly number[] | undefined {
-  const ids = toIds(selectForeignMembers(server, sources));
+  const ids = toIds(selectForeignMembers(server, facts));
   if (ids.length === 0) return undefined;
   // Without a stored list, the voters are unknown, so the foreign members are assumed to hold all the votes.
   if (storedList === undefined) return ids;
@@ -215,6 +220,7 @@ function findMemberStatus(
 ): LocalState['memberStatus'] {
   if (storedList === undefined) {
     const isAttaching = findSourceServers(settings, volumeState, undefined).length > 0;
+    // The volume records that it has a stored list, yet there is none, so the list's file was lost.
     const hasLostStoredList = volumeState.hasStoredList;
     const needsListFromPeer = isAddedPod || isAttaching || hasLostStoredList;
     return needsListFromPeer ? 'needs-list-from-peer' : 'in-configured-list';
@@ -265,8 +271,9 @@ function explainWait(
   { settings, volumeState }: Server,
   self: LocalState,
   desired: DesiredMembers,
-  peers: readonly Member[],
+  otherMembers: readonly Member[],
 ): readonly Problem[] {
+  // These notes concern this deployment's members. During a move, the server waits for the other deployment instead.
   if (self.foreignIds) return [];
   // `classifyContent` reports an empty volume as lost if ZK_ENSEMBLE_STATE=existing takes precedence over ZK_RESTORE_FROM.
   const isRestoreWithheld =
@@ -275,9 +282,9 @@ function explainWait(
   const isSoleMember = self.requiredIds.every((id) => id === self.id);
   const hasLostOnlyCopy = isSoleMember && self.content === 'lost';
   const needsMemberList = self.memberStatus === 'needs-list-from-peer' && !self.isRecoverySource;
-  // This note's fix covers all three cases: start the other servers or, if there are none, restore a backup.
-  if (!self.knowsDesiredMembers || hasLostOnlyCopy || needsMemberList)
-    return [waitingForMembers(desired, peers)];
+  // The note advises starting the other servers or, if there are none, restoring a backup.
+  const needsServingPeerOrBackup = !self.knowsDesiredMembers || hasLostOnlyCopy || needsMemberList;
+  if (needsServingPeerOrBackup) return [waitingForMembers(desired, otherMembers)];
   if (desired.kind !== 'members' || self.content !== 'empty') return [];
   // A bootstrap needs every configured member, so it cannot happen while the StatefulSet has fewer pods.
   const size = self.configuredList.voters.length + self.configuredList.observers.length;

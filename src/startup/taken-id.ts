@@ -18,19 +18,32 @@ import { createPeerIo } from './survey.ts';
 export async function rejectTakenId(server: MemberServer, { configuration }: StartupOutcome): Promise<void> {
   const { settings, ensemble, volumeState } = server;
   const reportedMembers = toMembers(configuration?.servers.values() ?? []);
+  // The reported members that have an ID of this deployment, but another address.
+  const conflicts = ensemble.members.flatMap((configured) => {
+    const reported = reportedMembers.find(({ id }) => id === configured.id);
+    return reported && !isSameAddress(reported, configured) ? [reported] : [];
+  });
   const isAttaching = settings.values.joinServers !== undefined && volumeState.content !== 'data';
-  const membersToCheck = ensemble.members.filter(({ id }) => isAttaching || id === ensemble.myId);
-  for (const { id, host, electionPort } of membersToCheck) {
-    const holder = reportedMembers.find((member) => member.id === id);
-    if (!holder || (isSameHost(holder.host, host) && holder.electionPort === electionPort)) continue;
-    // Within one deployment, the other address may be an alias of this host, so a server must also be running there.
-    if (isAttaching || (await isRunning(server, holder)))
-      throw new OperationalError(exitCodes.configuration, {
-        id: 'member-id-taken',
-        severity: 'error',
-        ...describeTakenId(settings, holder, reportedMembers),
-      });
-  }
+  const holder = isAttaching ? conflicts[0] : await findRunningHolderOfOwnId(server, conflicts);
+  if (!holder) return;
+  throw new OperationalError(exitCodes.configuration, {
+    id: 'member-id-taken',
+    severity: 'error',
+    ...describeTakenId(settings, holder, reportedMembers),
+  });
+}
+
+function isSameAddress(a: Member, b: Member): boolean {
+  return isSameHost(a.host, b.host) && a.electionPort === b.electionPort;
+}
+
+/** Within one deployment, the other address may be an alias of this host, so a server must also be running there. */
+async function findRunningHolderOfOwnId(
+  server: MemberServer,
+  conflicts: readonly Member[],
+): Promise<Member | undefined> {
+  const holder = conflicts.find(({ id }) => id === server.ensemble.myId);
+  return holder && (await isRunning(server, holder)) ? holder : undefined;
 }
 
 async function isRunning(server: MemberServer, { host, electionPort }: Member): Promise<boolean> {

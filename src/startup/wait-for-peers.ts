@@ -20,7 +20,7 @@ import type { WaitResult } from './peers/finish.ts';
 import type { StartingServer } from './peers/wait.ts';
 import { recordSuperseded, writeProgress } from './progress.ts';
 import { rejectUnprotectedBootstrap } from './root-acl.ts';
-import { createRecordCheck, explainSeenRecord } from './served-record.ts';
+import { createRecordCheck, explainUncheckableRecord } from './served-record.ts';
 import { createPeerIo, fetchDesiredMembers, listenAddress } from './survey.ts';
 import { buildSurveyInput } from './survey-input.ts';
 import { findLastWrite, verifyVolume } from './verify-volume.ts';
@@ -104,15 +104,23 @@ function buildStartingServer(
   const input = buildSurveyInput(server, watch.initial);
   // `zk-member record --start-over` allows a bootstrap despite the served record.
   const overridesRecord = isStartOverRequested(server.settings);
-  // The wait cannot check the served record if the StatefulSet is unreadable, so that error is prepared here.
-  const recordErrors =
-    input.self.content === 'empty' && !overridesRecord ? explainSeenRecord(server, watch.initial) : [];
+  const isSubjectToRecord = input.self.content === 'empty' && !overridesRecord;
+  const recordNotes = isSubjectToRecord ? explainUncheckableRecord(server, watch.initial) : [];
+  // The wait calls this for every query. It throws if the volume or any other input has changed.
+  const checkInputs = (): void => {
+    const current = verifyVolume(server);
+    const hasRestoreExpired = isRestoreOverdue(current) && !input.self.isRestoreOverdue;
+    const hasStartOverChanged = isStartOverRequested(server.settings) !== overridesRecord;
+    if (hasNewRequest(server, current) || hasStartOverChanged || hasRestoreExpired || watch.hasChanged())
+      throw new InputChangedError();
+  };
   return {
     ...input,
     self: overridesRecord ? allowStartOver(input.self) : input.self,
-    notes: [...input.notes, ...recordErrors],
+    notes: [...input.notes, ...recordNotes],
     program,
     address: listenAddress(server),
+    // The survey's fallback covers only peers whose client port is not listed.
     quorumPortFallback: isIntactMember(input.self) ? fallbackForAllMembers(server) : input.quorumPortFallback,
     readLastWrite: () => findLastWrite(server),
     recordSuperseded: (peerId, successor) => recordSuperseded(program, server, peerId, successor),
@@ -122,20 +130,14 @@ function buildStartingServer(
       writeProgress(program, server, { kind: 'prepared', preparedVoters, proposedIdentity });
       return proposedIdentity;
     },
-    // The wait calls this for every query. It verifies the volume, and also ends the wait if any other input has changed.
-    verifyVolume() {
-      const current = verifyVolume(server);
-      const hasRestoreExpired = isRestoreOverdue(current) && !input.self.isRestoreOverdue;
-      const hasStartOverChanged = isStartOverRequested(server.settings) !== overridesRecord;
-      if (hasNewRequest(server, current) || hasStartOverChanged || hasRestoreExpired || watch.hasChanged())
-        throw new InputChangedError();
-    },
+    verifyVolume: checkInputs,
   };
 }
 
 /**
  * Queries normally go to a peer's client port, which a firewall may block between members. Members with data must still be
- * able to restart, so they fall back to the quorum and election ports of every peer.
+ * able to restart, so they fall back to the quorum and election ports of every peer. `localEntry` supplies this server's own
+ * quorum port, on which it answers the peers that fall back too.
  */
 function fallbackForAllMembers({ ensemble }: MemberServer): QuorumPortFallback | undefined {
   const localEntry = ensemble.members.find(({ id }) => id === ensemble.myId);

@@ -16,7 +16,7 @@ import { zooCfgPath } from '../volume/dynamic-config/directory.ts';
 import { protectSecrets } from '../volume/dynamic-config/protect-secrets.ts';
 import { removeSeenRecord } from '../volume/seen-record.ts';
 import type { StartupOutcome } from '../zookeeper/startup-outcome.ts';
-import { mustListenOnAllAddresses } from './bind-address.ts';
+import { chooseBindAddress } from './bind-address.ts';
 import type { Configured } from './configure.ts';
 import { rejectTakenId } from './taken-id.ts';
 import { checkQuorumTls } from './tls.ts';
@@ -35,7 +35,7 @@ export async function writeOutcome(
   outcome: StartupOutcome,
 ): Promise<PreparedServer> {
   await rejectTakenId(server, outcome);
-  const listensOnAllAddresses = await mustListenOnAllAddresses(program, server);
+  const listensOnAllAddresses = (await chooseBindAddress(program, server)) === 'all-addresses';
   const { plan, problems } = buildPlan(verifyVolume(server), outcome, { listensOnAllAddresses });
   if (plan === undefined) throw toOperationalError(selectErrors(problems));
   const changedFiles = plan.files.filter(({ path, text }) => text !== writtenFiles.get(path));

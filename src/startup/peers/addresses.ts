@@ -44,8 +44,8 @@ function peerAddress(member: Member, addresses: PeerAddresses): PeerAddress {
   const hasOtherMemberOnHost = allMembers.some((other) => other.id !== id && other.host === host);
   // A shared host matters only if the client port is a guess, because the port may then belong to another member.
   const isClientPortGuessed = clientPort === undefined;
-  const sharesHost = hasOtherMemberOnHost && isClientPortGuessed;
-  return { ...address, fallback: { serverPort, sharesHost } };
+  const mayReachOtherMember = hasOtherMemberOnHost && isClientPortGuessed;
+  return { ...address, fallback: { serverPort, mayReachOtherMember } };
 }
 
 /**

@@ -70,19 +70,10 @@ export class Exchange {
   /** @throws {OperationalError} if the client port cannot be opened */
   async open(): Promise<void> {
     const server = this.#server;
-    const formatReasons = (isShown: (reason: Problem) => boolean) =>
-      (server.listReasons?.() ?? [])
-        .filter(isShown)
-        .map((reason) => formatProblem(server.program, reason))
-        .join('');
-    const listen = (port: number, address: string | undefined) =>
-      this.#io.listen(port, address, (line) => this.#responder.answer(line), {
-        // The reply to `srvr` shows only errors (`reason`). A separate command lists every reason for the wait (`waitReason`).
-        reason: () => formatReasons(({ severity }) => severity === 'error'),
-        waitReason: () => formatReasons(() => true),
-      });
-    const clientListener = await listen(server.clientPort, server.address);
-    this.#listeners.push(Promise.resolve(clientListener), listenOnQuorumPort(server, server.address, listen));
+    const clientListener = await this.#listen(server.clientPort, server.address);
+    // The quorum port serves peers that cannot reach the client port. It is optional, so it opens in the background.
+    const quorumListener = listenOnQuorumPort(server, server.address, this.#listen.bind(this));
+    this.#listeners.push(Promise.resolve(clientListener), quorumListener);
     this.#poller.start(server.otherMembers);
   }
 
@@ -122,9 +113,21 @@ export class Exchange {
 
   /** Gives absent peers up to `timeoutMs` to appear, either by replying to a query or by sending one. */
   waitForAbsentPeers(ids: readonly number[], timeoutMs: number): Promise<void> {
-    const isPending = (id: number) =>
-      this.peers.get(id)?.kind === 'absent' && !this.#responder.isInformed(id);
+    // A peer becomes informed by querying this server.
+    const hasSentQuery = (id: number) => this.#responder.isInformed(id);
+    const isPending = (id: number) => this.peers.get(id)?.kind === 'absent' && !hasSentQuery(id);
     return this.#waitWhile(() => ids.some(isPending), timeoutMs);
+  }
+
+  #listen(port: number, address: string | undefined): Promise<Listener> {
+    const server = this.#server;
+    const listReasons = () => server.listReasons?.() ?? [];
+    const format = (reasons: readonly Problem[]) =>
+      reasons.map((reason) => formatProblem(server.program, reason)).join('');
+    return this.#io.listen(port, address, (line) => this.#responder.answer(line), {
+      holdReason: () => format(listReasons().filter(({ severity }) => severity === 'error')),
+      waitReason: () => format(listReasons()),
+    });
   }
 
   async #waitWhile(condition: () => boolean, timeoutMs: number): Promise<void> {

@@ -13,7 +13,10 @@ import type { WaitingPeer } from '../decision/state.ts';
 /** The wire format. `WaitingPeer` explains the fields, and `toWaitingPeer` maps their names. */
 export interface Hello {
   readonly id: number;
-  /** Early releases of zk-bootstrap know only `empty`, and treat a peer that sends another value as a running server. */
+  /**
+   * `lost` means that the volume has no data, although the ensemble is known to exist. Early releases of zk-bootstrap know
+   * only `empty`, and treat a peer that sends another value as a running server.
+   */
   readonly volume: 'empty' | 'lost' | 'data';
   /** `decided` once the server has agreed to bootstrap a new ensemble and has recorded that on its volume. */
   readonly stage: 'waiting' | 'decided';
@@ -33,11 +36,14 @@ export interface Hello {
   readonly membershipMode?: MembershipMode | undefined;
   readonly epoch?: number | undefined;
   readonly hasStoredList?: boolean | undefined;
+  /** The version of the stored list in `kept` mode, in hexadecimal. */
   readonly keptVersion?: string | undefined;
   readonly isRestored?: boolean | undefined;
   readonly discardsNewer?: boolean | undefined;
+  /** The IDs of the members that a recovery does not wait for (`--lost`). */
   readonly lost?: readonly number[] | undefined;
   readonly authorizedVoters?: readonly number[] | undefined;
+  /** The ID of the ensemble that a restored backup replaces. */
   readonly replaces?: string | undefined;
   readonly replacedEpoch?: number | undefined;
   readonly identity?: string | undefined;
@@ -66,6 +72,7 @@ export function buildHello(lists: MemberLists, self: WaitingPeer): EveryField<He
     isChosen: self.isRecoverySource,
     seen: self.preparedVoters ?? [],
     isStarting: optionalFlag(self.isStarting),
+    // Zxids are read from the log as signed numbers. `optionalLastWrite` omits a negative one, which no peer would accept.
     lastWrite:
       self.lastWrite && optionalLastWrite({ ...self.lastWrite, zxid: zxidToHex(self.lastWrite.zxid) }),
     leftBy: self.supersededByPeer,

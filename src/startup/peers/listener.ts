@@ -38,9 +38,9 @@ export interface Listener {
 export interface ListenOptions {
   /** If set, hellos are answered only over TLS, to peers with a certificate. Probes are still answered in plaintext. */
   readonly credentials?: PeerCredentials | undefined;
-  /** Returns the volume error that has put the startup on hold. `srvr` reports it, so that the readiness probe can show it. */
-  readonly reason?: () => string;
-  /** Returns every reason for the wait, as the reply to `waitReasonCommand`. */
+  /** Returns the errors that block the startup. `srvr` reports them, so that the readiness probe can show them. */
+  readonly holdReason?: () => string;
+  /** Returns every reason for the wait, including notes, as the reply to `waitReasonCommand`. */
   readonly waitReason?: () => string;
 }
 
@@ -56,10 +56,10 @@ export function listen(
   port: number,
   address: string | undefined,
   onHello: HelloHandler,
-  { credentials, reason = () => '', waitReason = () => '' }: ListenOptions = {},
+  { credentials, holdReason = () => '', waitReason = () => '' }: ListenOptions = {},
 ): Promise<Listener> {
   const onProbe: ProbeHandler = (command) => {
-    if (command === 'srvr') return notServing + reason();
+    if (command === 'srvr') return notServing + holdReason();
     return command === waitReasonCommand ? notServing + waitReason() : probeReplies[command];
   };
   const sockets = new Set<Socket>();
@@ -158,6 +158,7 @@ function createTlsServer(credentials: PeerCredentials, onConnection: (socket: TL
 
 /** Only the TLS socket knows whether a reply is in progress, which `close` must wait for. */
 function trackInsteadOfRawSocket(sockets: Set<Socket>, tlsSocket: TLSSocket): void {
+  // Node does not expose the underlying socket, so it is found by its remote address and port.
   for (const raw of sockets)
     if (raw.remotePort === tlsSocket.remotePort && raw.remoteAddress === tlsSocket.remoteAddress)
       sockets.delete(raw);

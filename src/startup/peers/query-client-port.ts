@@ -5,7 +5,8 @@
 // and `conf` for its member list.
 //
 // Invariant: a connection that closes without a reply proves nothing. It may come from a proxy whose backend is down, but also
-// from a live ZooKeeper that is at `maxClientCnxns` or expects TLS. Otherwise, ZooKeeper replies even to a disallowed command.
+// from a live ZooKeeper that is at `maxClientCnxns` or expects TLS. Apart from those two cases, ZooKeeper replies to
+// every four-letter command, even a disallowed one.
 
 import type { EnsembleIdentity } from '../../zookeeper/ensemble-id.ts';
 import { parseMemberList } from '../../zookeeper/member-list.ts';
@@ -29,7 +30,7 @@ export type PortResult =
   /** A process accepted the connection, but did not answer. `cause` is reported if the peer turns out to be absent. */
   | { readonly kind: 'unanswered'; readonly cause: AbsenceCause; readonly reason: string };
 
-/** A process answered `srvr`, but closed the connection on a later command. */
+/** A process answered `srvr`, but a later command got no reply. */
 const incomplete = { kind: 'incomplete' } as const;
 type Attempt = PortResult | typeof incomplete;
 
@@ -37,8 +38,8 @@ type Attempt = PortResult | typeof incomplete;
 export type Send = (command: string) => Promise<Reply>;
 
 /**
- * Repeats an incomplete attempt once. A waiting peer answers a hello and `srvr`, but not `envi`. If it opens its port just after
- * a proxy has dropped the hello, it looks like a ZooKeeper that answers only `srvr`. The second attempt gets its hello.
+ * Repeats an incomplete attempt once, because of this race: a proxy drops the hello, since the peer's port is still closed. The
+ * waiting peer then opens its port, answers `srvr`, and closes the connection on `envi`. The second attempt gets its hello.
  */
 export async function queryClientPort(send: Send, id: number, helloCommand: string): Promise<PortResult> {
   const attempt = async (): Promise<Attempt> => {
@@ -73,7 +74,9 @@ async function queryZooKeeper(send: Send, id: number): Promise<Attempt> {
 
   // Without the reply to `envi`, the peer would look like a server that has no identity.
   const envi = await send('envi');
-  if (envi.kind !== 'answer') return envi.kind === 'closed' ? incomplete : describeFailure(envi);
+  // A waiting peer closes the connection on `envi`, so only that failure needs a second attempt.
+  if (envi.kind === 'closed') return incomplete;
+  if (envi.kind !== 'answer') return describeFailure(envi);
   const { voters, startedAs, identity, membershipMode, keptVersion } = parsePublishedState(envi.text) ?? {};
   const published = { identity, membershipMode };
   // Without a quorum, `srvr` reports no mode or `read-only`, and the server cannot be asked for its member list.
@@ -110,6 +113,7 @@ async function addMemberList(
   peer: Omit<ServingPeer, 'reportedVoters'>,
 ): Promise<Attempt> {
   const reply = await send('conf');
+  // The peer was serving a moment ago, so no failure from here on may report it as absent.
   if (reply.kind !== 'answer') return incomplete;
   const conf = reply.text;
   const reportedId = readServerId(conf) ?? id;

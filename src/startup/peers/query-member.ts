@@ -40,13 +40,24 @@ export function queryMember(
   };
   const queries = listAddresses(member, input).map(async (address) => {
     const state = await queryPeer(address, hello, network);
-    if (state.kind !== 'absent' || address.host === member.host) return state;
+    const isConfiguredHost = address.host === member.host;
+    if (state.kind !== 'absent' || isConfiguredHost) return state;
     return { ...state, reason: `${state.reason} at its stored address ${address.host}` };
   });
+  // `listAddresses` returns the stored addresses first, and the sort is stable, so they win a tie.
   const best = Promise.all(queries).then(
     (states) => states.toSorted((a, b) => rank(b) - rank(a))[0] ?? noReply,
   );
   if (!isIntactMember(self)) return best;
   const showsData = (state: PeerState) => rank(state) >= repliesByRank.indexOf('data');
-  return Promise.race(queries.map((query) => query.then((state) => (showsData(state) ? state : best))));
+  return firstMatchOr(queries, showsData, best);
+}
+
+/** Resolves with the first result that matches, as soon as it arrives. If none matches, resolves with `fallback`. */
+function firstMatchOr(
+  queries: readonly Promise<PeerState>[],
+  matches: (state: PeerState) => boolean,
+  fallback: Promise<PeerState>,
+): Promise<PeerState> {
+  return Promise.race(queries.map((query) => query.then((state) => (matches(state) ? state : fallback))));
 }

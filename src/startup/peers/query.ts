@@ -32,14 +32,15 @@ export interface PeerAddress {
   readonly host: string;
   readonly port: number;
   readonly electionPort: number;
+  /** Set if the query may fall back to the quorum port, because `port` is a guess or may be blocked. */
   readonly fallback?: Fallback;
 }
 
 interface Fallback {
   /** The quorum port. */
   readonly serverPort: number;
-  /** True if another member has the same host, and may therefore be the one that listens on the guessed port. */
-  readonly sharesHost: boolean;
+  /** True if the client port is a guess and another member has the same host, so that member may be the one that replies. */
+  readonly mayReachOtherMember: boolean;
 }
 
 export interface Network {
@@ -76,7 +77,7 @@ export async function queryPeer(
     const state = await findOnQuorumPort(query, fallback, result);
     if (state) return state;
     // On a shared host, the reply on the client port may be from another member, so it is dropped.
-    if (fallback.sharesHost) return absent('down', `no reply on quorum port ${fallback.serverPort}`);
+    if (fallback.mayReachOtherMember) return absent('down', `no reply on quorum port ${fallback.serverPort}`);
     return toPeerState(result, address);
   }
   if (result.kind === 'unanswered') return (await findOnElectionPort(query)) ?? toPeerState(result, address);
@@ -92,20 +93,22 @@ function toPeerState(result: PortResult, { host, port }: PeerAddress): PeerState
 
 /** True if the client port's result may not describe this peer: the port was unreachable, or another server may own it. */
 function mayHaveMissedPeer(result: PortResult, { electionPort, fallback }: PeerAddress): boolean {
-  const sharesHost = fallback?.sharesHost === true;
+  const mayReachOtherMember = fallback?.mayReachOtherMember === true;
   switch (result.kind) {
-    // Another server replied. The peer may run on the same host, unless that server also occupies the peer's election port.
+    // Two servers on one host cannot share an election port. If the other server has the peer's port, the peer is not there.
     case 'other-server':
       return result.electionPort !== electionPort;
+    // The port accepted the connection, but sent no reply.
     case 'unanswered':
       return true;
+    // `down` means that the connection failed, as it would behind a firewall.
     case 'absent':
-      return result.cause === 'down' || sharesHost;
+      return result.cause === 'down' || mayReachOtherMember;
     // Only `conf` and the hello contain the server ID. Without either, the reply may be from another server on the host.
     case 'running-without-quorum':
-      return sharesHost;
+      return mayReachOtherMember;
     case 'serving':
-      return sharesHost && result.configuration === undefined;
+      return mayReachOtherMember && result.configuration === undefined;
     case 'waiting':
     case 'standalone':
       return false;
@@ -132,18 +135,27 @@ async function findOnElectionPort(query: Query): Promise<PeerState | undefined> 
   const { id, port, electionPort, fallback, helloCommand } = query;
   const isRunning = () => query.isListening(electionPort, electionProbeMs);
   if (!(await isRunning())) return undefined;
-  if (!fallback?.sharesHost) {
-    // Retry the client port, because only that port reports the ensemble identity. ZooKeeper may have only just opened it.
-    const retried = await queryClientPort(query.sendTo(port), id, helloCommand);
-    if (retried.kind !== 'absent' && retried.kind !== 'other-server' && retried.kind !== 'unanswered')
-      return retried;
-    // The retry may have failed because the peer has stopped since the first probe.
-    if (!(await isRunning())) return undefined;
-    if (retried.kind === 'unanswered') return unidentified(retried.reason);
-  }
-  if (!fallback) return unidentified('no reply on its client port');
-  // The client port is unusable, so the quorum port must show the peer's role: only the leader listens on it.
-  const isLeader = await query.isListening(fallback.serverPort, quorumProbeMs);
+  if (fallback?.mayReachOtherMember) return inferRoleFromQuorumPort(query, fallback);
+
+  // Retry the client port, because only that port reports the ensemble identity. ZooKeeper may have only just opened it.
+  const retried = await queryClientPort(query.sendTo(port), id, helloCommand);
+  if (hasFoundPeer(retried)) return retried;
+  // The retry may have failed because the peer has stopped since the first probe.
+  if (!(await isRunning())) return undefined;
+  if (retried.kind === 'unanswered') return unidentified(retried.reason);
+  return fallback ? inferRoleFromQuorumPort(query, fallback) : unidentified('no reply on its client port');
+}
+
+function hasFoundPeer(result: PortResult): result is Exclude<PeerState, { kind: 'absent' }> {
+  return result.kind !== 'absent' && result.kind !== 'other-server' && result.kind !== 'unanswered';
+}
+
+/**
+ * Describes a running peer whose client port is unusable. Only the leader listens on its quorum port, so a serving follower is
+ * reported as having no quorum. That errs on the safe side: the peer may still have data, but is no proof of a serving ensemble.
+ */
+async function inferRoleFromQuorumPort({ isListening }: Query, { serverPort }: Fallback): Promise<PeerState> {
+  const isLeader = await isListening(serverPort, quorumProbeMs);
   return isLeader
     ? { kind: 'serving', mode: 'leader', reportedVoters: undefined }
     : { kind: 'running-without-quorum', reportedVoters: undefined };

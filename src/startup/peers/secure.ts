@@ -22,6 +22,7 @@ export function withTls(io: PeerIo, { hello, commands }: SecurePorts): PeerIo {
     network: {
       ...network,
       async sendCommand(request) {
+        // A probe tests whether one specific quorum or election port is open, so it must not go to another port.
         if (isPeerPortProbe(request)) return network.sendCommand(request);
         const isHello = request.word.startsWith(helloPrefix);
         const reply = await network.sendCommand(
@@ -33,7 +34,9 @@ export function withTls(io: PeerIo, { hello, commands }: SecurePorts): PeerIo {
         // is the exception, because ZooKeeper responds to a hello by closing the connection, on either port.
         if (reply.kind !== 'closed' || isHello) return reply;
         const secureReply = await network.sendCommand({ ...request, ...commands });
-        return secureReply.kind === 'answer' || secureReply.kind === 'tls-failed' ? secureReply : reply;
+        // If the retry reaches no server, keep the first reply, which shows that a process accepted the connection.
+        const hasReachedServer = secureReply.kind === 'answer' || secureReply.kind === 'tls-failed';
+        return hasReachedServer ? secureReply : reply;
       },
     },
     listen: (port, address, reply, options) =>

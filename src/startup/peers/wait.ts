@@ -72,7 +72,8 @@ export async function waitToStart(
         await exchange.waitForNextReply();
       } else {
         const result = await finishWait(decision, server, exchange, io);
-        if (!withdrawStartForRestore(exchange)) return result;
+        const isWithdrawn = withdrawStartForRestore(exchange);
+        if (!isWithdrawn) return result;
       }
     }
   } finally {
@@ -96,7 +97,7 @@ function findPeersMissedBySurvey(
  * data. The previous reply therefore stays in effect for a silent peer that:
  * - holds a backup that is to replace this ensemble's data (the restore source), for up to `silentSourceTimeoutMs`;
  * - ran standalone and has client data, for the same time; or
- * - belongs to a newer ensemble that lists this server as a voter, while this volume would serve as an ensemble of one.
+ * - belongs to a newer ensemble that lists this server as a voter, although this volume's stored list has a single voter.
  */
 function createPeerReader(exchange: Exchange, { nowMs }: PeerIo, survey: PeerStates = new Map()) {
   let previous = survey;

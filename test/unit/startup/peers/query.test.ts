@@ -220,12 +220,12 @@ describe('queryPeer for a peer whose client port is not listed', () => {
   const frozen: FakePort = () => ({ kind: 'timeout', isConnected: true, text: '' });
 
   // 2181 is the assumed client port. Only a leader listens on the quorum port 2888; any voter on the election port 3888.
-  it.each<{ peer: string; ports: Readonly<Record<number, FakePort>>; sharesHost?: boolean; kind: string }>([
+  it.each<{ peer: string; ports: Readonly<Record<number, FakePort>>; mayReachOtherMember?: boolean; kind: string }>([
     { peer: 'replies on its quorum port', ports: { 2888: waiting(2) }, kind: 'waiting' },
     {
       peer: "shares this server's host",
       ports: { 2181: waiting(1), 2888: waiting(2) },
-      sharesHost: true,
+      mayReachOtherMember: true,
       kind: 'waiting',
     },
     {
@@ -240,13 +240,13 @@ describe('queryPeer for a peer whose client port is not listed', () => {
     {
       peer: 'is down on the host of a running server',
       ports: { 2181: replying({ srvr: notServing }) },
-      sharesHost: true,
+      mayReachOtherMember: true,
       kind: 'absent',
     },
     {
       peer: 'is running on the host of another server',
       ports: { 2181: thirdServer('2889:3889'), 3888: open },
-      sharesHost: true,
+      mayReachOtherMember: true,
       kind: 'running-without-quorum',
     },
     {
@@ -254,8 +254,8 @@ describe('queryPeer for a peer whose client port is not listed', () => {
       ports: { 2181: thirdServer('2888:3888'), 3888: open },
       kind: 'absent',
     },
-  ])('reports $kind for a peer that $peer', async ({ ports, sharesHost = false, kind }) => {
-    const fallback = { serverPort: 2888, sharesHost };
+  ])('reports $kind for a peer that $peer', async ({ ports, mayReachOtherMember = false, kind }) => {
+    const fallback = { serverPort: 2888, mayReachOtherMember };
     const state = await queryPeer(
       { id: 2, host: loopback, port: 2181, electionPort: 3888, fallback },
       hello,
@@ -269,7 +269,7 @@ describe('queryPeer for a peer whose client port is not listed', () => {
 });
 
 it('reads the identity of a peer that opens its ports between the queries to its client and quorum ports', async () => {
-  const fallback = { serverPort: 2888, sharesHost: false };
+  const fallback = { serverPort: 2888, mayReachOtherMember: false };
   const published = 'java.class.path=/zk-bootstrap/voters/1,2,3/same/static/abc,created=1,epoch=0';
   let isOpen = false;
   const state = await queryPeer({ id: 2, host: loopback, port: 2181, electionPort: 3888, fallback }, hello, {

@@ -102,7 +102,7 @@ const cases: readonly (readonly [string, Script, object])[] = [
 
 describe.each([
   ['without a fallback', {}],
-  ['with the quorum port as a fallback', { fallback: { serverPort: 2888, sharesHost: false } }],
+  ['with the quorum port as a fallback', { fallback: { serverPort: 2888, mayReachOtherMember: false } }],
 ])('queryPeer %s', (_title, overrides) => {
   it.each(cases)('reports %s', async (_case, script, expected) => {
     expect(await queryScripted(script, overrides)).toMatchObject(expected);
