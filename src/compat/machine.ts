@@ -22,7 +22,7 @@ export interface DataDirectory {
 export const unknownMachine: Machine = { hostName: undefined, volume: undefined };
 
 /** Makes the data directory the default for dataLogDir if the logs belong there. Otherwise returns no setting. */
-export function deriveLogDirectory(
+export function deriveDataLogDir(
   { volume }: Machine,
   configured: Origins,
   imageTitle: string | undefined,

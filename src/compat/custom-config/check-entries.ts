@@ -87,7 +87,7 @@ function autocreateEnabled(path: string): Problem {
 }
 
 interface ValueErrors {
-  /** One error for each invalid setting. It takes the place of the value, which would otherwise fail validation again. */
+  /** One error for each invalid setting. Settings resolution reports it instead of parsing the value a second time. */
   readonly errorBySetting: ReadonlyMap<SettingName, Problem>;
   /** A setting with several lines, such as the members, can have several errors. All but the last are listed here. */
   readonly otherErrors: readonly Problem[];
@@ -113,7 +113,8 @@ function checkSettingLine([key, text]: ConfigEntry, setting: SettingName, path: 
   if (parser === undefined) return undefined;
   if (!parser.parse(text).ok) return invalidLine(key, text, parser, setting, path);
   // Check the value as ZooKeeper reads it too, because ZooKeeper accepts fewer spellings of true and false than `parser`.
-  const problem = checkValue(`${key} in ${path}`, [key, text], undefined);
+  const unknownVersion = undefined;
+  const problem = checkValue(`${key} in ${path}`, [key, text], unknownVersion);
   return problem?.severity === 'error' ? problem : undefined;
 }
 

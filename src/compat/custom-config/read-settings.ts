@@ -10,12 +10,15 @@ import { linesFromJvmFlags } from '../images/reconstruct-zoo-cfg.ts';
 import { type ConfigLine, toLines } from '../lines/line.ts';
 import { identifyServer } from '../lines/members.ts';
 import { linesToSettings } from '../lines/to-settings.ts';
-import { deriveLogDirectory, type Machine } from '../machine.ts';
+import { deriveDataLogDir, type Machine } from '../machine.ts';
 import { defaultOrigin, type Origins } from '../origins.ts';
 import { findOwningSetting } from '../setting-keys.ts';
 import { type EffectiveZooCfg, isMembershipEntry } from './file.ts';
 
-/** @param fromVariables the settings outside zoo.cfg that another image's variables supply, such as the server ID */
+/**
+ * Returns the settings in the file, and those derived from them: the server ID, the members and the client ports.
+ * @param fromVariables the settings from another image's variables, such as ZOO_MY_ID. They only help to identify the server.
+ */
 export function readFileSettings(
   zooCfg: EffectiveZooCfg,
   image: ImageVariables,
@@ -23,17 +26,17 @@ export function readFileSettings(
   machine: Machine,
 ): { readonly settings: Origins; readonly problems: readonly Problem[] } {
   const imageTitle = image.dialect?.title;
-  const { settings, members } = linesToSettings(collectLines(zooCfg, image));
-  const fromLines = withZooKeeperDefaults(settings);
+  const parsed = linesToSettings(collectLines(zooCfg, image));
+  const fromFile = withZooKeeperDefaults(parsed.settings);
   const identity = identifyServer(
-    { members, listName: zooCfg.path, imageTitle },
-    new Map([...fromVariables, ...fromLines]),
+    { members: parsed.members, listName: zooCfg.path, imageTitle },
+    new Map([...fromVariables, ...fromFile]),
     machine,
     image.sources,
   );
-  const origins = [...fromLines, ...deriveLogDirectory(machine, fromLines, imageTitle), ...identity.settings];
+  const settings = [...fromFile, ...deriveDataLogDir(machine, fromFile, imageTitle), ...identity.settings];
   return {
-    settings: new Map(origins.map(([name, origin]) => [name, attributeToFile(name, origin, zooCfg.path)])),
+    settings: new Map(settings.map(([name, origin]) => [name, attributeToFile(name, origin, zooCfg.path)])),
     problems: identity.problems,
   };
 }
@@ -68,7 +71,7 @@ function collectLines(
 function canBecomeSetting([key, text]: ConfigEntry): boolean {
   // The parser of ZK_EXTRA_CONFIG accepts only plain keys, and values without control characters other than tabs.
   const isRepresentable = /^[A-Za-z0-9][\w.-]{0,199}$/.test(key) && /^(?:\t|\P{Cc})*$/u.test(text);
-  // db.autocreate is passed as a JVM flag. `version` is ZooKeeper's own number for a dynamic configuration.
+  // Two keys are not settings: check-entries.ts validates db.autocreate, and `version` numbers a dynamic configuration.
   return isRepresentable && key !== 'db.autocreate' && key !== 'version';
 }
 
@@ -78,6 +81,18 @@ function entryDisplayName(entry: ConfigEntry, path: string): string {
   // The membership entries form the member list, and all keys without a dedicated setting form `extraConfig`.
   const sharesSetting = isMembershipEntry(entry) || findOwningSetting(key) === undefined;
   return sharesSetting ? path : `${key} in ${path}`;
+}
+
+/** True for a result of `entryDisplayName`, as opposed to the name of a variable or of the myid file. */
+function isEntryDisplayName(displayName: string, path: string): boolean {
+  return displayName.endsWith(path);
+}
+
+/** Makes messages point at the file: names a default after its key, and gives an entry's value the source `file`. */
+function attributeToFile(name: SettingName, origin: Origin, path: string): Origin {
+  if (origin.source === 'default')
+    return { ...origin, displayName: displayNamesInFile(path)[name] ?? origin.displayName };
+  return isEntryDisplayName(origin.displayName, path) ? { ...origin, source: 'file' } : origin;
 }
 
 /** Adds the defaults that `defaultEntries` cannot express as a fixed line. */
@@ -93,23 +108,11 @@ function withZooKeeperDefaults(origins: Origins): Origins {
   return completed;
 }
 
-/**
- * Corrects an origin so that messages point at the file. `linesToSettings` assumes that lines come from variables, so it
- * names each default after its ZK_ variable, and gives every other value the source `variable`.
- */
-function attributeToFile(name: SettingName, origin: Origin, path: string): Origin {
-  if (origin.source === 'default')
-    return { ...origin, displayName: displayNamesInFile(path)[name] ?? origin.displayName };
-  // A line of the file is named "KEY in PATH" or "PATH". Any other name is a real variable or the myid file.
-  const isLineOfFile = origin.displayName.endsWith(path);
-  return isLineOfFile ? { ...origin, source: 'file' } : origin;
-}
-
 /** Maps each setting to its name in the file, such as `tickTime in /conf/zoo.cfg`. */
 export function displayNamesInFile(path: string): Readonly<Partial<Record<SettingName, string>>> {
   return Object.fromEntries(
     settingEntries.flatMap(([name, { writtenTo }]) => {
-      // ZK_ENSEMBLE_STATE still comes from its variable, although it is written to zoo.cfg as db.autocreate.
+      // ZK_ENSEMBLE_STATE keeps its name: it writes a key to a generated zoo.cfg, but is never read from a user-supplied one.
       if (writtenTo?.file !== 'zoo.cfg' || name === 'ensembleState') return [];
       return [[name, 'key' in writtenTo ? `${writtenTo.key} in ${path}` : path]];
     }),

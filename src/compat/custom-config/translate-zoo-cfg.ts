@@ -1,6 +1,7 @@
 // Translates a user-supplied zoo.cfg into settings, and collects the problems in it. The file takes precedence over ZK_ variables
 // and over another image's variables, which still supply the few settings that have no zoo.cfg key.
 
+import type { Problem } from '../../base/problem.ts';
 import { buildServerEnvironment } from '../images/jvm-variables.ts';
 import { defaultLayout, layouts } from '../images/layout.ts';
 import type { ImageVariables } from '../images/read-variables.ts';
@@ -22,7 +23,7 @@ import { displayNamesInFile, readFileSettings } from './read-settings.ts';
 export function translateZooCfg(file: ParsedZooCfg, image: ImageVariables, machine: Machine): Translation {
   const { path } = file;
   const { dialect } = image;
-  const { settings, errors, problems } = readAndCheck(mergeDynamicConfig(file), image, machine);
+  const { settings, errorBySetting, problems } = readAndCheck(mergeDynamicConfig(file), image, machine);
   // An image that generates zoo.cfg at every startup never used this file. Report that conflict instead of the file's content.
   const fileProblems = dialect?.overwritesConfig
     ? [conflictsWithImage(path, dialect, image.evidence)]
@@ -32,7 +33,7 @@ export function translateZooCfg(file: ParsedZooCfg, image: ImageVariables, machi
   return {
     dialectName: dialect?.name,
     settings,
-    errors,
+    errors: errorBySetting,
     variables: { ...displayNamesInFile(path), ...idVariable },
     controlledByFile: fileControlledSettings,
     problems: [...image.unsupportedErrors, ...fileProblems],
@@ -40,11 +41,15 @@ export function translateZooCfg(file: ParsedZooCfg, image: ImageVariables, machi
   };
 }
 
-function readAndCheck(
-  zooCfg: EffectiveZooCfg,
-  image: ImageVariables,
-  machine: Machine,
-): Pick<Translation, 'settings' | 'errors' | 'problems'> {
+interface CheckedSettings {
+  readonly settings: Origins;
+  /** One error for each setting with an invalid value. */
+  readonly errorBySetting: Translation['errors'];
+  /** All remaining errors, warnings and notes. */
+  readonly problems: readonly Problem[];
+}
+
+function readAndCheck(zooCfg: EffectiveZooCfg, image: ImageVariables, machine: Machine): CheckedSettings {
   const fromVariables = new Map(
     [...image.origins].filter(([name]) => variableControlledSettings.includes(name)),
   );
@@ -55,11 +60,11 @@ function readAndCheck(
     : fromFile.settings;
   return {
     settings: new Map([...fromVariables, ...fileSettings]),
-    errors: new Map([...errorBySetting, ...image.valueErrors]),
+    errorBySetting: new Map([...errorBySetting, ...image.errorBySetting]),
     problems: [
       ...otherErrors,
       ...checkConflicts(zooCfg.path, image.sources, fromFile.settings),
-      ...checkEntries(zooCfg, fromFile.settings, findUsualDataDir(image)),
+      ...checkEntries(zooCfg, fromFile.settings, suggestDataDir(image)),
       ...fromFile.problems,
       usedUnchangedNote(zooCfg.path, image, fromFile.settings),
     ],
@@ -72,7 +77,7 @@ function withoutCopiedDataDir(settings: Origins, { entries }: EffectiveZooCfg): 
   return hasDataLogDir ? settings : new Map([...settings].filter(([name]) => name !== 'dataLogDir'));
 }
 
-/** Returns the directory that has the data or a volume, or else the image's default. */
-function findUsualDataDir({ detectedLayout, dialect }: ImageVariables): string {
+/** Suggests a dataDir for a file that lacks one: the directory with the data or a volume, or else the image's default. */
+function suggestDataDir({ detectedLayout, dialect }: ImageVariables): string {
   return (detectedLayout ?? (dialect ? layouts[dialect.name] : defaultLayout)).dataDir;
 }

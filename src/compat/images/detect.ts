@@ -1,9 +1,11 @@
 // Detects which ZooKeeper image a container was configured for: the official, Bitnami or Confluent image. Only that image's
-// variables, its "dialect", are then read. There are two kinds of evidence:
+// variables, its "dialect", are then read. There are three kinds of evidence:
 //
 // - A variable that only the users of one image would set, such as ZOO_MY_ID. It makes that image a candidate.
 // - The layout, which is where an image keeps its data, such as /bitnami/zookeeper/data. A volume that is mounted there
 //   is enough even without data, so that the first startup and later restarts reach the same result.
+// - Directory variables such as ZOO_DATA_DIR=/data, which the Dockerfiles of the official image and of zk-bootstrap's drop-in
+//   replacement set. They show which image runs the container, but not which variables the operator chose.
 
 import type { Host } from '../../base/host.ts';
 import { isProblem, type Problem } from '../../base/problem.ts';
@@ -118,8 +120,9 @@ function chooseImage(
   const [onlyCandidate, ...others] = candidates;
   if (onlyCandidate && others.length === 0) return onlyCandidate;
 
-  // Several candidates remain. Guess one that loses nothing, such as `official` for ZOO_MY_ID=2 and a stray
-  // ALLOW_ANONYMOUS_LOGIN=yes. Guessing is allowed only in a container that has the official image's directory variables.
+  // Several candidates remain, as with ZOO_MY_ID=2 and a stray ALLOW_ANONYMOUS_LOGIN=yes. The official image starts despite
+  // stray variables, so a container with its directory variables gets any candidate that loses nothing.
+  // In other containers, the operator must choose.
   const lossless = candidates.find((candidate) => losesNothing(candidate, candidates, sources));
   if (lossless && hasOfficialDirectories(sources.environment)) return lossless;
   return { ...noImage, problem: ambiguousVariables(candidates) };
@@ -146,17 +149,9 @@ function losesNothing(
 }
 
 /** True if a variable of the `other` image has no effect, is also read by the `chosen` image, or repeats a default. */
-function isSafeToIgnore(
-  { name, displayName, text, definition }: ConfiguredVariable,
-  other: Dialect,
-  chosen: Dialect,
-): boolean {
-  // The official and Bitnami images both read ZOO_SERVERS, each in its own syntax. The member list survives if `chosen`
-  // reads the same variable, unless the list is written in the syntax of `other`.
-  if (name === other.membersVariable) {
-    const isWrittenForOther = other.isIdentifiedBy(name, text);
-    return name === chosen.membersVariable && !isWrittenForOther;
-  }
+function isSafeToIgnore(variable: ConfiguredVariable, other: Dialect, chosen: Dialect): boolean {
+  const { name, displayName, text, definition } = variable;
+  if (name === other.membersVariable) return keepsMemberList(variable, other, chosen);
   // Security variables are never silently lost: whichever image is chosen, startup either applies them or fails.
   const { treatedAs } = definition;
   if (treatedAs === 'ignored' || treatedAs === 'security switch' || treatedAs === 'client authentication')
@@ -164,6 +159,12 @@ function isSafeToIgnore(
   // Look up the name as the operator wrote it: two images read ZOO_TICK_TIME, but only Bitnami reads ZOO_TICK_TIME_FILE.
   const isSharedWithChosen = chosen.variables[displayName]?.treatedAs === treatedAs;
   return isSharedWithChosen || text === defaultOf(findTargetSetting(other, name, definition));
+}
+
+/** True if `chosen` can read the member list. The official and Bitnami images both read ZOO_SERVERS, but in different syntax. */
+function keepsMemberList({ name, text }: ConfiguredVariable, other: Dialect, chosen: Dialect): boolean {
+  const hasSyntaxOfOther = other.isIdentifiedBy(name, text);
+  return name === chosen.membersVariable && !hasSyntaxOfOther;
 }
 
 function defaultOf(setting: SettingName): SettingDefinition['default'] {
@@ -212,7 +213,8 @@ function canAssumeOfficialImage(
   const hasDataLogDir = isSetNatively('dataLogDir', sources);
   // 1. There is no data, volume or configured directory to leave behind.
   if (!detected && !hasDataDir && !hasDataLogDir) return true;
-  // 2. The server never ran on zk-bootstrap's defaults, which reject a pod without a StatefulSet ordinal or ZK_REPLICAS.
+  // 2. This pod has no StatefulSet ordinal, and ZK_REPLICAS is unset, or detection would not run. zk-bootstrap's defaults
+  //    reject such a pod, so it never ran on them.
   if (host.isPod && findOrdinal(host) === undefined) return true;
   // 3. ZK_ settings pin both directories, so the data cannot move. The image then matters only if a variable such as
   //    ZOO_TICK_TIME needs translating.

@@ -3,7 +3,7 @@
 //
 // 1. `readVariables` detects the image, from the variables and the layout of the data, and reads its variables.
 // 2. `translateVariables` converts them to settings.
-// 3. `findOtherLayout` looks for a volume to use instead of a default directory that has none.
+// 3. If no volume is mounted at the default data directory, `findOtherLayout` looks for a volume elsewhere.
 // 4. `checkLayout` reports data that the resulting directories would leave behind.
 
 export { withPodList } from './k8szk.ts';

@@ -5,7 +5,7 @@ import { invalidValue } from '../../base/parsers.ts';
 import type { Problem } from '../../base/problem.ts';
 import type { Hostname } from '../../settings/hostname.ts';
 import type { Settings } from '../../settings/resolve.ts';
-import type { Environment } from '../../settings/sources.ts';
+import type { Environment, Origin } from '../../settings/sources.ts';
 import { settingsTable } from '../../settings/table.ts';
 
 export const podListVariable = 'ZK_ENSEMBLE';
@@ -35,12 +35,15 @@ export function withPodList(
   const pods = text.split(/[;\s]+/).filter(Boolean);
   const count = String(pods.length);
   // k8szk derives server IDs from list positions, and zk-bootstrap from ordinals. They agree only for a complete list in order.
-  if (parser.parse(count).ok && pods.every((pod, index) => pod === `${base}-${index}`))
+  if (parser.parse(count).ok && pods.every((pod, index) => pod === `${base}-${index}`)) {
+    // The operator has not set ZK_REPLICAS, so the length of the list serves as its default.
+    const origin: Origin = { source: 'default', displayName: env, text: count };
     return {
       ...settings,
       values: { ...settings.values, replicas: pods.length },
-      origins: { ...settings.origins, replicas: { source: 'default', displayName: env, text: count } },
+      origins: { ...settings.origins, replicas: origin },
     };
+  }
   const expected = `this StatefulSet's pods in order, such as ${base}-0;${base}-1;${base}-2`;
   const fix = `replace it with ${env}=${count}, or list the members with their IDs in ${settingsTable.members.env}`;
   return {

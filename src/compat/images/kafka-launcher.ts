@@ -13,6 +13,8 @@ export interface KafkaLauncher {
   readonly problems: readonly Problem[];
 }
 
+export const noKafkaLauncher: KafkaLauncher = { variables: [], problems: [] };
+
 /** kafka-run-class takes these arguments itself, and passes the rest to the JVM. */
 const launcherArguments = /(?<!\S)-(?:name\s+\S+|loggc|daemon)(?!\S)/g;
 

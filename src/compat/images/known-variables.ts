@@ -6,12 +6,13 @@ import type { Problem } from '../../base/problem.ts';
 import { closestMatch } from '../../base/suggest.ts';
 import { variableNames } from '../../settings/definition.ts';
 import type { Environment } from '../../settings/sources.ts';
-import { settingEntries, settingsTable } from '../../settings/table.ts';
+import { type SettingName, settingEntries, settingsTable } from '../../settings/table.ts';
 import { findTargetSetting, mapSettingsToVariables } from '../setting-keys.ts';
 import { bitnami } from './dialects/bitnami.ts';
 import { confluent } from './dialects/confluent.ts';
 import type { Dialect, DialectName } from './dialects/dialect.ts';
 import { official } from './dialects/official.ts';
+import type { VariableDefinition } from './dialects/treatments.ts';
 import { podListVariable } from './k8szk.ts';
 import { findDefinition, hasValue, isSetByUser, stripFileSuffix } from './variables.ts';
 
@@ -106,10 +107,7 @@ function suggestForImageVariable(
   const fileSuffix = name.slice(baseName.length);
   const closest = closestMatch(baseName, imageVariables);
   if (closest === undefined) return undefined;
-  // Skip the variables that configure nothing. ZOOCFG, the 'config file name', may only name the generated zoo.cfg.
-  const matches = findInAllDialects(closest).filter(
-    ({ definition }) => definition.treatedAs !== 'ignored' && definition.treatedAs !== 'config file name',
-  );
+  const matches = findInAllDialects(closest).filter(({ definition }) => configuresSomething(definition));
   if (matches.some(({ definition }) => definition.treatedAs === 'security switch'))
     return `remove it, and configure TLS or authentication with ${securitySettings}`;
 
@@ -121,8 +119,22 @@ function suggestForImageVariable(
   const setting = matches
     .map(({ dialect, definition }) => findTargetSetting(dialect, closest, definition))
     .find((target) => target !== 'extraConfig');
-  if (setting === undefined) return undefined;
-  // Suggest the image's own variable here, because setting ZK_MY_ID or ZK_SERVERS disables the detection of the image.
+  return setting && suggestEquivalentVariable(setting, fileSuffix, text, active);
+}
+
+/** The variable for the config file's name configures nothing, because its only valid value is the generated file. */
+function configuresSomething({ treatedAs }: VariableDefinition): boolean {
+  return treatedAs !== 'ignored' && treatedAs !== 'config file name';
+}
+
+/** Suggests the variable that configures a setting. */
+function suggestEquivalentVariable(
+  setting: SettingName,
+  fileSuffix: string,
+  text: string,
+  active: Dialect | undefined,
+): string | undefined {
+  // Setting ZK_MY_ID or ZK_SERVERS would disable the detection of the image, so suggest the image's own variable.
   if (active && (setting === 'myId' || setting === 'members'))
     return `use ${mapSettingsToVariables(active)[setting]} instead, with a value in the ${active.title} image's format`;
   return suggestSettingVariable(`${settingsTable[setting].env}${fileSuffix}`, text);

@@ -34,10 +34,10 @@ function checkSecondCopy(
     .join(' and ');
   if (chosenCopy === undefined || otherCopies === '') return undefined;
   const fix = `set ${directorySettings} to the directories with the current data, or unmount the other volume`;
-  // The operator's own settings, such as ZK_REPLICAS, skip the layout detection.
-  const isChosenBySettings = detectedLayout === undefined;
+  // With zk-bootstrap's own variables, such as ZK_REPLICAS, no layout is detected, so nothing is guessed.
+  const isDetectionSkipped = detectedLayout === undefined;
   // A detected layout is a guess until zk-bootstrap has run a server on it (`isManaged`).
-  const isChoiceCertain = isChosenBySettings || inspect(chosen.dataDir).isManaged;
+  const isChoiceCertain = isDetectionSkipped || inspect(chosen.dataDir).isManaged;
   return isChoiceCertain
     ? {
         id: 'unused-data-directory',

@@ -20,15 +20,15 @@ export function findOtherLayout(
   defaults: Layout & { readonly restoreFrom?: string | undefined },
   inspect: Storage,
 ): OtherLayout | undefined {
-  const { mount, isManaged } = inspect(defaults.dataDir);
-  if (mount.kind === 'explicit' || isManaged || directoryWithData(defaults, inspect)) return undefined;
+  const { mount, isManaged: hasRunServer } = inspect(defaults.dataDir);
+  if (mount.kind === 'explicit' || hasRunServer || directoryWithData(defaults, inspect)) return undefined;
 
   const others = Object.values(layouts).filter(
     (layout) => layout.dataDir !== defaults.dataDir && !holdsBackup(layout, defaults.restoreFrom, inspect),
   );
   const mounted = others.filter(({ dataDir }) => isVolume(inspect(dataDir)));
-  const claimed = mounted.filter(({ dataDir }) => inspect(dataDir).isClaimed);
-  if (claimed.length === 1) return claimed[0] && { layout: claimed[0], isAdopted: true };
+  const [claimed, secondClaimed] = mounted.filter(({ dataDir }) => inspect(dataDir).isClaimed);
+  if (claimed && !secondClaimed) return { layout: claimed, isAdopted: true };
 
   const [withData, secondCopy] = others.filter((layout) => directoryWithData(layout, inspect));
   if (withData) return secondCopy ? undefined : { layout: withData, isAdopted: false };

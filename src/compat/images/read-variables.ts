@@ -30,13 +30,13 @@ interface ConvertedVariables {
   /** The unparsed text and source of each setting outside zoo.cfg, such as `myId` with "2" from ZOO_MY_ID. */
   readonly origins: Origins;
   /** The errors for invalid values of those settings. */
-  readonly valueErrors: ReadonlyMap<SettingName, Problem>;
+  readonly errorBySetting: ReadonlyMap<SettingName, Problem>;
 }
 
 const noVariables: ConvertedVariables = {
   configuredVariables: [],
   origins: new Map(),
-  valueErrors: new Map(),
+  errorBySetting: new Map(),
 };
 
 export function readVariables(rawSources: SettingSources, host: Host, storage: Storage): ImageVariables {
@@ -45,8 +45,10 @@ export function readVariables(rawSources: SettingSources, host: Host, storage: S
   const clientAuth = readClientAuth(rawSources);
   const sources = withoutClientAuth(withoutDockerfileValues(rawSources, storage), clientAuth);
   const unsupportedErrors = checkUnsupportedVariables(sources, dialect, clientAuth !== undefined);
+  // This test needs the Dockerfile's values, which `sources` no longer has.
+  const isOfficialContainer = hasOfficialDirectories(rawSources.environment);
   const converted = dialect
-    ? convertVariables(dialect, sources, chooseDefaults(dialect, detection, rawSources))
+    ? convertVariables(dialect, sources, chooseDefaults(dialect, detection, isOfficialContainer))
     : noVariables;
   return { ...detection, ...converted, clientAuth, sources, unsupportedErrors };
 }
@@ -59,27 +61,27 @@ function withoutDockerfileValues(sources: SettingSources, storage: Storage): Set
 function convertVariables(dialect: Dialect, sources: SettingSources, defaults: Origins): ConvertedVariables {
   const configuredVariables = readConfiguredVariables(dialect, sources);
   const origins = new Map(defaults);
-  const valueErrors = new Map<SettingName, Problem>();
+  const errorBySetting = new Map<SettingName, Problem>();
   for (const variable of configuredVariables) {
     const { definition, text, displayName } = variable;
     if (definition.treatedAs !== 'setting') continue;
     const result = definition.convert?.(text) ?? { ok: true, value: text };
     if (result.ok) origins.set(definition.setting, variableOrigin(displayName, result.value, dialect.title));
-    else valueErrors.set(definition.setting, invalidVariable(variable, result));
+    else errorBySetting.set(definition.setting, invalidVariable(variable, result));
   }
-  return { configuredVariables, origins, valueErrors };
+  return { configuredVariables, origins, errorBySetting };
 }
 
 /** Returns the image's defaults that apply in this container. zk-bootstrap's own defaults apply to the other settings. */
 function chooseDefaults(
   dialect: Dialect,
   { isInferred }: ImageDetection,
-  { environment }: SettingSources,
+  isOfficialContainer: boolean,
 ): Origins {
   const defaults = imageDefaults(dialect);
   // An image that was only inferred, as from data in /data, may not be the one that runs this container. Its directories,
   // such as /conf and /logs, may then be missing.
-  if (isInferred && !hasOfficialDirectories(environment)) {
+  if (isInferred && !isOfficialContainer) {
     defaults.delete('confDir');
     defaults.delete('logDir');
   }

@@ -10,7 +10,7 @@ import { settingsTable } from '../../settings/table.ts';
 import type { ConfigLine } from '../lines/line.ts';
 import { identifyServer } from '../lines/members.ts';
 import { linesToSettings } from '../lines/to-settings.ts';
-import { deriveLogDirectory, type Machine } from '../machine.ts';
+import { deriveDataLogDir, type Machine } from '../machine.ts';
 import { defaultOrigin, isDefault, type Origins, variableOrigin } from '../origins.ts';
 import { mapSettingsToVariables } from '../setting-keys.ts';
 import type { Translation } from '../translation.ts';
@@ -21,7 +21,7 @@ import {
   findUntranslatedVariables,
 } from './ineffective-variables.ts';
 import { buildServerEnvironment, jvmFlagsToSettings } from './jvm-variables.ts';
-import { readKafkaLauncher } from './kafka-launcher.ts';
+import { noKafkaLauncher, readKafkaLauncher } from './kafka-launcher.ts';
 import { layouts } from './layout.ts';
 import { checkUnreadableFiles, defaultsChanged, tlsOnlyNotSupported, variablesIgnored } from './problems.ts';
 import type { ImageVariables } from './read-variables.ts';
@@ -33,11 +33,11 @@ interface DetectedImage extends ImageVariables {
 
 export function translateVariables(image: DetectedImage, machine: Machine): Translation {
   const { dialect, sources, configuredVariables } = image;
-  const { origins, errors, problems, ignoredVariables } = deriveSettings(image, machine);
+  const { origins, errorBySetting, problems, ignoredVariables } = deriveSettings(image, machine);
   return {
     dialectName: dialect.name,
     settings: new Map([...origins, ...detectedDialect(image)]),
-    errors: new Map([...errors, ...image.valueErrors]),
+    errors: new Map([...errorBySetting, ...image.errorBySetting]),
     variables: mapSettingsToVariables(dialect),
     problems: [
       ...image.unsupportedErrors,
@@ -50,20 +50,22 @@ export function translateVariables(image: DetectedImage, machine: Machine): Tran
   };
 }
 
-/** In the result, `errors` has the invalid values by setting, and `problems` has every other problem. */
 function deriveSettings(image: DetectedImage, machine: Machine) {
   const { dialect, sources, configuredVariables } = image;
   const zooCfg = reconstructZooCfg(dialect, configuredVariables, sources.environment);
   const converted = linesToSettings(zooCfg.lines.map(withProbeCommands), dialect.title);
-  const { errors } = zooCfg;
+  const errorBySetting = zooCfg.errors;
   const ignoredVariables = [...zooCfg.ignoredVariables, ...converted.ignoredVariables];
-  const launcher = readKafkaLauncher(dialect.name === 'confluent' ? sources.environment : {}, machine);
+  const launcher =
+    dialect.name === 'confluent' ? readKafkaLauncher(sources.environment, machine) : noKafkaLauncher;
   const fromJvmFlags = jvmFlagsToSettings([...configuredVariables, ...launcher.variables], dialect.title);
-  const merged = new Map([...converted.settings, ...fromJvmFlags, ...image.origins]);
-  const configured = withDetectedDirectories(merged, image);
+  const configuredOrigins = withDetectedDirectories(
+    new Map([...converted.settings, ...fromJvmFlags, ...image.origins]),
+    image,
+  );
   // Without a valid member list, this server cannot be identified.
-  if (errors.has('members'))
-    return { origins: configured, errors, problems: launcher.problems, ignoredVariables };
+  if (errorBySetting.has('members'))
+    return { origins: configuredOrigins, errorBySetting, problems: launcher.problems, ignoredVariables };
 
   const list = {
     members: converted.members,
@@ -71,11 +73,11 @@ function deriveSettings(image: DetectedImage, machine: Machine) {
     imageTitle: dialect.title,
     isStandaloneDisabled: disablesStandalone(zooCfg.lines),
   };
-  const identity = identifyServer(list, configured, machine, sources);
-  const logDirectory = deriveLogDirectory(machine, configured, dialect.title);
-  const origins = new Map([...configured, ...logDirectory, ...identity.settings]);
+  const identity = identifyServer(list, configuredOrigins, machine, sources);
+  const dataLogDir = deriveDataLogDir(machine, configuredOrigins, dialect.title);
+  const origins = new Map([...configuredOrigins, ...dataLogDir, ...identity.settings]);
   const problems = [...identity.problems, ...checkPlaintextPort(origins, dialect), ...launcher.problems];
-  return { origins, errors, problems, ignoredVariables };
+  return { origins, errorBySetting, problems, ignoredVariables };
 }
 
 /** Adds the commands that the probes need to a whitelist line. An invalid whitelist is left for validation to report. */

@@ -17,6 +17,7 @@ export interface MemberLines {
 }
 
 /**
+ * Returns the settings clientPort, clientPortAddress and secureClientPort, as far as the server.N lines specify them.
  * @param localMember this server's line, if it is known
  * @param configured the settings from other lines, such as clientPort=2181, which take precedence
  */
@@ -27,16 +28,17 @@ export function deriveClientPorts(
 ): Origins {
   // The bind address in a line belongs to the port in that line, so a configured clientPort replaces both.
   const { port, address } = configured.has('clientPort') ? {} : findClientAddress(localMember, members);
-  const { securePort } = parseClientSuffixes(localMember ?? members[0]);
-
   const sourceLines = localMember ? [localMember] : members;
   const origins = new Map<SettingName, Origin>();
   if (port) origins.set('clientPort', derivedOrigin('clientPort', port, sourceLines, imageTitle));
+
+  // Without a local line, the first line supplies the TLS port, even if other lines differ. Messages name the key as well as
+  // the list, as in "secureClientPort in ZOO_SERVERS".
+  const { securePort } = parseClientSuffixes(localMember ?? members[0]);
+  const securePortName = `secureClientPort in ${listName}`;
   if (securePort && !configured.has('secureClientPort'))
-    origins.set(
-      'secureClientPort',
-      variableOrigin(`secureClientPort in ${listName}`, securePort, imageTitle),
-    );
+    origins.set('secureClientPort', variableOrigin(securePortName, securePort, imageTitle));
+
   if (address)
     origins.set('clientPortAddress', derivedOrigin('clientPortAddress', address, sourceLines, imageTitle));
   return origins;

@@ -37,10 +37,10 @@ type Treatment =
       readonly isOff: (text: string) => boolean;
       /** The value that turns the feature off. */
       readonly offValue: string;
-      /** True if the variable only demands that client authentication is enabled. */
+      /** If true, startup also continues when client authentication is configured, whatever the variable's value. */
       readonly isMetByClientAuth?: true;
     }
-  /** The variable enables SASL for clients, or lists the users. It has no effect while that authentication is off. */
+  /** The switch that enables SASL for clients, or a list of usernames or passwords, which applies only if the switch is on. */
   | { readonly treatedAs: 'client authentication' }
   /** The variable names the file that zkServer.sh reads. Startup fails unless that is the generated file. */
   | { readonly treatedAs: 'config file name'; readonly generatedName: string }
