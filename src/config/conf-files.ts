@@ -60,6 +60,8 @@ interface Circumstances {
 
 /** Matches the header of this release and of every earlier one. */
 const headerPattern = /^(?:#|\/\/|<!--) (?:Written|Made) by zk-gen-config/;
+/** Matches a header with a checksum, such as `# Written by zk-gen-config (checksum 1a2b3c4d)`. */
+const checksumPattern = /^(.* by zk-gen-config) \(checksum \w+\)/;
 
 export function findAuthor(text: string, { isMounted, environment }: Circumstances): Author {
   if (headerPattern.test(text)) {
@@ -79,15 +81,21 @@ export function findAuthor(text: string, { isMounted, environment }: Circumstanc
 
 /** Earlier releases wrote no checksum. In their files, this detects the edits that matter most: added JVM flags. */
 function hasAddedFlags(text: string, environment: Environment): boolean {
-  // Ignore the assignment that the toolkit itself generated.
-  const otherLines = text.replace(/^SERVER_JVMFLAGS=".*\$SERVER_JVMFLAGS\}"$/m, '');
-  if (/\b(?:SERVER_)?JVMFLAGS\+?=/.test(otherLines)) return true;
-  const authProperties = text.match(/(?<=-Dzookeeper\.)[\w.]*(?:auth|sasl)[\w.]*/gi) ?? [];
-  // A property that appears in no environment variable is taken to be the user's edit.
-  return authProperties.some((name) => !Object.values(environment).join().includes(name));
+  return assignsOtherFlags(text) || hasAuthPropertyNotFromEnvironment(text, environment);
 }
 
-const checksumPattern = /^(.* by zk-gen-config) \(checksum \w+\)/;
+/** Matches the generated line, such as `SERVER_JVMFLAGS="-Xmx2G${SERVER_JVMFLAGS:+ $SERVER_JVMFLAGS}"`. */
+const generatedAssignment = /^SERVER_JVMFLAGS=".*\$SERVER_JVMFLAGS\}"$/m;
+
+function assignsOtherFlags(text: string): boolean {
+  return /\b(?:SERVER_)?JVMFLAGS\+?=/.test(text.replace(generatedAssignment, ''));
+}
+
+/** Detects an edit inside the generated line. An authentication property that no variable mentions counts as an edit. */
+function hasAuthPropertyNotFromEnvironment(text: string, environment: Environment): boolean {
+  const authProperties = text.match(/(?<=-Dzookeeper\.)[\w.]*(?:auth|sasl)[\w.]*/gi) ?? [];
+  return authProperties.some((name) => !Object.values(environment).join().includes(name));
+}
 
 /** Inserts the checksum of a generated file into its header. Returns a text without the header unchanged. */
 export function withChecksum(text: string): string {
@@ -141,5 +149,6 @@ function isFromK8szk(text: string): boolean {
 /** True for the java.env that the Bitnami image generates: the variable JVMFLAGS, followed by the heap size. */
 function isFromBitnami(text: string, { JVMFLAGS = '' }: Environment): boolean {
   const inheritedFlags = /^export JVMFLAGS="(.*) -Xmx(\d+)m -Xms\2m"\n$/.exec(text)?.[1];
+  // A file with only the heap size has no flags to lose, so it counts even if JVMFLAGS has been set since.
   return inheritedFlags === '' || inheritedFlags === JVMFLAGS;
 }

@@ -11,9 +11,10 @@ import { findPropertyValue } from './jvm/flags.ts';
 export function shouldDisableFips(context: ConfigContext): boolean {
   const { settings, version } = context;
   if (!isFipsByDefault(version)) return false;
-  // The generated zoo.cfg entry must not repeat the operator's entry, or override a JVM flag that requests the mode.
-  const hasZooCfgEntry = new Map(settings.values.extraConfig).has('fips-mode');
-  if (hasZooCfgEntry || isFipsRequested(context)) return false;
+  // The toolkit turns the mode off with a zoo.cfg entry, which would duplicate the operator's entry, whatever its value.
+  if (new Map(settings.values.extraConfig).has('fips-mode')) return false;
+  // That entry would also override a JVM flag that turns the mode on.
+  if (isFipsRequested(context)) return false;
   return wantsQuorumHostnameCheck(context) || (rejectsPasswordsInFips(version) && wantsPasswords(context));
 }
 

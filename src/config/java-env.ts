@@ -36,9 +36,17 @@ export function renderJavaEnv(launch: JvmLaunch, earlierScripts: readonly Script
   return renderScript([setLogDir('ZOO_LOG_DIR', launch.logDir), ...launchCommands(launch)]);
 }
 
+/** Renders a zookeeper-env.sh that points zkServer.sh at the subdirectory with the combined java.env. */
+export function renderRedirect(confDir: string): string {
+  return renderScript([
+    '# The java.env in this subdirectory sources your java.env, and restores ZOOCFGDIR.',
+    assign('ZOOCFGDIR', fallbackDirectory(confDir)),
+  ]);
+}
+
 /**
- * Sources the user's scripts before it adds the JVM flags, so that the scripts cannot discard them. zkServer.sh loads this
- * script while ZOOCFGDIR points at another directory, so the script points ZOOCFGDIR and ZOOCFG back at `confDir`.
+ * Sources the user's scripts before it adds the JVM flags, so that the scripts cannot discard them. zkServer.sh reaches this
+ * script through a changed ZOOCFGDIR, as in `renderRedirect`, so the script points ZOOCFGDIR and ZOOCFG back at `confDir`.
  */
 export function renderCombinedJavaEnv(
   launch: JvmLaunch,
@@ -51,14 +59,6 @@ export function renderCombinedJavaEnv(
     ...scripts.map(({ path }) => `. "${escapeForShell(path)}"`),
     assign('ZOOCFG', `${confDir}/zoo.cfg`),
     ...launchCommands(launch),
-  ]);
-}
-
-/** Renders a zookeeper-env.sh that points zkServer.sh at the subdirectory with the combined java.env. */
-export function renderRedirect(confDir: string): string {
-  return renderScript([
-    '# The java.env in this subdirectory sources your java.env, and restores ZOOCFGDIR.',
-    assign('ZOOCFGDIR', fallbackDirectory(confDir)),
   ]);
 }
 

@@ -42,11 +42,10 @@ const logback: LoggingLibrary = {
 };
 
 /**
- * This flag exists only to prevent zombie processes. It sets the console's log threshold to the default, TRACE.
+ * Sets the console's log threshold to its default, TRACE, so that logback does not look it up in the environment.
  *
  * The JVM is PID 1, so it inherits the orphans of killed probes. The kernel reaps them because bin/internal/run-server
- * ignores SIGCHLD. Without this flag, logback looks for the threshold in the environment, and Java 25 stops ignoring SIGCHLD
- * when the environment is first read.
+ * ignores SIGCHLD. If logback read the environment, Java 25 would stop ignoring SIGCHLD, and the orphans would stay zombies.
  */
 const thresholdFlag = `-D${thresholdProperty}=TRACE`;
 
@@ -87,7 +86,10 @@ function findExistingFileToUse(library: LoggingLibrary, context: ConfigContext):
   );
 }
 
-/** A stock file stays in use only next to a user-supplied zoo.cfg. Setting the log level or format normally replaces it. */
+/**
+ * A stock file stays in use only next to a user-supplied zoo.cfg. Setting the log level or format replaces it, unless
+ * ZOO_LOG4J_PROP configures it.
+ */
 function usesStockFile(library: LoggingLibrary, context: ConfigContext): boolean {
   if (context.customConfig === undefined) return false;
   // ZOO_LOG4J_PROP sets the level and the appenders of the stock log4j.properties.

@@ -77,68 +77,66 @@ function checkSettingKey([key, text]: ExtraLine, subject: string, settings: Sett
   return { id: 'setting-in-extra-config', severity: 'warning', subject, message, fix };
 }
 
-/**
- * The setting that writes a zoo.cfg key. A key holds either the setting's value or a constant. For example,
- * ZK_ADMIN_PORT=8080 writes its value to admin.serverPort, and the constant `true` to admin.enableServer.
- */
-interface KeyOwner {
-  readonly definition: SettingDefinition;
-  /** The setting's value; undefined if it is unset. */
-  readonly value: unknown;
-  /** The key's constant, given whether the setting is set. Undefined if the key holds the setting's value. */
-  readonly constant: string | undefined;
-  /** The constant that the key would hold without the setting, such as `false` for admin.enableServer. */
-  readonly constantIfUnset: string | undefined;
-  /** True if every value of the setting writes the same constant. For example, ZK_ENSEMBLE_STATE needs db.autocreate=false. */
-  readonly isAlwaysWritten: boolean;
-}
+/** The setting that writes a zoo.cfg key, with the setting's value, which is undefined if it is unset. */
+type KeyOwner = { readonly definition: SettingDefinition; readonly value: unknown } & KeyContent;
+
+/** What the setting writes to the key. */
+type KeyContent =
+  /** Its value. ZK_ADMIN_PORT=8080 writes admin.serverPort=8080. */
+  | { readonly kind: 'setting-value' }
+  /** The same text for any value. ZK_ENSEMBLE_STATE writes db.autocreate=false. */
+  | { readonly kind: 'fixed'; readonly written: string }
+  /** A text that depends on whether it is set. ZK_ADMIN_PORT writes admin.enableServer=true if set, and false if unset. */
+  | { readonly kind: 'switch'; readonly written: string; readonly writtenIfUnset: string | undefined };
 
 function findKeyOwner(key: string, settings: Settings): KeyOwner | undefined {
   for (const [name, definition] of settingEntries) {
-    const { writtenTo } = definition;
-    if (writtenTo?.file !== 'zoo.cfg' || !('key' in writtenTo)) continue;
-    const { fixedValue, entriesIfSet = {}, entriesIfUnset = {} } = writtenTo;
     const value = settings.values[name];
-    const constants = value === undefined ? entriesIfUnset : entriesIfSet;
-    if (key !== writtenTo.key && !Object.hasOwn(constants, key)) continue;
-    return {
-      definition,
-      value,
-      constant: constants[key] ?? fixedValue,
-      constantIfUnset: entriesIfUnset[key],
-      isAlwaysWritten: fixedValue !== undefined,
-    };
+    const content = findKeyContent(key, definition, value !== undefined);
+    if (content) return { definition, value, ...content };
   }
   return undefined;
 }
 
-function agreesWithOwner(text: string, { definition, value, constant }: KeyOwner): boolean {
-  if (constant !== undefined) return text === constant;
+/** Returns undefined if the setting does not write the key. */
+function findKeyContent(
+  key: string,
+  { writtenTo }: SettingDefinition,
+  isSet: boolean,
+): KeyContent | undefined {
+  if (writtenTo?.file !== 'zoo.cfg' || !('key' in writtenTo)) return undefined;
+  const { fixedValue, entriesIfSet = {}, entriesIfUnset = {} } = writtenTo;
+  if (key === writtenTo.key)
+    return fixedValue === undefined ? { kind: 'setting-value' } : { kind: 'fixed', written: fixedValue };
+  const entries = isSet ? entriesIfSet : entriesIfUnset;
+  const written = Object.hasOwn(entries, key) ? entries[key] : undefined;
+  return written === undefined ? undefined : { kind: 'switch', written, writtenIfUnset: entriesIfUnset[key] };
+}
+
+function agreesWithOwner(text: string, owner: KeyOwner): boolean {
+  if (owner.kind !== 'setting-value') return text === owner.written;
+  const { definition, value } = owner;
   const parsed = definition.parser.parse(text);
   return parsed.ok && value !== undefined && JSON.stringify(parsed.value) === JSON.stringify(value);
 }
 
 /** Suggests how to get the effect of the entry `key=text` through the setting. */
 function suggestFix(key: string, text: string, owner: KeyOwner): string {
-  const { definition, constant, constantIfUnset } = owner;
-  const { env, parser } = definition;
-  const holdsSettingValue = constant === undefined;
-  if (holdsSettingValue)
-    return parser.parse(text).ok
-      ? `remove the line and set ${formatAssignment(env, text)}`
-      : suggestValidValue(definition);
-  if (text === constant) return `remove the line; ${key}=${text} is ${describeWhenWritten(owner)}`;
-  if (text === constantIfUnset) return `remove the line and unset ${env}`;
-  return canBeUnset(owner) ? `remove the line, or unset ${env}` : suggestValidValue(definition);
-}
-
-function suggestValidValue({ env, parser }: SettingDefinition): string {
-  return `remove the line and set ${env} to ${parser.expected}`;
-}
-
-function describeWhenWritten({ definition, value, isAlwaysWritten }: KeyOwner): string {
-  if (isAlwaysWritten) return 'always written';
-  return `written while ${definition.env} is ${value === undefined ? 'unset' : 'set'}`;
+  const { env, parser } = owner.definition;
+  const setValidValue = `remove the line and set ${env} to ${parser.expected}`;
+  const resolveConflict = canBeUnset(owner) ? `remove the line, or unset ${env}` : setValidValue;
+  switch (owner.kind) {
+    case 'setting-value':
+      return parser.parse(text).ok ? `remove the line and set ${formatAssignment(env, text)}` : setValidValue;
+    case 'fixed':
+      return text === owner.written ? `remove the line; ${key}=${text} is always written` : resolveConflict;
+    case 'switch': {
+      const state = owner.value === undefined ? 'unset' : 'set';
+      if (text === owner.written)
+        return `remove the line; ${key}=${text} is written while ${env} is ${state}`;
+      return text === owner.writtenIfUnset ? `remove the line and unset ${env}` : resolveConflict;
+    }
+  }
 }
 
 /** A setting with a default always has a value, and so never releases its key. */

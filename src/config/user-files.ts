@@ -6,7 +6,7 @@
 import type { Problem } from '../base/problem.ts';
 import { quoteForShell } from '../base/shell.ts';
 import { nativeName } from '../settings/resolve.ts';
-import { type ConfFile, scriptNames } from './conf-files.ts';
+import { type ConfFile, type ConfFiles, scriptNames } from './conf-files.ts';
 import type { ConfigContext } from './context.ts';
 import { findOverwritingScript } from './jvm/scripts.ts';
 import { type LoggingChoice, listLogSettings } from './logging.ts';
@@ -30,11 +30,14 @@ function listFilesThatMustBeReadable(
 ): readonly ConfFile[] {
   // A preview starts no server, and may run under an account that cannot read the server's files.
   if (isPreview) return [];
-  // Only a user-supplied zoo.cfg must be readable. A generated one is private if it contains a secret. The author of an
-  // unreadable file is unknown, so a generated script in the same directory serves as the sign of a generated zoo.cfg.
-  const isZooCfgGenerated = scriptNames.some((name) => confFiles[name]?.author === 'toolkit');
+  // A generated zoo.cfg may be unreadable, because it is private if it contains a secret.
   const zooCfg = confFiles['zoo.cfg'];
-  return zooCfg && !isZooCfgGenerated ? [zooCfg, ...usedFiles] : usedFiles;
+  return zooCfg && isZooCfgUserSupplied(confFiles) ? [zooCfg, ...usedFiles] : usedFiles;
+}
+
+/** An unreadable zoo.cfg does not show who wrote it. It is taken to be the user's, unless a generated script is next to it. */
+function isZooCfgUserSupplied(confFiles: ConfFiles): boolean {
+  return scriptNames.every((name) => confFiles[name]?.author !== 'toolkit');
 }
 
 /** zkServer.sh skips a script that it cannot read, and would start a server without the user's authentication flags. */
@@ -71,21 +74,22 @@ function checkOverwrittenVariables({ jvmEnvironment, userScripts }: ConfigContex
   });
 }
 
+/** The directory of a user-supplied zoo.cfg may be read-only, so the JVM flags go in the environment, not in a script. */
+function passesFlagsInEnvironment({ customConfig }: ConfigContext): boolean {
+  return customConfig !== undefined;
+}
+
 /**
  * Checks that the generated flags reach the JVM with a Linux package, such as Debian's. The package's zkEnv.sh sources only
  * java.env. If the user wrote that file, the flags must arrive in the variable SERVER_JVMFLAGS instead.
  */
-function checkLinuxPackageStart({
-  settings,
-  installation,
-  confFiles,
-  customConfig,
-}: ConfigContext): readonly Problem[] {
+function checkLinuxPackageStart(context: ConfigContext): readonly Problem[] {
+  const { settings, installation, confFiles } = context;
   const { packagedEnv } = installation;
   const javaEnv = confFiles['java.env'];
   if (!packagedEnv?.readsJavaEnv || javaEnv?.author !== 'user') return [];
-  // The toolkit sets that variable only with a user-supplied zoo.cfg (`customConfig`).
-  const flagsArriveInVariable = customConfig && !findOverwritingScript([javaEnv], 'SERVER_JVMFLAGS');
+  const flagsArriveInVariable =
+    passesFlagsInEnvironment(context) && !findOverwritingScript([javaEnv], 'SERVER_JVMFLAGS');
   if (flagsArriveInVariable) return [];
   const fix = `move its flags to ${nativeName(settings, 'jvmFlags')} and remove it`;
   return [flagsDropped(javaEnv.path, `${packagedEnv.path} reads no other script`, fix)];
@@ -95,9 +99,11 @@ function checkLinuxPackageStart({
  * Checks for zk-gen-config, after which the operator runs zkServer.sh directly. The generated flags must then be in one of
  * the two scripts, which is impossible if the user wrote both.
  */
-export function checkDirectStart({ confFiles, customConfig }: ConfigContext): Problem | undefined {
-  const { 'zookeeper-env.sh': zookeeperEnv, 'java.env': javaEnv } = confFiles;
-  if (customConfig || zookeeperEnv?.author !== 'user' || javaEnv?.author !== 'user') return undefined;
+export function checkDirectStart(context: ConfigContext): Problem | undefined {
+  // zk-gen-config cannot set the server's environment, and has a separate warning for that (`flagsNotPassed`).
+  if (passesFlagsInEnvironment(context)) return undefined;
+  const { 'zookeeper-env.sh': zookeeperEnv, 'java.env': javaEnv } = context.confFiles;
+  if (zookeeperEnv?.author !== 'user' || javaEnv?.author !== 'user') return undefined;
   const fix = 'start the server with zk-entrypoint instead, or merge the two scripts into one';
   return flagsDropped(javaEnv.path, `${zookeeperEnv.path} is user-supplied too`, fix);
 }

@@ -37,7 +37,8 @@ export function disablesStandalone(entries: readonly ConfigEntry[]): boolean {
 
 /** A single server normally has no server line. With standaloneEnabled=false, ZooKeeper exits unless it has one. */
 function serverEntries(ensemble: Ensemble, extra: readonly ConfigEntry[]): readonly ConfigEntry[] {
-  if (ensemble.members.length > 1 || !disablesStandalone(extra)) return memberEntries(ensemble);
+  const isSingleQuorumServer = ensemble.members.length < 2 && disablesStandalone(extra);
+  if (!isSingleQuorumServer) return memberEntries(ensemble);
   return ensemble.members.map((member) => [`server.${member.id}`, toListedServer(member).text]);
 }
 
@@ -52,7 +53,7 @@ function settingToEntries({ writtenTo }: SettingDefinition, value: unknown): rea
   // A setting that accepts the keyword `off` is turned off by leaving its key out of zoo.cfg.
   if (value === undefined || value === 'off') return Object.entries(writtenTo.entriesIfUnset ?? {});
   // For example, ZK_ADMIN_PORT=8080 writes admin.enableServer=true (`entriesIfSet`) and admin.serverPort=8080 (`key`).
-  // A `fixedValue` replaces the value: every ZK_ENSEMBLE_STATE writes db.autocreate=false.
+  // A `fixedValue` replaces the value: any value of ZK_ENSEMBLE_STATE writes db.autocreate=false.
   const { entriesIfSet = {}, key, fixedValue } = writtenTo;
   return [...Object.entries(entriesIfSet), [key, fixedValue ?? String(value)]];
 }
@@ -76,9 +77,13 @@ export function zooCfgFile(entries: readonly ConfigEntry[]): {
   if (secretKeys.length === 0) return { text };
   const values = new Map(entries);
   const isDynamic = values.has('dynamicConfigFile') && values.get('reconfigEnabled') === 'true';
-  // Passwords and superuser digests must stay private. Other keys, such as token.ttl, only resemble secrets.
-  // Dynamic membership generates its own digest from a random 256-bit password, so that digest is safe to expose.
-  const certainSecret = isDynamic ? /password$/i : /(?:password|superdigest)$/i;
-  const mayBeExposed = !secretKeys.some((key) => certainSecret.test(key));
+  const mayBeExposed = !secretKeys.some((key) => mustStayPrivate(key, isDynamic));
   return { text, mode: 0o600, ...(mayBeExposed && { mayBeExposed }) };
+}
+
+/** `isSecretEntry` is a broad guess that also matches keys such as token.ttl. This test accepts only the certain secrets. */
+function mustStayPrivate(key: string, isDynamic: boolean): boolean {
+  // Dynamic membership generates the superuser digest from a random 256-bit password, which cannot be guessed from it.
+  if (/superdigest$/i.test(key)) return !isDynamic;
+  return /password$/i.test(key);
 }

@@ -16,7 +16,7 @@ export interface ResolvedHeapSize extends HeapSize {
 export interface ServerHeap {
   readonly max: ResolvedHeapSize;
   readonly initial: ResolvedHeapSize;
-  /** The limit of the young generation. Undefined leaves it to the JVM. */
+  /** The limit of the young generation. Only the last step, in initial-heap.ts, sets it. Undefined leaves it to the JVM. */
   readonly maxYoung?: HeapSize;
 }
 
@@ -41,20 +41,31 @@ export function resolveHeap(
   return { max, initial: initialFromFlag ?? max };
 }
 
-/** Reduces the heap to fit the ceiling, which is the lowest memory limit of the container and its parent cgroups. */
-export function fitUnderCeiling(heap: ServerHeap, settings: Settings, ceilingBytes: number): ServerHeap {
-  const max = fitMaximum(heap.max, settings, ceilingBytes);
-  // Without -Xms, `initial` is a copy of `max`, including its source flag.
-  const hasInitialFlag = heap.initial.sourceFlag !== heap.max.sourceFlag;
-  // The operator's -Xms is kept. The JVM would not start with a maximum below it.
-  if (hasInitialFlag) return heap.initial.bytes > max.bytes ? heap : { ...heap, max };
-  if (max.bytes <= ceilingBytes) return { max, initial: max };
-  // A fixed maximum exceeds the ceiling. The initial heap must still fit, because the JVM fills it before it collects garbage.
-  const lowered = heapSize({ percent: defaultHeapPercent }, ceilingBytes);
-  return { max, initial: lowered ? { ...lowered, sourceFlag: undefined } : max };
+/** True if the initial size comes from the operator's -Xms. */
+export function hasInitialFlag({ initial: { sourceFlag } }: ServerHeap): boolean {
+  return sourceFlag !== undefined && flagPatterns.initial.test(sourceFlag.flag);
 }
 
-/** Resolves ZK_HEAP_SIZE again, with the ceiling as the memory limit. A maximum from -Xmx or a fixed ZK_HEAP_SIZE is kept. */
+/**
+ * Lowers the sizes that the operator has not fixed, so that they fit under the ceiling. The ceiling is the lowest memory limit
+ * of the container and its parent cgroups. A size that the operator has fixed is kept, even above the ceiling.
+ */
+export function fitUnderCeiling(heap: ServerHeap, settings: Settings, ceilingBytes: number): ServerHeap {
+  const max = fitMaximum(heap.max, settings, ceilingBytes);
+  if (hasInitialFlag(heap)) {
+    // The JVM would not start with a maximum below -Xms.
+    const canLowerMaximum = heap.initial.bytes <= max.bytes;
+    return canLowerMaximum ? { ...heap, max } : heap;
+  }
+  if (max.bytes <= ceilingBytes) return { max, initial: max };
+  // A fixed maximum exceeds the ceiling. The initial heap must still fit, because the JVM fills it before it collects garbage.
+  return { max, initial: { ...percentOf(ceilingBytes, defaultHeapPercent), sourceFlag: undefined } };
+}
+
+/**
+ * Resolves ZK_HEAP_SIZE again, with the ceiling as the memory limit. A maximum from -Xmx or a fixed ZK_HEAP_SIZE is kept, but
+ * an oversized heap from another image's variable is replaced (see `findOversizedImageHeap`).
+ */
 function fitMaximum(max: ResolvedHeapSize, settings: Settings, ceilingBytes: number): ResolvedHeapSize {
   if (max.sourceFlag) return max;
   const fitted = resolveHeapSetting(settings, ceilingBytes);
@@ -117,7 +128,11 @@ export function checkImageHeap(
 export function heapSize(heap: Heap, memoryLimitBytes: number | undefined): HeapSize | undefined {
   if (!('percent' in heap)) return heap;
   if (memoryLimitBytes === undefined) return heap.otherwise;
-  const mebibytes = Math.max(1, Math.floor((memoryLimitBytes * heap.percent) / 100 / mebibyte));
+  return percentOf(memoryLimitBytes, heap.percent);
+}
+
+function percentOf(bytes: number, percent: number): HeapSize {
+  const mebibytes = Math.max(1, Math.floor((bytes * percent) / 100 / mebibyte));
   return { text: `${mebibytes}m`, bytes: mebibytes * mebibyte };
 }
 
@@ -131,9 +146,9 @@ const flagPatterns: Readonly<Record<HeapBound, RegExp>> = {
 export function parseLastHeapFlag(
   settings: Settings,
   jvmFlags: readonly JvmFlag[],
-  size: HeapBound,
+  bound: HeapBound,
 ): ResolvedHeapSize | Problem | undefined {
-  const pattern = flagPatterns[size];
+  const pattern = flagPatterns[bound];
   const sourceFlag = jvmFlags.findLast(({ flag }) => pattern.test(flag));
   if (!sourceFlag) return undefined;
   const text = pattern.exec(sourceFlag.flag)?.[1] ?? '';

@@ -5,7 +5,7 @@ import type { HeapSize } from '../../base/parsers.ts';
 import type { Settings } from '../../settings/resolve.ts';
 import type { ConfigContext } from '../context.ts';
 import type { JvmFlag } from './flags.ts';
-import { type HeapBound, heapSize, parseLastHeapFlag, type ServerHeap } from './heap.ts';
+import { type HeapBound, hasInitialFlag, heapSize, parseLastHeapFlag, type ServerHeap } from './heap.ts';
 
 const mebibyte = 1024 ** 2;
 const emptyServerBytes = 32 * mebibyte;
@@ -32,31 +32,48 @@ const collectorFlag = /^-XX:(?:[+-]Use\w+GC$|(?:MaxNewSize|NewRatio|MaxGCPauseMi
 /** Matches the generated -Xms flag in java.env, and captures the text before it and its size in MiB. */
 const generatedInitialFlag = /^(SERVER_JVMFLAGS="(?:-D\S+ )*-Xmx\S+) -Xms(\d+)m\b(?: -XX:MaxNewSize=\w+)?/m;
 
-/** Lowers the initial size of a resolved heap, unless the operator has chosen it. */
+/**
+ * Lowers the initial size of a resolved heap, unless the operator has chosen it. `heap` reflects only the flags on the
+ * command line. `allJvmFlags` also has those that the JVM reads from variables such as JAVA_TOOL_OPTIONS.
+ */
 export function chooseInitialHeap(heap: ServerHeap, context: ConfigContext): ServerHeap {
-  // Without -Xms, `initial` is a copy of `max`, including its source flag.
-  const hasInitialFlag = heap.initial.sourceFlag !== heap.max.sourceFlag;
-  if (hasInitialFlag) return heap;
+  if (hasInitialFlag(heap)) return heap;
+  // The initial size is a copy of the operator's -Xmx, with the same source flag, unless `fitUnderCeiling` has lowered it.
+  const isAlreadyLowered = heap.max.sourceFlag !== undefined && heap.initial.sourceFlag === undefined;
+  if (isAlreadyLowered) return heap;
   return isUnconstrained(heap, context) ? startSmall(heap, context) : fitUnderJavaOptions(heap, context);
 }
 
 function startSmall(heap: ServerHeap, context: ConfigContext): ServerHeap {
-  const { settings, allJvmFlags } = context;
-  // The operator can still have heap flags in variables such as JAVA_TOOL_OPTIONS. The generated -Xms respects them.
-  const userInitialBytes = findFlagBytes(settings, allJvmFlags, 'initial');
-  const userMaxBytes = findFlagBytes(settings, allJvmFlags, 'max');
-  const desiredBytes = findReadOnlyInitialBytes(context) ?? userInitialBytes ?? estimateBytes(context);
-  const bytes = Math.min(desiredBytes, userMaxBytes ?? Infinity);
+  // The JVM does not start with an initial size above an -Xmx from its variables.
+  const userMaxBytes = findFlagBytes(context.settings, context.allJvmFlags, 'max') ?? Infinity;
+  const bytes = Math.min(chooseInitialBytes(heap, context), userMaxBytes);
   if (bytes >= heap.initial.bytes) return heap;
-  const initial = { ...toHeapSize(bytes), sourceFlag: undefined };
-  const hasHeapFlag = userInitialBytes !== undefined || userMaxBytes !== undefined;
-  const isTunedByUser = hasHeapFlag || allJvmFlags.some(({ flag }) => collectorFlag.test(flag));
+  const initial = { ...sizeFromBytes(bytes), sourceFlag: undefined };
   // An operator who tunes the heap or the collector also decides on the young generation's size.
-  if (isTunedByUser) return { ...heap, initial };
-  // With a large initial heap, the limit grows to a third of that heap. A larger share would shrink the old generation of
-  // the serial and parallel collectors.
-  const maxYoungBytes = Math.max(minYoungLimitBytes, bytes / 3);
-  return { ...heap, initial, maxYoung: toHeapSize(maxYoungBytes) };
+  if (isTunedByUser(context)) return { ...heap, initial };
+  return { ...heap, initial, maxYoung: chooseYoungLimit(bytes) };
+}
+
+function chooseInitialBytes(heap: ServerHeap, context: ConfigContext): number {
+  const javaEnv = context.confFiles['java.env'];
+  // Startup fails if it has to change a read-only java.env, so repeat the size that an earlier startup wrote there.
+  if (javaEnv?.isReadOnly) return findGeneratedInitialBytes(javaEnv.text) ?? heap.initial.bytes;
+  // The generated -Xms would override an -Xms in a variable such as JAVA_TOOL_OPTIONS, so it takes that value.
+  return findFlagBytes(context.settings, context.allJvmFlags, 'initial') ?? estimateBytes(context);
+}
+
+function isTunedByUser({ settings, allJvmFlags }: ConfigContext): boolean {
+  return (
+    findFlagBytes(settings, allJvmFlags, 'initial') !== undefined ||
+    findFlagBytes(settings, allJvmFlags, 'max') !== undefined ||
+    allJvmFlags.some(({ flag }) => collectorFlag.test(flag))
+  );
+}
+
+/** More than a third of a large initial heap would shrink the old generation of the serial and parallel collectors. */
+function chooseYoungLimit(initialBytes: number): HeapSize {
+  return sizeFromBytes(Math.max(minYoungLimitBytes, initialBytes / 3));
 }
 
 /** An -Xmx in _JAVA_OPTIONS overrides the command line, and the JVM does not start if it is below the initial size. */
@@ -64,7 +81,7 @@ function fitUnderJavaOptions(heap: ServerHeap, { settings, allJvmFlags }: Config
   const javaOptions = allJvmFlags.filter(({ from }) => from === '_JAVA_OPTIONS');
   const maxBytes = findFlagBytes(settings, javaOptions, 'max') ?? Infinity;
   if (maxBytes >= heap.initial.bytes) return heap;
-  return { ...heap, initial: { ...toHeapSize(maxBytes), sourceFlag: undefined } };
+  return { ...heap, initial: { ...sizeFromBytes(maxBytes), sourceFlag: undefined } };
 }
 
 function findFlagBytes(settings: Settings, flags: readonly JvmFlag[], bound: HeapBound): number | undefined {
@@ -72,7 +89,7 @@ function findFlagBytes(settings: Settings, flags: readonly JvmFlag[], bound: Hea
   return parsed && 'bytes' in parsed ? parsed.bytes : undefined;
 }
 
-function toHeapSize(bytes: number): HeapSize {
+function sizeFromBytes(bytes: number): HeapSize {
   return { text: `${Math.floor(bytes / mebibyte)}m`, bytes };
 }
 
@@ -80,23 +97,19 @@ function toHeapSize(bytes: number): HeapSize {
 function isUnconstrained({ max }: ServerHeap, context: ConfigContext): boolean {
   const { settings, allJvmFlags, memoryLimitBytes } = context;
   const isDefault = settings.origins.heapSize?.source === 'default' && max.sourceFlag === undefined;
-  // `memoryLimitBytes` is the container's own limit. A parent cgroup's limit can be the whole node's memory, so it counts
-  // only if it has reduced the maximum heap.
-  const bytesWithoutLimit = heapSize(settings.values.heapSize, undefined)?.bytes;
-  const isReducedByParent = max.bytes !== bytesWithoutLimit;
-  const hasLimit = memoryLimitBytes !== undefined || isReducedByParent;
+  const hasLimit = memoryLimitBytes !== undefined || isReducedByParentLimit(max, settings);
   return isDefault && !hasLimit && !allJvmFlags.some(({ flag }) => fixedHeapFlag.test(flag));
 }
 
-/**
- * Returns the initial size in a read-only java.env. That size must stay, because startup fails if it has to change the file.
- * If the file has no generated size in MiB, returns Infinity, so that the initial heap is not lowered.
- */
-function findReadOnlyInitialBytes({ confFiles }: ConfigContext): number | undefined {
-  const javaEnv = confFiles['java.env'];
-  if (!javaEnv?.isReadOnly) return undefined;
-  const mebibytes = generatedInitialFlag.exec(javaEnv.text)?.[2];
-  return mebibytes === undefined ? Infinity : Number(mebibytes) * mebibyte;
+/** A parent cgroup's limit can be the whole node's memory, so it counts as a limit only if it has reduced the maximum heap. */
+function isReducedByParentLimit(max: HeapSize, { values }: Settings): boolean {
+  const noMemoryLimit = undefined;
+  return max.bytes !== heapSize(values.heapSize, noMemoryLimit)?.bytes;
+}
+
+function findGeneratedInitialBytes(javaEnvText: string): number | undefined {
+  const mebibytes = generatedInitialFlag.exec(javaEnvText)?.[2];
+  return mebibytes === undefined ? undefined : Number(mebibytes) * mebibyte;
 }
 
 /** Estimates the heap that the volume's data needs, in whole multiples of `emptyServerBytes`. */

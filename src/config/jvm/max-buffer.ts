@@ -59,8 +59,9 @@ export function splitProperty({ flag }: JvmFlag): { readonly name: string; reado
 
 /** Parses a positive number as Integer.getInteger does, which silently uses the default for any text that it cannot parse. */
 export function decodeJavaInt(text: string): number | undefined {
-  const [, hexadecimal, octal, decimal] =
-    /^\+?(?:(?:0x|#)([\da-f]+)|0([0-7]+)|([1-9]\d*))$/i.exec(text) ?? [];
+  const match = /^\+?(?:(?:0x|#)([\da-f]+)|0([0-7]+)|([1-9]\d*))$/i.exec(text);
+  if (!match) return undefined;
+  const [, hexadecimal, octal, decimal] = match;
   const value = Number(decimal ?? (octal ? `0o${octal}` : `0x${hexadecimal}`));
   return value > 0 && value <= maxJavaInt ? value : undefined;
 }

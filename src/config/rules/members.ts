@@ -5,7 +5,14 @@ import { settingsTable } from '../../settings/table.ts';
 import { addressText, isWildcard } from '../../zookeeper/address.ts';
 import type { ConfigContext } from '../context.ts';
 import { dynamicRules } from './dynamic.ts';
-import { duplicates, type EnsembleContext, formatAssignment, memberSource, type Rules } from './rule.ts';
+import {
+  duplicates,
+  type EnsembleContext,
+  formatAssignment,
+  memberSource,
+  type Rule,
+  type Rules,
+} from './rule.ts';
 
 const maxServerId = 255;
 
@@ -123,6 +130,19 @@ export const memberSettingRules = {
   },
 } as const satisfies Rules;
 
+/** Returns the part of a fix that suggests dynamic membership, or an empty string if the settings or the version rule it out. */
+function suggestDynamic(context: ConfigContext): string {
+  // The rule `dynamic-managed-key` would report the reconfigEnabled line, which the fix removes.
+  const rules = Object.entries(dynamicRules).filter(([id]) => id !== 'dynamic-managed-key');
+  if (rules.some(([, rule]) => hasFindings(rule, context))) return '';
+  return `; or remove it, and start the server with zk-entrypoint and ${nativeName(context.settings, 'membership')}=dynamic`;
+}
+
+function hasFindings(rule: Rule<ConfigContext>, context: ConfigContext): boolean {
+  const result = rule.find(context);
+  return Array.isArray(result) ? result.length > 0 : result !== undefined;
+}
+
 const portSettings = [
   'clientPort',
   'secureClientPort',
@@ -200,13 +220,3 @@ export const portRules = {
     },
   },
 } as const satisfies Rules<EnsembleContext>;
-
-/**
- * Returns the part of a fix that suggests dynamic membership, or an empty string if the settings or the version rule it out.
- * The rule `dynamic-managed-key` is left out, because it would report the reconfigEnabled line that the fix removes.
- */
-function suggestDynamic(context: ConfigContext): string {
-  const { 'dynamic-managed-key': _reconfigEnabled, ...otherRules } = dynamicRules;
-  if (Object.values(otherRules).some((rule) => [rule.find(context) ?? []].flat().length > 0)) return '';
-  return `; or remove it, and start the server with zk-entrypoint and ${nativeName(context.settings, 'membership')}=dynamic`;
-}
