@@ -1,14 +1,17 @@
 // Tells the operator which of the listed incidents (series of deletes by one session) may be the accident. The newest is often
 // not: an application reacts to an accidental delete with deletes of its own.
+//
+// An incident is "by an application" if its session has created ephemeral znodes. It is "routine" if it is by an application,
+// or if its session went on to write in the same top-level subtree. Only the other incidents are candidates for the accident.
 import { shell } from '../../../base/shell.ts';
-import { type IncidentGroup, maxAccidentMs } from './incidents.ts';
+import { type IncidentGroup, maxAccidentMs, selectionOf } from './incidents.ts';
 import { formatSelection, formatUndeleteCommand } from './report.ts';
 
 const maxListedCandidates = 5;
 
 /**
  * Returns the messages to log.
- * @param groups oldest first
+ * @param groups the incidents, oldest first. Incidents that look like parts of one accident share a group
  * @param sourceArgs the arguments that select the volume or backup
  */
 export function adviseOnIncidents(
@@ -16,7 +19,8 @@ export function adviseOnIncidents(
   sourceArgs: readonly string[],
 ): readonly string[] {
   if (groups.length === 0) return ['no matching deletes were found'];
-  const candidates = groups.filter(({ ranges }) => ranges.every(({ isRoutine }) => !isRoutine));
+  const candidates = groups.filter(({ incidents }) => incidents.every(({ isRoutine }) => !isRoutine));
+  // Testing one candidate is enough. If there are several, none is the only plausible accident.
   const [first] = candidates;
   if (first && isOnlyPlausibleAccident(first, groups)) return [suggestUndelete(first, sourceArgs)];
   const anyIncident = shell`zk-backup undelete --incident=INCIDENT --path=PATH ${sourceArgs}`.trimEnd();
@@ -25,7 +29,7 @@ export function adviseOnIncidents(
     `the logs do not show which incident was an accident; choose one, and preview it with ${anyIncident}`,
     ...listed.map(
       (group) =>
-        `a candidate, because its session wrote nothing in that subtree afterward: ${formatSelection(group)}`,
+        `a candidate, because its session wrote nothing in that subtree afterward: ${formatSelection(selectionOf(group))}`,
     ),
     ...(candidates.length > listed.length
       ? [
@@ -40,17 +44,18 @@ export function adviseOnIncidents(
  * incident could itself be the accident, and the candidate only an old, intended cleanup.
  */
 function isOnlyPlausibleAccident(candidate: IncidentGroup, groups: readonly IncidentGroup[]): boolean {
-  const endMs = Math.max(...candidate.ranges.map(({ lastMs }) => lastMs));
+  const endMs = Math.max(...candidate.incidents.map(({ lastMs }) => lastMs));
   return groups
-    .flatMap((group) => (group === candidate ? [] : group.ranges))
+    .flatMap((group) => (group === candidate ? [] : group.incidents))
     .every(({ isByApplication, firstMs }) => isByApplication && firstMs - endMs <= maxAccidentMs);
 }
 
 function suggestUndelete(group: IncidentGroup, sourceArgs: readonly string[]): string {
-  const count = group.ranges.length;
-  const incidents =
+  const count = group.incidents.length;
+  const description =
     count === 1
       ? 'incident that does not look routine'
       : `${count} incidents that do not look routine (remove any that was intended)`;
-  return `to preview an undelete of the ${incidents}, run: ${formatUndeleteCommand(group, sourceArgs)}`;
+  const command = formatUndeleteCommand(selectionOf(group), sourceArgs);
+  return `to preview an undelete of the ${description}, run: ${command}`;
 }

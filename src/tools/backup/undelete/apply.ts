@@ -29,8 +29,7 @@ export const normalTransactionBytes = 64 * 1024;
 /** What this run has written. */
 export interface Progress {
   readonly restored: RowSet;
-  readonly undeletes: UndeleteTransactions;
-  increments: number;
+  counterIncrements: number;
   versionIncrements: number;
 }
 
@@ -40,6 +39,7 @@ export interface Writer {
   readonly tree: Tree;
   readonly maxRequestBytes: number;
   readonly progress: Progress;
+  readonly undeleteTransactions: UndeleteTransactions;
 }
 
 export interface WriteFailure {
@@ -62,58 +62,74 @@ export async function applyWrites(
 ): Promise<WriteFailure | undefined> {
   // Steps are batched up to the normal size, or up to half of the server's request limit if that is less.
   const maxBytes = Math.min(normalTransactionBytes, writer.maxRequestBytes / 2) - emptyMultiBytes;
-  let transaction: Step[] = [];
+  let transaction: TransactionStep[] = [];
   let bytes = 0;
+  const flush = (): Promise<WriteFailure | undefined> => {
+    const steps = transaction;
+    transaction = [];
+    bytes = 0;
+    return commit(writer, steps);
+  };
   for (const step of listSteps(writer, plan, versions)) {
-    if (step.kind === 'set-data' || bytes + step.bytes > maxBytes) {
-      const failure = await commit(writer, transaction);
-      if (failure) return failure;
-      [transaction, bytes] = [[], 0];
-    }
     if (step.kind === 'set-data') {
-      // The commit above has created the znode whose data is set here.
-      const failure = await setOriginalData(writer, step.row);
+      // The pending transaction may create this znode, so it goes first.
+      const failure = (await flush()) ?? (await setOriginalData(writer, step.row));
       if (failure) return failure;
-    } else {
-      transaction.push(step);
-      bytes += step.bytes;
+      continue;
     }
+    if (bytes + step.bytes > maxBytes) {
+      const failure = await flush();
+      if (failure) return failure;
+    }
+    transaction.push(step);
+    bytes += step.bytes;
   }
-  return commit(writer, transaction);
+  return flush();
 }
 
-/**
- * The smallest unit of a transaction: one create with its version increments, or one increment of a counter. A `set-data`
- * step has no operations, because it is sent as a request of its own.
- */
-interface Step extends Write {
+/** The smallest unit of a transaction: one create with its version increments, or one increment of a counter. */
+interface TransactionStep extends Write {
+  readonly kind: 'create' | 'advance-counter';
   readonly operations: readonly MultiOperation[];
   readonly bytes: number;
 }
 
-function* listSteps({ reconstruction, tree }: Writer, plan: Plan, versions: VersionPlan): Generator<Step> {
-  const toStep = ({ kind, row }: Write, operations: readonly MultiOperation[]): Step => {
-    const bytes = operations.reduce((sum, { fields }) => sum + encodedSize(fields), 0);
-    return { kind, row, operations, bytes };
-  };
-  for (const write of listWrites(tree, plan)) {
-    const { kind, row } = write;
-    if (kind === 'set-data') yield toStep(write, []);
+/** Sent as a request of its own. */
+interface SetDataStep extends Write {
+  readonly kind: 'set-data';
+}
+
+function* listSteps(
+  { reconstruction, tree }: Writer,
+  plan: Plan,
+  versions: VersionPlan,
+): Generator<TransactionStep | SetDataStep> {
+  for (const { kind, row } of listWrites(tree, plan)) {
+    if (kind === 'set-data') yield { kind, row };
     else if (kind === 'create') {
       // If a `set-data` step follows, the znode is created empty.
-      const data = plan.setData.has(row) ? null : reconstruction.originals.values.read(row);
+      const data = plan.twoStepCreate.has(row) ? null : reconstruction.originals.values.read(row);
       const version = versions.restored.has(row) ? reconstruction.originals.versions.get(row) : 0;
-      yield toStep(write, createAtVersion(reconstruction, row, data, version));
+      yield toStep(kind, row, createAtVersion(reconstruction, row, data, version));
     } else {
-      const increment = toStep(write, incrementCounter(reconstruction, row));
-      for (let count = plan.increments.get(row); count > 0; count -= 1) yield increment;
+      const increment = toStep(kind, row, incrementCounter(reconstruction, row));
+      for (let count = plan.incrementsByRow.get(row); count > 0; count -= 1) yield increment;
     }
   }
 }
 
+function toStep(
+  kind: TransactionStep['kind'],
+  row: Row,
+  operations: readonly MultiOperation[],
+): TransactionStep {
+  const bytes = operations.reduce((sum, { fields }) => sum + encodedSize(fields), 0);
+  return { kind, row, operations, bytes };
+}
+
 async function commit(
-  { connection, progress }: Writer,
-  steps: readonly Step[],
+  { connection, progress, undeleteTransactions }: Writer,
+  steps: readonly TransactionStep[],
 ): Promise<WriteFailure | undefined> {
   if (steps.length === 0) return undefined;
   const operations = steps.flatMap((step) => step.operations);
@@ -121,13 +137,14 @@ async function commit(
   await stopIfSignaled();
   const failure = await runMulti(connection, operations, undeleteXid);
   if (failure) return toWriteFailure(failure);
-  progress.undeletes.addOwn(connection.lastZxid);
+  // If a conflict forces a new plan, that plan must not mistake these znodes for the application's.
+  undeleteTransactions.addOwn(connection.lastZxid);
   for (const step of steps) {
     if (step.kind === 'create') {
       progress.restored.add(step.row);
       // Each operation after the create raises the version by one.
       progress.versionIncrements += step.operations.length - 1;
-    } else progress.increments += 1;
+    } else progress.counterIncrements += 1;
   }
   return undefined;
 }

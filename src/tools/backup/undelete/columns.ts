@@ -47,7 +47,8 @@ export class SharedColumn<Value> {
   readonly #values: Value[];
   readonly #keyOf: (value: Value) => string;
 
-  constructor(initial: Value, keyOf: (value: Value) => string = JSON.stringify) {
+  /** Values with the same `keyOf` result are stored once. */
+  constructor(initial: Value, { keyOf = JSON.stringify }: { keyOf?: (value: Value) => string } = {}) {
     this.#values = [initial];
     this.#keyOf = keyOf;
   }

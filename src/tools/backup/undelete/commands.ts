@@ -6,7 +6,6 @@ import { exitCodes, OperationalError, type Problem } from '../../../base/problem
 import { writeStdout } from '../../../base/streams.ts';
 import type { Invocation } from '../../../settings/cli/dispatch.ts';
 import { parseOptionValues } from '../../../settings/cli/option-values.ts';
-import { addressText } from '../../../zookeeper/address.ts';
 import { listDataFiles } from '../../../zookeeper/data/files.ts';
 import { loadSettings } from '../cli.ts';
 import { resolveSourceDirs } from '../directories.ts';
@@ -15,10 +14,10 @@ import { withDataFiles } from '../read-data.ts';
 import { adviseOnIncidents } from './advice.ts';
 import { UndeleteTransactions } from './authorship.ts';
 import type { Row } from './columns.ts';
-import { findServer, findServerProvenance, readCredentials, readLocalProvenance } from './connect.ts';
+import { checkServerEnsemble, findServer, readCredentials } from './connect.ts';
 import { findIncidents, groupIncidents } from './incidents.ts';
 import { keepHeapSmall, MemoryGuard } from './memory.ts';
-import { deletesSpec, undeleteSpec } from './options.ts';
+import { deletesSpec, type UndeleteOptions, undeleteSpec } from './options.ts';
 import { isIncomplete } from './plan.ts';
 import {
   commitUnconfirmed,
@@ -30,14 +29,14 @@ import {
   versionsLowered,
   znodesWithheld,
 } from './problems.ts';
-import { checkProvenance, sameEnsemble } from './provenance.ts';
+import { sameEnsemble } from './provenance.ts';
 import { type Reconstruction, reconstruct } from './reconstruct.ts';
 import { formatIncidents, formatIncidentsAsJson, formatOutcome } from './report.ts';
 import { type Outcome, runUndelete } from './run.ts';
-import { Values } from './values.ts';
+import { ZnodeDataStore } from './values.ts';
 
 const { name } = backupSpec;
-/** The memory to reserve for formatting one incident. */
+/** The memory needed to format one incident. */
 const outputBytesPerIncident = 1500;
 const outputChunkLength = 64 * 1024;
 const adviceAfterPreview =
@@ -77,7 +76,7 @@ export async function listDeletes(
     (subject, { logs }) => findIncidents(subject, logs, { subtree: path, isInPeriod }, memory.poll),
     memory.poll,
   );
-  memory.reserve(incidents.length * outputBytesPerIncident);
+  memory.assertCanGrowBy(incidents.length * outputBytesPerIncident);
   const groups = groupIncidents(incidents);
   print(json ? formatIncidentsAsJson(groups) : formatIncidents(groups));
   warn(warnings);
@@ -93,21 +92,22 @@ export async function undelete(
 ): Promise<number> {
   const settings = loadSettings(flags);
   const options = parseOptionValues(undeleteSpec.options, raw);
-  const { incident: ranges, path } = options;
-  if (ranges === undefined || path === undefined)
+  const { incident: zxidRanges, path } = options;
+  if (zxidRanges === undefined || path === undefined)
     throw new OperationalError(exitCodes.usage, selectionMissing());
   const credentials = readCredentials(options, settings);
-  using values = new Values();
+  using values = new ZnodeDataStore();
   // The transactions of earlier undeletes, which distinguish a restored znode from one that an application recreated.
-  const undeletes = new UndeleteTransactions();
+  const undeleteTransactions = new UndeleteTransactions();
   // The files are read before the session opens, because reading them can take longer than its timeout.
   const { subject, provenance, reconstruction } = await withDataFiles(
     file,
     settings,
     'snapshots and logs',
     async (subject, data, provenance) => {
-      const reconstruction = reconstruct(subject, data, { ranges, path }, { values, memory });
-      undeletes.addLogs(data.logs, reconstruction.firstDeleteZxid);
+      const selection = { ranges: zxidRanges, path };
+      const reconstruction = reconstruct(subject, data, selection, { values, memory });
+      undeleteTransactions.addLogs(data.logs, reconstruction.firstDeleteZxid);
       return { subject, provenance, reconstruction };
     },
     memory.poll,
@@ -117,36 +117,34 @@ export async function undelete(
   const isOwnVolume = file === undefined && options.host === undefined;
   const { isForeign, warnings } = isOwnVolume
     ? sameEnsemble
-    : checkProvenance(
-        { name: subject, provenance: provenance ?? readLocalProvenance(settings) },
-        { name: addressText(server), provenance: await findServerProvenance(server, options, settings) },
-        options['from-ensemble'],
-      );
+    : await checkServerEnsemble({ name: subject, provenance }, server, options, settings);
   warn(warnings);
   // A backup lacks the undeletes that ran after it, so search the local logs too. If the backup is from an unrelated ensemble
   // (`isForeign`), its zxids do not apply to these logs, so search from zxid 0.
   if (file !== undefined) {
     const logs = ignoreErrors(() => listDataFiles(resolveSourceDirs(settings).dataLogDir, 'log')) ?? [];
-    undeletes.addLogs(logs, isForeign ? 0n : reconstruction.firstDeleteZxid);
+    undeleteTransactions.addLogs(logs, isForeign ? 0n : reconstruction.firstDeleteZxid);
   }
   const outcome = await runUndelete({
     reconstruction,
     server,
     credentials,
     options,
-    undeletes,
+    undeleteTransactions,
     memory,
     isForeign,
   });
   printInChunks(formatOutcome(reconstruction, outcome, options), print);
   warn(findWarnings(subject, reconstruction, outcome, options.apply));
-  const { restored, increments: sequenceCounterIncrements, plan, versions } = outcome;
-  const hasChanges = restored.size + sequenceCounterIncrements > 0;
+  const hasChanges = outcome.restored.size + outcome.counterIncrements > 0;
   if (hasChanges) advise(options.apply ? adviceAfterApply : adviceAfterPreview);
+  return exitCodeFor(outcome, options);
+}
+
+function exitCodeFor({ plan, versions }: Outcome, options: UndeleteOptions): number {
   if (!options.apply) return exitCodes.done;
-  // A "lowered" znode was restored with a lower data version than it originally had.
-  const lacksVersions = versions.lowered.size > 0 && !options['allow-lower-versions'];
-  return isIncomplete(plan) || lacksVersions ? exitCodes.different : exitCodes.done;
+  const hasUnacceptedLowerVersions = versions.loweredByCause.size > 0 && !options['allow-lower-versions'];
+  return isIncomplete(plan) || hasUnacceptedLowerVersions ? exitCodes.different : exitCodes.done;
 }
 
 function printInChunks(pieces: Iterable<string>, print: Context['print']): void {
@@ -163,7 +161,7 @@ function printInChunks(pieces: Iterable<string>, print: Context['print']): void 
 function findWarnings(
   subject: string,
   { paths, repeated, firstRepeatedZxid }: Reconstruction,
-  { plan, versions, versionIncrements, isCommitConfirmed }: Outcome,
+  { plan, versions, versionIncrements: versionIncrementsOfRun, isCommitConfirmed }: Outcome,
   isApplied: boolean,
 ): readonly Problem[] {
   const sample = (rows: Iterable<Row>): readonly string[] => samplePaths(paths, rows);
@@ -171,15 +169,16 @@ function findWarnings(
   const warnings: Problem[] = [];
   if (!isCommitConfirmed) warnings.push(commitUnconfirmed(subject));
   if (firstRepeatedZxid !== undefined) warnings.push(deletedRepeatedly(sample(repeated), firstRepeatedZxid));
+  // Beneath a parent that was recreated or deleted again, the undelete withholds both znodes and sequence counters.
   if (withheld.size + countersWithheld.size > 0)
-    warnings.push(znodesWithheld(withheld.size, sample(countersWithheld)));
+    warnings.push(znodesWithheld({ znodeCount: withheld.size, counterPaths: sample(countersWithheld) }));
   if (reusedNames.size > 0) warnings.push(namesReused(sample(reusedNames), reusedNames.size));
   if (plan.countersLowered.size > 0) warnings.push(countersLowered(sample(plan.countersLowered)));
   // After a concurrent change, a run makes a new plan, and `versions` describes only the last plan. The suggested
   // --max-version-increments must also cover the increments of the earlier plans.
-  const incrementsOfEarlierPlans = versionIncrements - versions.increments;
+  const incrementsOfEarlierPlans = versionIncrementsOfRun - versions.plannedIncrements;
   const neededIncrements = versions.neededIncrements + incrementsOfEarlierPlans;
-  for (const [cause, rows] of versions.lowered)
+  for (const [cause, rows] of versions.loweredByCause)
     warnings.push(versionsLowered(cause, sample(rows), { neededIncrements, isApplied }));
   return warnings;
 }

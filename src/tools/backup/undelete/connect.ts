@@ -11,6 +11,7 @@ import { readTargets } from '../../../health/targets.ts';
 import { passwordPath } from '../../../server/runtime-files.ts';
 import type { Settings } from '../../../settings/resolve.ts';
 import { historyPath } from '../../../volume/volume.ts';
+import { addressText } from '../../../zookeeper/address.ts';
 import type { SessionServer } from '../../../zookeeper/client.ts';
 import type { Credentials } from '../../../zookeeper/connection.ts';
 import { sendCommand } from '../../../zookeeper/four-letter.ts';
@@ -21,27 +22,32 @@ import { invalidFlag } from '../options.ts';
 import { attemptRead } from '../problems.ts';
 import type { UndeleteOptions } from './options.ts';
 import { credentialsInvalid, serverUnavailable } from './problems.ts';
-import { type EnsembleProvenance, unknownProvenance } from './provenance.ts';
+import {
+  checkProvenance,
+  type EnsembleProvenance,
+  type ProvenanceCheck,
+  unknownProvenance,
+} from './provenance.ts';
 
 const standardInput = 0;
 
 /**
- * Finds the server in --host, or else the local server, and checks that it is ready. It reuses zk-ok's code,
- * so that both commands choose the same address, port and TLS files.
+ * Finds the server in --host, or else the local server, and checks that it is ready. It reuses the code of the
+ * zk-ok health check, so that both commands choose the same address, port and TLS files.
  * @throws {OperationalError} unless the server is serving
  */
 export async function findServer(
   options: UndeleteOptions,
   { origins, values }: Settings,
 ): Promise<SessionServer> {
-  // The probe infers TLS from a flag such as --cert only if `tls` is undefined, so an absent --tls must not be false.
-  // The timeout is passed separately, as a deadline.
-  const flags = { ...options, tls: options.tls || undefined, timeout: undefined };
-  // Pass the port only if it came from --client-port. Otherwise the probe finds it in the environment or in zoo.cfg.
+  // Pass the port only if it came from --client-port. Otherwise `readTargets` finds it in the environment or in zoo.cfg.
   const portFlag = origins.clientPort?.source === 'flag' ? String(values.clientPort) : undefined;
   const [target, ...others] = readTargets(options.host, portFlag, options.tls, process.env);
   if (!target || others.length > 0)
     throw invalidFlag('--host', 'one server', options.host ?? '', 'zk-0:2181');
+  // `queryTarget` infers TLS from a flag such as --cert only if `tls` is undefined, so an absent --tls must not be false.
+  // It takes the timeout separately, as a deadline.
+  const flags = { ...options, tls: options.tls || undefined, timeout: undefined };
   const context = { flags, environment: process.env };
   const { host, port, tls, reply } = await queryTarget(context, target, 'srvr', now() + options.timeout);
   const { reason, text } = evaluateReply({ host, port, level: 'ready', allowReadOnly: false }, reply);
@@ -50,10 +56,24 @@ export async function findServer(
 }
 
 /**
- * Returns the ensemble that the server reports in its `envi` reply. For the local server, returns the provenance in the volume
- * history instead, which also has the volume ID, unless the reply names a different ensemble.
+ * @param source the files that were read. Without a provenance, they are assumed to be from the local volume
+ * @throws {OperationalError} if the files are from an unrelated ensemble that --from-ensemble does not name
  */
-export async function findServerProvenance(
+export async function checkServerEnsemble(
+  source: { readonly name: string; readonly provenance: EnsembleProvenance | undefined },
+  server: SessionServer,
+  options: UndeleteOptions,
+  settings: Settings,
+): Promise<ProvenanceCheck> {
+  return checkProvenance(
+    { name: source.name, provenance: source.provenance ?? readLocalProvenance(settings) },
+    { name: addressText(server), provenance: await findServerProvenance(server, options, settings) },
+    options['from-ensemble'],
+  );
+}
+
+/** Takes the ensemble from the server's `envi` reply. Falls back to the volume history, if the server is local. */
+async function findServerProvenance(
   server: SessionServer,
   options: UndeleteOptions,
   settings: Settings,
@@ -61,12 +81,14 @@ export async function findServerProvenance(
   const reply = await sendCommand({ ...server, word: 'envi', timeoutMs: options.timeout });
   const identity = reply.kind === 'answer' ? parsePublishedState(reply.text)?.identity : undefined;
   const local = options.host === undefined ? readLocalProvenance(settings) : unknownProvenance;
-  if (!identity || identity.id === local.ensemble) return local;
+  if (!identity) return local;
+  // If both name the same ensemble, prefer the volume history, because it also has the volume ID.
+  if (identity.id === local.ensemble) return local;
   const { id, ancestors, restoredFrom = [] } = identity;
   return { ensemble: id, volume: undefined, ancestors: [...ancestors, ...restoredFrom] };
 }
 
-export function readLocalProvenance(settings: Settings): EnsembleProvenance {
+function readLocalProvenance(settings: Settings): EnsembleProvenance {
   return parseProvenance(
     ignoreErrors(() => readFileSync(historyPath(resolveDataDirs(settings).dataDir), 'utf8')),
   );

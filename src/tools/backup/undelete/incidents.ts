@@ -29,22 +29,29 @@ export interface Incident extends ZxidRange {
   readonly isRoutine: boolean;
 }
 
-/** Incidents that look like parts of one accident, oldest first. Each is a zxid range, so a group is also a `Selection`. */
-export interface IncidentGroup extends Selection {
-  readonly ranges: readonly Incident[];
+/** Incidents that look like parts of one accident. */
+export interface IncidentGroup {
+  /** Oldest first. */
+  readonly incidents: readonly Incident[];
+  /** The common ancestor of the incidents' paths. */
+  readonly path: string;
 }
 
 /** Long enough for a recursive delete to continue after an election. */
 const maxPauseMs = 10_000;
 /** Long enough for an operator to repeat a recursive delete that failed. */
 export const maxAccidentMs = 600_000;
-/** Linux limits a command-line argument, such as --incident, to 128 KiB. */
+/** Linux limits a command-line argument, such as --incident, to 128 KiB. This many ranges fit at 37 bytes each. */
 const maxGroupSize = 3500;
 /** The number of groups that an incident is compared with, which keeps the grouping linear. */
 const maxCandidates = 100;
 
 /** The znode that an undelete creates and deletes to advance a sequence counter. */
 export const counterZnodeName = 'zk-undelete-counter';
+
+export function selectionOf({ incidents, path }: IncidentGroup): Selection {
+  return { ranges: incidents, path };
+}
 
 export function formatRanges(ranges: readonly ZxidRange[]): string {
   return ranges.map(({ first, last }) => `${zxidText(first)}-${zxidText(last)}`).join(',');
@@ -62,73 +69,88 @@ export interface IncidentFilter {
   readonly isInPeriod: (firstMs: number, lastMs: number) => boolean;
 }
 
-/** Returns the matching incidents, oldest first, and a warning for each gap in the logs. */
+/**
+ * Returns the matching incidents, oldest first, and a warning for each gap in the logs.
+ * @param sourceName names the volume or backup in messages
+ * @param checkMemory is called after each transaction
+ */
 export async function findIncidents(
-  subject: string,
+  sourceName: string,
   logs: readonly DataFile[],
   { subtree, isInPeriod }: IncidentFilter,
-  afterEachTransaction: () => void,
+  checkMemory: () => void,
 ): Promise<{ readonly incidents: readonly Incident[]; readonly warnings: readonly Problem[] }> {
-  type Series = Omit<Incident, 'isByApplication' | 'isRoutine'>;
-  const keyOf = (session: bigint, path: string): string => `${session} ${topLevelName(path)}`;
-  const finished: Series[] = [];
-  const finish = (series: Series): void => {
-    if (isInPeriod(series.firstMs, series.lastMs)) finished.push(series);
-  };
-  // For each session and top-level subtree, the series that the next delete may continue.
-  const latest = new Map<string, Series>();
-  // The keys whose session wrote in the subtree after it had deleted there.
-  const routineKeys = new Set<string>();
+  const tracker = new SeriesTracker(isInPeriod);
   const applicationSessions = new Set<bigint>();
   const visit = visitChanges({
     onEphemeral: ({ session }) => applicationSessions.add(session),
-    onWrite({ session }, path) {
-      const key = keyOf(session, path);
-      if (latest.has(key)) routineKeys.add(key);
-    },
-    onDelete({ session, zxid, timeMs }, path) {
-      if (!isInSubtree(path, subtree)) return;
-      const key = keyOf(session, path);
-      const previous = latest.get(key);
-      if (previous && timeMs - previous.lastMs <= maxPauseMs) {
-        const top = commonAncestor(previous.path, path);
-        latest.set(key, {
-          ...previous,
-          path: top,
-          last: zxid,
-          lastMs: timeMs,
-          deletes: previous.deletes + 1,
-        });
-        return;
-      }
-      if (previous) finish(previous);
-      latest.set(key, {
-        session,
-        path,
-        first: zxid,
-        last: zxid,
-        firstMs: timeMs,
-        lastMs: timeMs,
-        deletes: 1,
-      });
+    onWrite: (transaction, path) => tracker.addWrite(transaction, path),
+    onDelete(transaction, path) {
+      if (isInSubtree(path, subtree)) tracker.addDelete(transaction, path);
     },
   });
-  const warnings = await visitLogs(subject, logs, (transaction) => {
+  const warnings = await visitLogs(sourceName, logs, (transaction) => {
     visit(transaction);
-    afterEachTransaction();
+    checkMemory();
   });
-  for (const series of latest.values()) finish(series);
-  const incidents = finished
-    .sort((a, b) => compareZxids(a.first, b.first))
-    .map((series) => {
-      const isByApplication = applicationSessions.has(series.session);
-      return {
-        ...series,
-        isByApplication,
-        isRoutine: isByApplication || routineKeys.has(keyOf(series.session, series.path)),
-      };
-    });
+  const incidents = tracker.finishAll().map((series) => {
+    const isByApplication = applicationSessions.has(series.session);
+    return { ...series, isByApplication, isRoutine: isByApplication || tracker.wroteAfterDeleting(series) };
+  });
   return { incidents, warnings };
+}
+
+/** An incident without the properties that are known only at the end of the logs. */
+type Series = Omit<Incident, 'isByApplication' | 'isRoutine'>;
+
+/** Joins deletes into series, separately for each session and top-level subtree. */
+class SeriesTracker {
+  readonly #isInPeriod: IncidentFilter['isInPeriod'];
+  /** For each `seriesKey`, the series that the next delete may continue. */
+  readonly #open = new Map<string, Series>();
+  readonly #finished: Series[] = [];
+  readonly #keysWithLaterWrite = new Set<string>();
+
+  constructor(isInPeriod: IncidentFilter['isInPeriod']) {
+    this.#isInPeriod = isInPeriod;
+  }
+
+  addDelete({ session, zxid, timeMs }: Transaction, path: string): void {
+    const key = seriesKey(session, path);
+    const previous = this.#open.get(key);
+    if (previous && timeMs - previous.lastMs <= maxPauseMs) {
+      const top = commonAncestor(previous.path, path);
+      const deletes = previous.deletes + 1;
+      this.#open.set(key, { ...previous, path: top, last: zxid, lastMs: timeMs, deletes });
+      return;
+    }
+    if (previous) this.#finish(previous);
+    const series = { session, path, first: zxid, last: zxid, firstMs: timeMs, lastMs: timeMs, deletes: 1 };
+    this.#open.set(key, series);
+  }
+
+  addWrite({ session }: Transaction, path: string): void {
+    const key = seriesKey(session, path);
+    if (this.#open.has(key)) this.#keysWithLaterWrite.add(key);
+  }
+
+  wroteAfterDeleting({ session, path }: Series): boolean {
+    return this.#keysWithLaterWrite.has(seriesKey(session, path));
+  }
+
+  /** Returns the series in the period, oldest first. */
+  finishAll(): readonly Series[] {
+    for (const series of this.#open.values()) this.#finish(series);
+    return this.#finished.sort((a, b) => compareZxids(a.first, b.first));
+  }
+
+  #finish(series: Series): void {
+    if (this.#isInPeriod(series.firstMs, series.lastMs)) this.#finished.push(series);
+  }
+}
+
+function seriesKey(session: bigint, path: string): string {
+  return `${session} ${topLevelName(path)}`;
 }
 
 type OnChange = (transaction: Transaction, path: string) => void;
@@ -165,7 +187,7 @@ function visitChanges({
 
 interface GrowingGroup {
   readonly newest: Incident;
-  readonly ranges: Incident[];
+  readonly incidents: Incident[];
   path: string;
 }
 
@@ -184,24 +206,24 @@ export function groupIncidents(oldestFirst: readonly Incident[]): readonly Incid
     candidatesByTopLevel.set(topLevel, candidates);
     const group = incident.isRoutine ? undefined : candidates.find((other) => isRelated(incident, other));
     if (group) {
-      group.ranges.push(incident);
+      group.incidents.push(incident);
       group.path = commonAncestor(group.path, incident.path);
       continue;
     }
-    const created = { newest: incident, ranges: [incident], path: incident.path };
+    const created = { newest: incident, incidents: [incident], path: incident.path };
     groups.push(created);
     // A routine incident stays in a group of its own.
     if (incident.isRoutine) continue;
     candidates.unshift(created);
     if (candidates.length > maxCandidates) candidates.pop();
   }
-  return groups.reverse().map(({ ranges, path }) => ({ ranges: ranges.reverse(), path }));
+  return groups.reverse().map(({ incidents, path }) => ({ incidents: incidents.reverse(), path }));
 }
 
 /** True if the incident belongs to the group. Incidents are visited newest first, so it is older than `group.newest`. */
 function isRelated({ session, path, firstMs, lastMs }: Incident, group: GrowingGroup): boolean {
   const { newest } = group;
-  if (group.ranges.length === maxGroupSize) return false;
+  if (group.incidents.length === maxGroupSize) return false;
   const endedRecently = newest.firstMs - lastMs <= maxAccidentMs;
   if (session === newest.session) return endedRecently;
   const isNearby =

@@ -10,7 +10,7 @@ import { notEnoughMemory } from './problems.ts';
 /** Covers what this process and the server allocate between two checks. */
 const marginBytes = 16 * 1024 ** 2;
 const pollIntervalMs = 20;
-/** How many copies of a value the parser of large log records can hold at once. */
+/** How many copies of a znode's data the log scanner can hold at once. */
 const maxCopies = 3;
 
 /**
@@ -22,6 +22,12 @@ export function keepHeapSmall(): void {
   process.getBuiltinModule('node:v8').setFlagsFromString(flags);
 }
 
+/** Skips the other cgroups that /proc/self/cgroup leads to, because the guard reads only the mounted cgroup's usage. */
+function readMountedCgroupLimit(cgroups: string): number | undefined {
+  const emptyProcSelfCgroup = '';
+  return readMemoryCeiling(cgroups, emptyProcSelfCgroup);
+}
+
 export class MemoryGuard {
   readonly #cgroups: string;
   readonly #limit: number | undefined;
@@ -30,14 +36,12 @@ export class MemoryGuard {
 
   constructor(cgroups = '/sys/fs/cgroup') {
     this.#cgroups = cgroups;
-    // Read only the limit of the mounted cgroup, not of its parents, because `#readFree` subtracts that cgroup's usage.
-    const noCgroupMembership = '';
-    this.#limit = readMemoryCeiling(cgroups, noCgroupMembership);
+    this.#limit = readMountedCgroupLimit(cgroups);
     this.#freeAtStart = this.#readFree();
   }
 
   /** @throws {OperationalError} unless this process can grow by `bytes` */
-  reserve(bytes: number): void {
+  assertCanGrowBy(bytes: number): void {
     const shortage = this.#findShortage(bytes);
     if (shortage) throw rejection(shortage);
   }
@@ -51,7 +55,8 @@ export class MemoryGuard {
     const resident = process.memoryUsage.rss();
     const freePlusResident = this.#readFree() + resident;
     // Both values estimate the total memory that this process may occupy. Each can be too high, so the lower one is used:
-    // - `#freeAtStart` ignores the memory that the server, or files in a memory-backed TMPDIR, have taken since.
+    // - `#freeAtStart` serves as a total because this process had allocated little at startup. It ignores the memory that
+    //   the server, or files in a memory-backed TMPDIR, have taken since.
     // - `freePlusResident` counts Node's code twice: as resident memory, and as page cache, which counts as free.
     const available = Math.min(this.#freeAtStart, freePlusResident);
     const needed = resident + bytes + marginBytes;
@@ -61,13 +66,13 @@ export class MemoryGuard {
   /** Checks the current usage, unless that has just been done. It is cheap enough to call for every record. */
   readonly poll = (): void => {
     if (performance.now() < this.#nextPollMs) return;
-    this.reserve(0);
+    this.assertCanGrowBy(0);
     this.#nextPollMs = performance.now() + pollIntervalMs;
   };
 
   /**
    * Returns a scanner that checks before each chunk.
-   * @param isBuffering returns true while the scanner collects a znode's data, which it copies once it is complete
+   * @param isBuffering returns true while the scanner collects a znode's data. The copies of that data need memory too
    */
   watch<Result>(scanner: Scanner<Result>, isBuffering = (): boolean => false): Scanner<Result> {
     let bufferedBytes = 0;
@@ -75,7 +80,7 @@ export class MemoryGuard {
       bufferedBytes = isBuffering() ? bufferedBytes + chunk.length : 0;
       const copiedBytes = maxCopies * bufferedBytes;
       // The margin covers a small value, so the cheaper periodic check is enough for it.
-      if (copiedBytes > marginBytes / 2) this.reserve(copiedBytes);
+      if (copiedBytes > marginBytes / 2) this.assertCanGrowBy(copiedBytes);
       else this.poll();
       return scanner.write(chunk);
     };

@@ -62,15 +62,29 @@ export class PathIndex {
     return this.#nameEnds.get(row) - this.#nameStart(row);
   }
 
-  /** Walks from `#lastParent` to the path. `findOrAdd` returns the row of each name on the way down. */
+  /** Returns the row of the path. `findOrAdd` returns the row of each name on the way. */
   #resolve<Result extends Row | undefined>(
     path: string,
     findOrAdd: (parent: Row, name: string) => Result,
   ): Row | Result {
     if (path === this.#lastFound.path) return this.#lastFound.row;
     if (path === '/') return rootRow;
+    const parent = this.#moveToParent(path, findOrAdd);
+    if (parent === undefined) return parent;
+    const row = findOrAdd(this.#lastParent.row, path.slice(path.lastIndexOf('/') + 1));
+    if (row !== undefined) this.#lastFound = { row, path };
+    return row;
+  }
+
+  /**
+   * Moves `#lastParent` to the path's parent: up until it is an ancestor, then down one name at a time. Returns the parent's
+   * row, or undefined if a name is not found.
+   */
+  #moveToParent<Result extends Row | undefined>(
+    path: string,
+    findOrAdd: (parent: Row, name: string) => Result,
+  ): Row | Result {
     const parentPath = parentOf(path);
-    // Move `#lastParent` to the path's parent: up until it is an ancestor, then down one name at a time.
     while (parentPath !== this.#lastParent.path) {
       const { row, path: currentPath } = this.#lastParent;
       if (row !== rootRow && !isInSubtree(parentPath, currentPath)) {
@@ -83,9 +97,7 @@ export class PathIndex {
       if (child === undefined) return child;
       this.#lastParent = { row: child, path: path.slice(0, nameEnd) };
     }
-    const row = findOrAdd(this.#lastParent.row, path.slice(path.lastIndexOf('/') + 1));
-    if (row !== undefined) this.#lastFound = { row, path };
-    return row;
+    return this.#lastParent.row;
   }
 
   readonly #findName = (parent: Row, name: string): Row | undefined => {
@@ -115,7 +127,7 @@ export class PathIndex {
   #encode(name: string): number {
     const maxBytes = maxBytesPerCharacter * name.length;
     if (this.#pageUsedBytes + maxBytes > this.#page.length) {
-      // A page that only lookups have used stores no name, so the new page replaces it.
+      // Drop the last page, if there is one, when only lookups have used it: it stores no name.
       if (this.#pageUsedBytes === 0) this.#namePages.pop();
       this.#page = Buffer.allocUnsafeSlow(Math.max(namePageBytes, maxBytes));
       this.#pageView = new DataView(this.#page.buffer);

@@ -1,8 +1,8 @@
 // Compares the deleted znodes (the "originals") with the serving ensemble, and decides which writes restore them. Znodes are
 // identified by their row numbers (columns.ts).
 //
-// A znode's sequence counter supplies the numbers in the names of its sequential children. It cannot be set, so an undelete
-// restores it by "increments": each one creates and deletes a child.
+// A znode's sequence counter supplies the numbers in the names of its sequential children. Creating any child, sequential or
+// not, advances it by one. It cannot be set, so an undelete restores it by "increments": each one creates and deletes a child.
 import type { ZnodeMode } from '../../../zookeeper/znode.ts';
 import { type Column, type ReadonlyRowSet, type Row, RowSet, uint32Column } from './columns.ts';
 
@@ -25,7 +25,7 @@ export interface Original {
   readonly twoStepBytes: number;
   readonly version: number;
   /** The size of the operations that take a new znode to that version. */
-  readonly versionBytes: number;
+  readonly versionIncrementBytes: number;
 }
 
 /** The deleted znodes and their ancestors. */
@@ -43,8 +43,8 @@ export interface Existing {
    * - `application`: another client has recreated the path, or the creator is unknown.
    */
   readonly creator: 'original' | 'undelete' | 'application';
-  /** Determined only for the application's znodes. */
-  readonly hasOriginalData: boolean;
+  /** True if the application created it, and it has the original's data. */
+  readonly isRecreatedWithSameData: boolean;
   /** True if it was created without data, and its data has never been set. */
   readonly isBlank: boolean;
   readonly hasLowerVersion: boolean;
@@ -64,14 +64,14 @@ export interface PlanOptions {
   readonly maxIncrements: number;
   readonly maxRequestBytes: number;
   /** The znodes that have existed during this run. If one is missing, a client has deleted it on purpose. */
-  readonly seen: ReadonlyRowSet;
+  readonly doNotRecreate: ReadonlyRowSet;
 }
 
 /** A plan sorts the znodes into these sets. */
 const planSets = [
   'create',
   /** Too large for a create, so the data is set in a second request. */
-  'setData',
+  'twoStepCreate',
   /** Skipped: their sessions own them, and a persistent copy would hold a lock forever. */
   'ephemeral',
   /** The application's znode has taken the original's place. */
@@ -96,10 +96,10 @@ export interface Plan extends PlanSets<ReadonlyRowSet>, CounterPlan {}
 
 interface CounterPlan {
   /** The znodes whose counters are advanced, the most increments first. */
-  readonly counters: readonly Row[];
-  readonly increments: Column<number>;
+  readonly counterRows: readonly Row[];
+  readonly incrementsByRow: Column<number>;
   readonly totalIncrements: number;
-  /** The increments that take each counter only past its restored children. */
+  /** The total if every counter is advanced only past the numbers in its children's names. */
   readonly minIncrements: number;
 }
 
@@ -109,13 +109,18 @@ interface Draft extends PlanSets<RowSet> {
   /** For each znode, the number of children that the plan creates. */
   readonly newChildren: Column<number>;
   /** For each znode, the highest `minParentCounter` among its children. */
-  readonly minCounters: Column<number>;
+  readonly lowestSafeCounters: Column<number>;
 }
 
 export function planUndelete(tree: Tree, survey: Survey, options: PlanOptions): Plan {
   // Object.fromEntries loses the type of each key.
   const sets = Object.fromEntries(planSets.map((name) => [name, new RowSet()])) as PlanSets<RowSet>;
-  const draft = { ...sets, writable: new RowSet(), newChildren: uint32Column(), minCounters: uint32Column() };
+  const draft = {
+    ...sets,
+    writable: new RowSet(),
+    newChildren: uint32Column(),
+    lowestSafeCounters: uint32Column(),
+  };
   for (const row of tree.rows) planZnode(draft, row, tree.original(row), survey.get(row), options);
   return { ...sets, ...planCounters(draft, tree, survey, options) };
 }
@@ -126,7 +131,7 @@ function planZnode(draft: Draft, row: Row, original: Original, live: Surveyed, o
     draft.ephemeral.add(row);
     return;
   }
-  draft.minCounters.set(parent, Math.max(draft.minCounters.get(parent), minParentCounter));
+  draft.lowestSafeCounters.set(parent, Math.max(draft.lowestSafeCounters.get(parent), minParentCounter));
   const isRoot = parent === row;
   const isParentWritable = isRoot || draft.writable.has(parent);
   if (live !== 'missing') {
@@ -134,7 +139,7 @@ function planZnode(draft: Draft, row: Row, original: Original, live: Surveyed, o
     return;
   }
   // Invariant: a run creates no path twice. A queue's consumer would receive the item twice.
-  if (options.seen.has(row)) return;
+  if (options.doNotRecreate.has(row)) return;
   if (!isParentWritable) {
     draft.withheld.add(row);
     return;
@@ -153,27 +158,33 @@ function planExisting(
   isParentWritable: boolean,
   options: PlanOptions,
 ): void {
-  if (live === 'unreadable' || live.creator !== 'application') {
+  if (live === 'unreadable') {
+    // Planning continues beneath it. `planCounters` adds it to `unreadable` if the undelete depends on its counter.
+    if (isParentWritable) draft.writable.add(row);
+    return;
+  }
+  if (live.creator !== 'application') {
     if (isParentWritable) draft.writable.add(row);
     // An earlier run may have been interrupted between the create and the setData.
-    const mayLackData = live !== 'unreadable' && live.creator === 'undelete' && live.isBlank;
+    const mayLackData = live.creator === 'undelete' && live.isBlank;
     if (mayLackData) planLargeValue(draft, row, original, options);
     return;
   }
   // Invariant: nothing is written beneath a recreated znode without --beneath-recreated. The application may have
   // initialized new state there, and old children would be mixed into it.
   if (options.beneathRecreated && isParentWritable) draft.writable.add(row);
+  // Equal data is enough only for a leaf. A parent's state also includes its children and its sequence counter.
   const originalHadChildren = original.sequenceCounter > 0;
-  const isEquivalentToOriginal = live.hasOriginalData && !originalHadChildren;
+  const isEquivalentToOriginal = live.isRecreatedWithSameData && !originalHadChildren;
   if (!isEquivalentToOriginal) draft.recreated.add(row);
   const hasSequentialName = original.minParentCounter > 0;
-  if (!live.hasOriginalData && hasSequentialName) draft.reusedNames.add(row);
+  if (!live.isRecreatedWithSameData && hasSequentialName) draft.reusedNames.add(row);
 }
 
 /** Plans a separate setData for data that is too large for a create. A setData request has less overhead, so it may fit. */
 function planLargeValue(draft: Draft, row: Row, original: Original, { maxRequestBytes }: PlanOptions): void {
   if (original.createBytes <= maxRequestBytes) return;
-  if (original.twoStepBytes <= maxRequestBytes) draft.setData.add(row);
+  if (original.twoStepBytes <= maxRequestBytes) draft.twoStepCreate.add(row);
   else draft.oversized.add(row);
 }
 
@@ -187,58 +198,75 @@ function planLargeValue(draft: Draft, row: Row, original: Original, { maxRequest
  * find its name taken. A failed create does not advance the counter, so every retry would fail too.
  */
 function planCounters(draft: Draft, tree: Tree, survey: Survey, options: PlanOptions): CounterPlan {
-  const [increments, minimums] = [uint32Column(), uint32Column()];
-  const rows: Row[] = [];
+  const advances: Advances = { rows: [], planned: uint32Column(), required: uint32Column() };
+  const { rows, planned, required } = advances;
   for (const row of tree.rows) {
-    const needed = countIncrements(draft, row, tree.original(row), survey.get(row));
-    if (needed.full <= 0) continue;
-    if (!draft.writable.has(row)) draft.countersWithheld.add(row);
-    else {
+    const original = tree.original(row);
+    const live = survey.get(row);
+    if (live === 'unreadable' && needsLiveCounter(draft, row, original)) draft.unreadable.add(row);
+    const { toRestore, toPassChildren } = countIncrements(draft, row, original, live);
+    if (toRestore <= 0) continue;
+    if (draft.writable.has(row)) {
       rows.push(row);
-      increments.set(row, needed.full);
-      minimums.set(row, Math.max(0, needed.min));
-    }
+      planned.set(row, toRestore);
+      required.set(row, Math.max(0, toPassChildren));
+    } else draft.countersWithheld.add(row);
   }
-  const sum = (column: Column<number>): number => rows.reduce((total, row) => total + column.get(row), 0);
-  let totalIncrements = sum(increments);
-  const saving = (row: Row): number => increments.get(row) - minimums.get(row);
-  // The largest savings come first, so that as few counters as possible are lowered.
-  const lowerable = options.allowLowerCounters
-    ? rows.filter((row) => saving(row) !== 0).sort((a, b) => saving(b) - saving(a))
-    : [];
-  for (const row of lowerable) {
-    if (totalIncrements <= options.maxIncrements) break;
-    totalIncrements -= saving(row);
-    increments.set(row, minimums.get(row));
-    draft.countersLowered.add(row);
-  }
-  const counters = rows
-    .filter((row) => increments.get(row) > 0)
-    .sort((a, b) => increments.get(b) - increments.get(a));
-  return { counters, increments, totalIncrements, minIncrements: sum(minimums) };
+  if (options.allowLowerCounters) lowerCounters(advances, options.maxIncrements, draft.countersLowered);
+  return {
+    counterRows: rows.filter((row) => planned.get(row) > 0).sort((a, b) => planned.get(b) - planned.get(a)),
+    incrementsByRow: planned,
+    totalIncrements: sum(rows, planned),
+    minIncrements: sum(rows, required),
+  };
 }
 
-/**
- * Returns how many increments take a znode's counter to its original value (`full`), and how many take it only past the
- * numbers in its children's names (`min`). Adds the znode to `draft.unreadable` if its counter is needed but cannot be read.
- */
+/** The counters to advance, and the number of increments for each. */
+interface Advances {
+  readonly rows: Row[];
+  readonly planned: Column<number>;
+  /** The part of `planned` that takes the counter past the numbers in its children's names. */
+  readonly required: Column<number>;
+}
+
+/** Reduces `planned` to `required`, one counter at a time, until the total is within the limit. Adds those rows to `lowered`. */
+function lowerCounters({ rows, planned, required }: Advances, maxIncrements: number, lowered: RowSet): void {
+  const saving = (row: Row): number => planned.get(row) - required.get(row);
+  // The largest savings come first, so that as few counters as possible are lowered. No saving is negative.
+  const lowerable = rows.filter((row) => saving(row) !== 0).sort((a, b) => saving(b) - saving(a));
+  let total = sum(rows, planned);
+  for (const row of lowerable) {
+    if (total <= maxIncrements) break;
+    total -= saving(row);
+    planned.set(row, required.get(row));
+    lowered.add(row);
+  }
+}
+
+function sum(rows: readonly Row[], column: Column<number>): number {
+  return rows.reduce((total, row) => total + column.get(row), 0);
+}
+
+function needsLiveCounter(draft: Draft, row: Row, original: Original): boolean {
+  return draft.newChildren.get(row) > 0 || (original.isDeleted && original.sequenceCounter > 0);
+}
+
+/** Returns how many increments restore a znode's counter, and how many take it only past the numbers in its children's names. */
 function countIncrements(
   draft: Draft,
   row: Row,
   original: Original,
   live: Surveyed,
-): { readonly full: number; readonly min: number } {
-  const newChildren = draft.newChildren.get(row);
-  const needsLiveCounter = newChildren > 0 || (original.isDeleted && original.sequenceCounter > 0);
-  if (live === 'unreadable' && needsLiveCounter) draft.unreadable.add(row);
-  const existing = typeof live === 'object' ? live : undefined;
-  if (!existing && !draft.create.has(row)) return { full: 0, min: 0 };
+): { readonly toRestore: number; readonly toPassChildren: number } {
+  const existing = live === 'missing' || live === 'unreadable' ? undefined : live;
+  if (!existing && !draft.create.has(row)) return { toRestore: 0, toPassChildren: 0 };
   // Each restored child also advances the counter by one.
-  const counterAfterCreates = (existing?.sequenceCounter ?? 0) + newChildren;
-  const min = draft.minCounters.get(row) - counterAfterCreates;
+  const counterAfterCreates = (existing?.sequenceCounter ?? 0) + draft.newChildren.get(row);
+  const toPassChildren = draft.lowestSafeCounters.get(row) - counterAfterCreates;
   // A znode that was never deleted still has its own counter, which only has to exceed the restored children.
   const wasNeverDeleted = existing?.creator === 'original';
-  return { full: wasNeverDeleted ? min : original.sequenceCounter - counterAfterCreates, min };
+  const toRestore = wasNeverDeleted ? toPassChildren : original.sequenceCounter - counterAfterCreates;
+  return { toRestore, toPassChildren };
 }
 
 export interface Write {
@@ -251,14 +279,15 @@ export interface Write {
  * The counters of containers and TTL znodes are advanced last, when their children exist. Otherwise an increment would leave
  * such a znode empty, and the server would delete it.
  */
-export function* listWrites(tree: Tree, { create, setData, counters, increments }: Plan): Generator<Write> {
+export function* listWrites(tree: Tree, plan: Plan): Generator<Write> {
+  const { create, twoStepCreate, counterRows, incrementsByRow } = plan;
   const isPersistent = (row: Row): boolean => tree.original(row).kind === 'persistent';
   for (const row of tree.rows) {
     if (create.has(row)) yield { kind: 'create', row };
-    if (setData.has(row)) yield { kind: 'set-data', row };
-    if (increments.get(row) > 0 && isPersistent(row)) yield { kind: 'advance-counter', row };
+    if (twoStepCreate.has(row)) yield { kind: 'set-data', row };
+    if (incrementsByRow.get(row) > 0 && isPersistent(row)) yield { kind: 'advance-counter', row };
   }
-  for (const row of counters) if (!isPersistent(row)) yield { kind: 'advance-counter', row };
+  for (const row of counterRows) if (!isPersistent(row)) yield { kind: 'advance-counter', row };
 }
 
 /** True if the plan leaves anything unrestored that the operator has not agreed to give up. */

@@ -121,10 +121,10 @@ export function counterTooFar(
 ): Problem {
   const subject = `--max-counter-increments=${limit}`;
   const logSize = formatSize(totalIncrements * logBytesPerIncrement);
-  const alternative =
-    minIncrements <= limit
-      ? 'add --allow-lower-counters if no application depends on unique sequence numbers there (ClickHouse does, and loses inserts)'
-      : 'restore other parts with a narrower --path';
+  const fitsWithLowerCounters = minIncrements <= limit;
+  const alternative = fitsWithLowerCounters
+    ? 'add --allow-lower-counters if no application depends on unique sequence numbers there (ClickHouse does, and loses inserts)'
+    : 'restore other parts with a narrower --path';
   return {
     id: 'undelete-counter-too-far',
     severity: 'error',
@@ -157,7 +157,7 @@ export function versionsLowered(
       'the total exceeds --max-version-increments',
       `--max-version-increments=${neededIncrements}`,
     ],
-    'already-restored': ['an undelete has already created these znodes without their versions'],
+    'created-earlier': ['an undelete has already created these znodes without their versions'],
   };
   const [reason, remedy] = explanations[cause];
   const retry = remedy
@@ -228,12 +228,16 @@ export function serverUnavailable(reason: string): Problem {
   };
 }
 
-/**
- * @param count the number of znodes that are left out; 0 if only sequence counters are
- * @param parents the znodes whose sequence counters are left too low
- */
-export function znodesWithheld(count: number, parents: readonly string[]): Problem {
-  const subject = count > 0 ? `${count} of the znodes` : `the sequence counters of ${formatPaths(parents)}`;
+interface Withheld {
+  /** 0 if only sequence counters are left out. */
+  readonly znodeCount: number;
+  /** The znodes whose sequence counters are left too low. */
+  readonly counterPaths: readonly string[];
+}
+
+export function znodesWithheld({ znodeCount, counterPaths }: Withheld): Problem {
+  const subject =
+    znodeCount > 0 ? `${znodeCount} of the znodes` : `the sequence counters of ${formatPaths(counterPaths)}`;
   return {
     id: 'undelete-znodes-withheld',
     severity: 'warning',

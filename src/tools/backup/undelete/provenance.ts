@@ -18,7 +18,7 @@ interface NamedProvenance {
   readonly provenance: EnsembleProvenance;
 }
 
-interface ProvenanceCheck {
+export interface ProvenanceCheck {
   /** True if the operator has accepted data from an ensemble that is not known to be related. */
   readonly isForeign: boolean;
   readonly warnings: readonly Problem[];
@@ -27,8 +27,8 @@ interface ProvenanceCheck {
 export const sameEnsemble: ProvenanceCheck = { isForeign: false, warnings: [] };
 
 /**
- * Two ensembles are related if they are the same, or if one descends from the other. Different volume IDs prove nothing, because
- * every member has its own.
+ * Two ensembles are related if they are the same, or if one descends from the other. An equal volume ID also proves a
+ * relation. Different volume IDs do not disprove one, because every member has its own.
  * @throws {OperationalError} if the ensembles are unrelated, and `acceptedId` is not the source's
  */
 export function checkProvenance(
@@ -48,7 +48,10 @@ export function checkProvenance(
   throw rejection(otherEnsemble(source.name, target.name, ids));
 }
 
-/** True if the ensemble ID or the volume ID appears among the IDs of `other` and its ancestors. */
+/**
+ * True if the ensemble ID or the volume ID appears among the IDs of `other` and its ancestors. An ancestor that had no
+ * ensemble ID, such as a standalone server, is listed by its volume ID.
+ */
 function isOrPrecedes({ ensemble, volume }: EnsembleProvenance, other: EnsembleProvenance): boolean {
   const lineage = [other.ensemble, other.volume, ...other.ancestors];
   return [ensemble, volume].some((id) => id !== undefined && lineage.includes(id));

@@ -3,6 +3,8 @@
 // A logged transaction is not necessarily committed. A leader can log a delete, lose its quorum, and rejoin under a new
 // leader that never saw the delete. If it then receives a whole snapshot from that leader (a "snapshot sync"), the
 // uncommitted delete stays in its log. The sync usually leaves a gap in the zxids after it, which this file looks for.
+//
+// A row is the number that identifies a path in the sets and columns (columns.ts).
 import { type DataFile, type DataSet, type Snapshot, scanFile } from '../../../zookeeper/data/files.ts';
 import type { LogScan } from '../../../zookeeper/data/log.ts';
 import { snapshotScanner, type ZnodeVisitor } from '../../../zookeeper/data/snapshot.ts';
@@ -16,23 +18,23 @@ import type { MemoryGuard } from './memory.ts';
 import { historyIncomplete, notCommitted } from './problems.ts';
 import { type Deletes, findDeletes } from './selection.ts';
 import { type Originals, ZnodeTracker } from './tracker.ts';
-import type { Values } from './values.ts';
+import type { ZnodeDataStore } from './values.ts';
 
 export interface Reconstruction extends Deletes {
   readonly originals: Originals;
   /**
-   * True if the logs continue from the deletes into a later epoch without a gap, and no snapshot contradicts them. The next
-   * leader has then kept the deletes, so they were committed. False means only that these files do not show it.
+   * True if the logs continue from the deletes into a later epoch without a gap. The next leader has then kept the
+   * deletes, so they were committed. False means only that these files do not show it.
    */
   readonly isAdoptedByLaterEpoch: boolean;
 }
 
 export interface Workspace {
-  readonly values: Values;
+  readonly values: ZnodeDataStore;
   readonly memory: MemoryGuard;
 }
 
-/** The memory per znode that the later steps need, which is reserved as soon as the number of paths is known. */
+/** The memory per znode that the later steps need, which is checked as soon as the number of paths is known. */
 const bytesPerZnode = 100;
 
 /**
@@ -46,7 +48,7 @@ export function reconstruct(
   workspace: Workspace,
 ): Reconstruction {
   const deletes = findDeletes(sourceName, data.logs, selection, workspace.memory);
-  workspace.memory.reserve(deletes.paths.size * bytesPerZnode);
+  workspace.memory.assertCanGrowBy(deletes.paths.size * bytesPerZnode);
   const noSnapshotReason = 'no snapshot was completed before the deletes';
   for (const { tracker, state } of replayFromEachSnapshot(data, deletes, workspace)) {
     // Invariant: the history from the snapshot to the last delete is unbroken. Otherwise the znodes could lack changes,
@@ -128,7 +130,7 @@ export function checkOriginalsAreGone(
   stateName: string,
   hasOriginal: (row: Row) => boolean,
 ): void {
-  // A deleted path's cutoff is the zxid of its last selected delete.
+  // For a deleted path, `cutoffZxids` holds the zxid of its last selected delete.
   const deleteZxidOf = (row: Row): bigint => cutoffZxids.get(row);
   let earliestRow: Row | undefined;
   for (const row of deleted) {

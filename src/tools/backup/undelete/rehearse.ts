@@ -3,6 +3,8 @@
 // Only the server knows which ACLs this session satisfies, and which znode modes are enabled. So sample writes are sent, each
 // in a multi whose last operation always fails, which rolls the multi back. If the server reports an earlier operation, it
 // would reject the real write.
+//
+// A row is the number that identifies a znode in the sets and columns (columns.ts).
 import {
   checkOperation,
   type MultiOperation,
@@ -21,7 +23,7 @@ const maxRememberedSamples = 10_000;
 export interface Rehearsal {
   readonly failures: readonly WriteFailure[];
   /** False if the session could create the znode, but not increment its version. */
-  mayWrite(row: Row): boolean;
+  mayRestoreVersion(row: Row): boolean;
 }
 
 export async function rehearse(writer: Writer, plan: Plan): Promise<Rehearsal> {
@@ -48,7 +50,7 @@ export async function rehearse(writer: Writer, plan: Plan): Promise<Rehearsal> {
     if (failures.length >= maxPipelinedRequests) break;
   }
   await Promise.all(pending);
-  return { failures, mayWrite: (row) => !readOnlyAclIds.has(acls.idOf(row)) };
+  return { failures, mayRestoreVersion: (row) => !readOnlyAclIds.has(acls.idOf(row)) };
 }
 
 /** Writes with the same key get the same answer from the server, so one sample per key is enough. */
@@ -58,7 +60,9 @@ function sampleKey({ kind, row }: Write, { paths, originals }: Reconstruction, p
   // sample. The current ACL of an existing znode is unknown, so each is tested separately.
   const aclOwner = kind === 'create' ? paths.parent(row) : row;
   const permissionKey = plan.create.has(aclOwner) ? `acl ${acls.idOf(aclOwner)}` : `row ${aclOwner}`;
-  return `${kind} ${permissionKey} ${acls.idOf(row)} ${modes.get(row).kind} ${versions.get(row) > 0}`;
+  // The server can also reject the znode's own ACL, its mode, or the setData that restores its version.
+  const needsSetData = versions.get(row) > 0;
+  return `${kind} ${permissionKey} ${acls.idOf(row)} ${modes.get(row).kind} ${needsSetData}`;
 }
 
 async function rehearseWrite(
@@ -68,15 +72,19 @@ async function rehearseWrite(
 ): Promise<WriteFailure | undefined> {
   const { paths, originals } = reconstruction;
   const path = paths.path(row);
+  const noData = null;
   // No real write has happened yet, so the multi first creates the znode and its missing ancestors.
   const operations: MultiOperation[] = [];
   for (let missing = row; plan.create.has(missing); missing = paths.parent(missing))
-    operations.unshift(createOriginal(reconstruction, missing, null));
+    operations.unshift(createOriginal(reconstruction, missing, noData));
   const setsData = kind === 'set-data' || (kind === 'create' && originals.versions.get(row) > 0);
-  const setData = setsData ? setDataOperation(path, null, 0) : undefined;
+  // The plan sets data only in a znode that is new, or still blank after an interrupted undelete. Both have version 0.
+  const expectedVersion = 0;
+  const setData = setsData ? setDataOperation(path, noData, expectedVersion) : undefined;
   if (setData) operations.push(setData);
   if (kind === 'advance-counter') operations.push(...incrementCounter(reconstruction, row));
-  // The last operation has deleted its znode, or left it at version 0 or 1. A check for version 2 therefore always fails.
+  // The last operation is a create (version 0), a setData (version 1), or the delete of the temporary child that increments a
+  // counter. A check for version 2 on the same path therefore always fails.
   const abort = checkOperation(operations.at(-1)?.path ?? path, 2);
   const failure = await runMulti(connection, [...operations, abort]);
   if (!failure || failure.operation === abort) return undefined;

@@ -7,21 +7,21 @@ import type { MemoryGuard } from './memory.ts';
 import type { Tree } from './plan.ts';
 import { requestLimitFor } from './versions.ts';
 
-/** The memory that the survey and the plan use for each znode. */
+/** The memory per znode for its state in the serving ensemble (survey.ts), and for its planned writes (plan.ts). */
 const planBytesPerZnode = 45;
 /** Sent requests stay in memory until V8 collects them. In measurements, the garbage stayed below both of these limits. */
 const maxUncollectedRequests = 100;
 const maxUncollectedBytes = 64 * 1024 ** 2;
 /** The memory needed per byte of version increments. The request's objects and the reply are much larger than its encoding. */
 const memoryPerVersionByte = 16;
-/** The upper limit for a high version. A znode that needs more bytes of increments restarts at version 0. */
-const largestVersionBytes = maxUncollectedBytes / memoryPerVersionByte;
+/** The estimate for all high versions is capped at `maxUncollectedBytes`, so a single transaction must not need more. */
+const highVersionCeilingBytes = maxUncollectedBytes / memoryPerVersionByte;
 
 export interface RequestSizes {
   /** A server with this request limit accepts everything that the undelete may send. */
   readonly desiredLimit: number;
   /** The most bytes of version increments that one znode may need. A znode that needs more restarts at version 0. */
-  readonly maxVersionBytes: number;
+  readonly maxVersionIncrementBytes: number;
 }
 
 /**
@@ -29,20 +29,24 @@ export interface RequestSizes {
  * subtree.
  * @throws {OperationalError} if there is not enough memory even without the high versions
  */
-export function reserveRequestMemory(tree: Tree, memory: MemoryGuard): RequestSizes {
+export function checkRequestMemory(tree: Tree, memory: MemoryGuard): RequestSizes {
   const requiredBytes = measureRequiredMemory(tree);
-  memory.reserve(requiredBytes);
-  let highVersionBytes = 0;
-  for (const row of tree.rows) {
-    const { versionBytes } = tree.original(row);
-    const isHighVersion = versionBytes > normalTransactionBytes;
-    if (isHighVersion && versionBytes <= largestVersionBytes) highVersionBytes += versionBytes;
-  }
-  const optionalBytes = Math.min(memoryPerVersionByte * highVersionBytes, maxUncollectedBytes);
-  const maxVersionBytes = memory.canGrowBy(requiredBytes + optionalBytes)
-    ? largestVersionBytes
+  memory.assertCanGrowBy(requiredBytes);
+  const maxVersionIncrementBytes = memory.canGrowBy(requiredBytes + measureHighVersionMemory(tree))
+    ? highVersionCeilingBytes
     : normalTransactionBytes;
-  return { desiredLimit: findDesiredLimit(tree, maxVersionBytes), maxVersionBytes };
+  return { desiredLimit: findDesiredLimit(tree, maxVersionIncrementBytes), maxVersionIncrementBytes };
+}
+
+/** Leaves out the versions above the ceiling, which are never restored. */
+function measureHighVersionMemory(tree: Tree): number {
+  let totalBytes = 0;
+  for (const row of tree.rows) {
+    const bytes = tree.original(row).versionIncrementBytes;
+    const isHighVersion = bytes > normalTransactionBytes;
+    if (isHighVersion && bytes <= highVersionCeilingBytes) totalBytes += bytes;
+  }
+  return Math.min(memoryPerVersionByte * totalBytes, maxUncollectedBytes);
 }
 
 function measureRequiredMemory(tree: Tree): number {
@@ -65,12 +69,12 @@ function measureRequiredMemory(tree: Tree): number {
   return planBytes + heldBytes + uncollectedBytes;
 }
 
-function findDesiredLimit(tree: Tree, maxVersionBytes: number): number {
+function findDesiredLimit(tree: Tree, maxVersionIncrementBytes: number): number {
   // A transaction may fill only half of the server's request limit.
   let limit = 2 * normalTransactionBytes;
   for (const row of tree.rows) {
     const original = tree.original(row);
-    const mayKeepVersion = original.versionBytes <= maxVersionBytes;
+    const mayKeepVersion = original.versionIncrementBytes <= maxVersionIncrementBytes;
     limit = Math.max(limit, mayKeepVersion ? requestLimitFor(original) : original.createBytes);
   }
   return limit;

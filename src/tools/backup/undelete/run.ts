@@ -2,7 +2,7 @@
 // in transactions that are rolled back, and with --apply writes them. Other clients can change the tree meanwhile.
 //
 // ZooKeeper cannot set a sequence counter or a data version, so both are raised to their old values by repeated writes, called
-// increments. A plain `increments` refers to the counters.
+// increments.
 
 import { exitCodes, OperationalError, type Problem } from '../../../base/problem.ts';
 import { beginResumableWork } from '../../../base/signals.ts';
@@ -12,7 +12,7 @@ import { Connection, type Credentials, RequestError } from '../../../zookeeper/c
 import { epochOf, zxidText } from '../../../zookeeper/data/zxid.ts';
 import { parentOf } from '../../../zookeeper/znode.ts';
 import { rejection } from '../problems.ts';
-import { applyWrites, type WriteFailure, type Writer } from './apply.ts';
+import { applyWrites, type Progress, type WriteFailure, type Writer } from './apply.ts';
 import type { UndeleteTransactions } from './authorship.ts';
 import { type ReadonlyRowSet, type Row, RowSet } from './columns.ts';
 import type { MemoryGuard } from './memory.ts';
@@ -31,7 +31,7 @@ import {
 import { checkOriginalsAreGone, type Reconstruction } from './reconstruct.ts';
 import { rehearse } from './rehearse.ts';
 import { findRequestLimit } from './request-limit.ts';
-import { reserveRequestMemory } from './request-sizes.ts';
+import { checkRequestMemory } from './request-sizes.ts';
 import { surveyTree } from './survey.ts';
 import { buildTree } from './tree.ts';
 import { planVersions, type VersionPlan } from './versions.ts';
@@ -42,7 +42,7 @@ export interface Request {
   readonly credentials: Credentials;
   readonly options: UndeleteOptions;
   /** The transactions of this and earlier undeletes, which tell a restored znode from one that an application recreated. */
-  readonly undeletes: UndeleteTransactions;
+  readonly undeleteTransactions: UndeleteTransactions;
   readonly memory: MemoryGuard;
   /** True if the data is from an unrelated ensemble, whose zxids mean nothing to the server. */
   readonly isForeign: boolean;
@@ -55,7 +55,7 @@ export interface Outcome {
   readonly versions: VersionPlan;
   /** The znodes that were created and the increments that were made, or in a preview would be. */
   readonly restored: ReadonlyRowSet;
-  readonly increments: number;
+  readonly counterIncrements: number;
   readonly versionIncrements: number;
   /** False if nothing proves or disproves that the ensemble committed the deletes. */
   readonly isCommitConfirmed: boolean;
@@ -67,19 +67,19 @@ const authenticationCodes = ['AuthFailed', 'SessionClosedRequireAuth'];
 const maxAttempts = 20;
 
 /** The state of one run of the command. */
-interface Undelete extends Request, Writer {
-  /** The deleted znodes that have existed at some point during this run. */
-  readonly seen: RowSet;
+interface UndeleteRun extends Request, Writer {
+  /** The deleted znodes that have existed during this run. If one goes missing again, a client has removed it on purpose. */
+  readonly doNotRecreate: RowSet;
   /** The most bytes of version increments that one znode may need. */
-  readonly maxVersionBytes: number;
+  readonly maxVersionIncrementBytes: number;
 }
 
 /** @throws {OperationalError} if the undelete is rejected or interrupted */
 export async function runUndelete(request: Request): Promise<Outcome> {
-  const { reconstruction, server, credentials, options, undeletes } = request;
+  const { reconstruction, server, credentials, options } = request;
   const tree = buildTree(reconstruction);
-  const { desiredLimit, maxVersionBytes } = reserveRequestMemory(tree, request.memory);
-  const progress = { restored: new RowSet(), undeletes, increments: 0, versionIncrements: 0 };
+  const { desiredLimit, maxVersionIncrementBytes } = checkRequestMemory(tree, request.memory);
+  const progress = { restored: new RowSet(), counterIncrements: 0, versionIncrements: 0 };
   const connect = (): Promise<Connection> => Connection.open(server, credentials, options.timeout);
   try {
     const maxRequestBytes = await findRequestLimit(connect, desiredLimit);
@@ -90,22 +90,23 @@ export async function runUndelete(request: Request): Promise<Outcome> {
       connection,
       tree,
       maxRequestBytes,
-      maxVersionBytes,
+      maxVersionIncrementBytes,
       progress,
-      seen: new RowSet(),
+      doNotRecreate: new RowSet(),
     });
-    const planned = {
-      restored: new RowSet(plan.create),
-      increments: plan.totalIncrements,
-      versionIncrements: versions.increments,
-    };
-    for (const row of plan.setData) planned.restored.add(row);
-    const { restored, increments, versionIncrements } = options.apply ? progress : planned;
-    return { tree, plan, versions, restored, increments, versionIncrements, isCommitConfirmed };
+    const totals = options.apply ? progress : plannedTotals(plan, versions);
+    return { tree, plan, versions, ...totals, isCommitConfirmed };
   } catch (error) {
     if (!(error instanceof RequestError)) throw error;
     throw sessionFailure(error, addressText(server), progress.restored.size);
   }
+}
+
+function plannedTotals(plan: Plan, versions: VersionPlan): Progress {
+  const restored = new RowSet(plan.create);
+  // After an interrupted run, a znode may exist and lack only its data.
+  for (const row of plan.twoStepCreate) restored.add(row);
+  return { restored, counterIncrements: plan.totalIncrements, versionIncrements: versions.plannedIncrements };
 }
 
 /**
@@ -124,35 +125,36 @@ function confirmCommit({ reconstruction, server, isForeign }: Request, serverZxi
 }
 
 /** Plans again whenever another client or the server changes the tree in between. */
-async function restoreTree(undelete: Undelete): Promise<Pick<Outcome, 'plan' | 'versions'>> {
+async function restoreTree(run: UndeleteRun): Promise<Pick<Outcome, 'plan' | 'versions'>> {
   for (let attempt = 1; ; attempt += 1) {
-    const { survey, plan } = await surveyAndPlan(undelete);
-    const obstacles = findObstacles(undelete, plan);
+    const { survey, plan } = await surveyAndPlan(run);
+    const obstacles = findObstacles(run, plan);
     if (obstacles.length > 0) throw rejection(obstacles);
-    const { versions, failures } = await rehearseAndApply(undelete, survey, plan);
+    const { versions, failures } = await rehearseAndApply(run, survey, plan);
     if (failures.length === 0) return { plan, versions };
     const isConflict = failures.some(({ code }) => conflictCodes.includes(code));
     if (!isConflict || attempt === maxAttempts)
-      throw rejection(describeFailures(failures, undelete.progress.restored.size));
+      throw rejection(describeFailures(failures, run.progress.restored.size));
   }
 }
 
-async function surveyAndPlan(undelete: Undelete): Promise<{ readonly survey: Survey; readonly plan: Plan }> {
-  const { connection, reconstruction, tree, options, progress, seen, maxRequestBytes } = undelete;
-  const survey = await surveyTree(connection, reconstruction, progress.undeletes, undelete.isForeign);
-  checkOriginalsAreGone(reconstruction, addressText(undelete.server), (row) =>
+async function surveyAndPlan(run: UndeleteRun): Promise<{ readonly survey: Survey; readonly plan: Plan }> {
+  const { connection, reconstruction, tree, options, progress, doNotRecreate, maxRequestBytes } = run;
+  const survey = await surveyTree(connection, reconstruction, run.undeleteTransactions, run.isForeign);
+  checkOriginalsAreGone(reconstruction, addressText(run.server), (row) =>
     isOriginalPresent(survey, row),
   );
-  // No later plan recreates a znode in `seen`, because a client that removes it does so on purpose. Only deleted and restored
-  // znodes are added. A surviving ancestor may be an empty container that the server deletes, and must then be restored.
-  for (const row of reconstruction.deleted) if (survey.get(row) !== 'missing') seen.add(row);
-  for (const row of progress.restored) seen.add(row);
+  // Surviving ancestors are not added: the server may delete an empty container, which must then be restored.
+  for (const row of reconstruction.deleted) if (survey.get(row) !== 'missing') doNotRecreate.add(row);
+  // A client may have removed a restored znode before this survey could see it.
+  for (const row of progress.restored) doNotRecreate.add(row);
   const plan = planUndelete(tree, survey, {
     beneathRecreated: options['beneath-recreated'],
     allowLowerCounters: options['allow-lower-counters'],
-    maxIncrements: options['max-counter-increments'] - progress.increments,
+    // The remaining budget only decides how many counters --allow-lower-counters lowers. `findObstacles` enforces the limit.
+    maxIncrements: options['max-counter-increments'] - progress.counterIncrements,
     maxRequestBytes,
-    seen,
+    doNotRecreate,
   });
   return { survey, plan };
 }
@@ -162,8 +164,8 @@ function isOriginalPresent(survey: Survey, row: Row): boolean {
   return live !== 'missing' && live !== 'unreadable' && live.creator === 'original';
 }
 
-function findObstacles(undelete: Undelete, plan: Plan): readonly Problem[] {
-  const { reconstruction, tree, options, progress, maxRequestBytes } = undelete;
+function findObstacles(run: UndeleteRun, plan: Plan): readonly Problem[] {
+  const { reconstruction, tree, options, progress, maxRequestBytes } = run;
   const sample = (rows: Iterable<Row>): readonly string[] => samplePaths(reconstruction.paths, rows);
   const obstacles: Problem[] = [];
   if (plan.unreadable.size > 0)
@@ -175,9 +177,9 @@ function findObstacles(undelete: Undelete, plan: Plan): readonly Problem[] {
     );
     obstacles.push(valueTooLarge(sample(plan.oversized), neededBytes, maxRequestBytes));
   }
-  // Each plan is checked against the whole limit, because a rejection after a conflict would leave half a subtree.
+  // Use the whole limit, not the remaining budget, because rejecting a later plan would leave half a subtree.
   const limit = options['max-counter-increments'];
-  if (plan.totalIncrements > limit) obstacles.push(counterTooFar(sample(plan.counters), plan, limit));
+  if (plan.totalIncrements > limit) obstacles.push(counterTooFar(sample(plan.counterRows), plan, limit));
   return obstacles;
 }
 
@@ -186,24 +188,24 @@ function findObstacles(undelete: Undelete, plan: Plan): readonly Problem[] {
  * half a subtree, which an application could mistake for complete.
  */
 async function rehearseAndApply(
-  undelete: Undelete,
+  run: UndeleteRun,
   survey: Survey,
   plan: Plan,
 ): Promise<{ readonly versions: VersionPlan; readonly failures: readonly WriteFailure[] }> {
-  const { tree, options, progress, maxRequestBytes, maxVersionBytes } = undelete;
-  const { failures, mayWrite } = await rehearse(undelete, plan);
+  const { tree, options, progress, maxRequestBytes, maxVersionIncrementBytes } = run;
+  const { failures, mayRestoreVersion } = await rehearse(run, plan);
   const maxIncrements = options['max-version-increments'] - progress.versionIncrements;
   const versions = planVersions(tree, survey, plan, {
     maxIncrements,
     maxRequestBytes,
-    maxVersionBytes,
-    mayWrite,
+    maxVersionIncrementBytes,
+    mayRestoreVersion,
   });
   if (failures.length > 0 || !options.apply) return { versions, failures };
   await beginResumableWork(
     () => `at least ${progress.restored.size} znodes are restored; run the command again to restore the rest`,
   );
-  const failure = await applyWrites(undelete, plan, versions);
+  const failure = await applyWrites(run, plan, versions);
   return { versions, failures: failure ? [failure] : [] };
 }
 

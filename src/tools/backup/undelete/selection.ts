@@ -11,13 +11,18 @@ import type { MemoryGuard } from './memory.ts';
 import { PathIndex, rootRow } from './paths.ts';
 import { incidentNotFound } from './problems.ts';
 
+/** No transaction has this zxid. A zxid column returns it for a row that was never set. */
+const unsetZxid: bigint = 0n;
+
 export interface Deletes {
   /** The deleted znodes and their ancestors, which may be missing too: the server deletes a container after its last child. */
   readonly paths: PathIndex;
   readonly deleted: ReadonlyRowSet;
   /**
-   * A path can be created and deleted many times, so its cutoff selects the znode to restore: the first one that is deleted
-   * at or after that zxid. A deleted path's cutoff is its last selected delete. An ancestor's is the lowest of its children's.
+   * Selects which znode to restore if a path has had several: the first one that is deleted at or after the cutoff. Suppose
+   * that /a is created at zxid 1, deleted at 2, created at 3 and deleted at 4. A cutoff of 3 or 4 selects the second znode.
+   *
+   * A deleted path's cutoff is the zxid of its last selected delete. An ancestor's is the lowest of its children's cutoffs.
    */
   readonly cutoffZxids: Column<bigint>;
   /** The paths that were deleted more than once. */
@@ -35,8 +40,12 @@ export function findDeletes(
   selection: Selection,
   memory: MemoryGuard,
 ): Deletes {
-  const [paths, deleted, repeated, cutoffZxids] = [new PathIndex(), new RowSet(), new RowSet(), zxidColumn()];
-  let [firstDeleteZxid, lastDeleteZxid] = [0n, 0n];
+  const paths = new PathIndex();
+  const deleted = new RowSet();
+  const repeated = new RowSet();
+  const cutoffZxids = zxidColumn();
+  let firstDeleteZxid = unsetZxid;
+  let lastDeleteZxid = unsetZxid;
   let firstRepeatedZxid: bigint | undefined;
   const emptyRanges = visitRanges(logs, selection.ranges, memory, (path, zxid) => {
     if (!isInSubtree(path, selection.path)) return;
@@ -47,7 +56,7 @@ export function findDeletes(
     }
     deleted.add(row);
     cutoffZxids.set(row, zxid);
-    firstDeleteZxid ||= zxid;
+    if (firstDeleteZxid === unsetZxid) firstDeleteZxid = zxid;
     lastDeleteZxid = zxid;
   });
   // If --path matches no delete at all, the error names every range.
@@ -59,9 +68,9 @@ export function findDeletes(
     const parent = paths.parent(row);
     // A parent that was itself deleted keeps its own cutoff.
     if (deleted.has(parent)) continue;
-    const [cutoff, parentCutoff] = [cutoffZxids.get(row), cutoffZxids.get(parent)];
-    const lacksCutoff = parentCutoff === 0n;
-    if (lacksCutoff || cutoff < parentCutoff) cutoffZxids.set(parent, cutoff);
+    const cutoff = cutoffZxids.get(row);
+    const parentCutoff = cutoffZxids.get(parent);
+    if (parentCutoff === unsetZxid || cutoff < parentCutoff) cutoffZxids.set(parent, cutoff);
   }
   return { paths, deleted, cutoffZxids, repeated, firstRepeatedZxid, firstDeleteZxid, lastDeleteZxid };
 }

@@ -19,7 +19,7 @@ const maxPipelinedBytes = 1024 ** 2;
 export async function surveyTree(
   connection: Connection,
   { paths, originals }: Reconstruction,
-  undeletes: UndeleteTransactions,
+  undeleteTransactions: UndeleteTransactions,
   isForeign: boolean,
 ): Promise<Survey> {
   const { values, versions, czxids } = originals;
@@ -28,19 +28,19 @@ export async function surveyTree(
     if (dataLength !== values.length(row)) return false;
     if (dataLength === 0) return true;
     const data = await readData(connection, paths.path(row));
-    return typeof data === 'object' && values.read(row)?.equals(data) === true;
+    return Buffer.isBuffer(data) && values.read(row)?.equals(data) === true;
   };
   const read = async (row: Row): Promise<void> => {
     const stat = await readStat(connection, paths.path(row));
-    if (typeof stat === 'string') return survey.set(row, stat);
+    if (stat === 'missing' || stat === 'unreadable') return survey.set(row, stat);
     const { czxid, version, dataLength, sequenceCounter } = stat;
-    const laterCreator = undeletes.created(stat) ? 'undelete' : 'application';
+    const laterCreator = undeleteTransactions.created(stat) ? 'undelete' : 'application';
     const isOriginal = row === rootRow || (!isForeign && czxid === czxids.get(row));
     const creator: Existing['creator'] = isOriginal ? 'original' : laterCreator;
-    const hasOriginalData = creator === 'application' && (await hasSameData(row, dataLength));
+    const isRecreatedWithSameData = creator === 'application' && (await hasSameData(row, dataLength));
     survey.set(row, {
       creator,
-      hasOriginalData,
+      isRecreatedWithSameData,
       isBlank: version === 0 && dataLength === 0,
       hasLowerVersion: version < versions.get(row),
       sequenceCounter,
@@ -48,17 +48,23 @@ export async function surveyTree(
   };
   let batch: Row[] = [];
   let batchBytes = 0;
-  for (let row = rootRow; row < paths.size; row += 1) {
+  const isParentKnownMissing = (row: Row): boolean => {
+    if (row === rootRow) return false;
     const parent = paths.parent(row);
-    // `survey` also returns 'missing' for a znode that has not been read yet, such as a parent in the current batch.
+    // A parent in the current batch has not been read yet, so its 'missing' is only the column's initial value.
     const firstUnreadRow = batch[0] ?? row;
-    const isParentSurveyed = parent < firstUnreadRow;
-    if (isParentSurveyed && survey.get(parent) === 'missing') continue;
+    return parent < firstUnreadRow && survey.get(parent) === 'missing';
+  };
+  for (let row = rootRow; row < paths.size; row += 1) {
+    if (isParentKnownMissing(row)) continue;
     batchBytes += values.length(row);
     batch.push(row);
-    if (batch.length < maxPipelinedRequests && batchBytes < maxPipelinedBytes) continue;
-    await Promise.all(batch.map(read));
-    [batch, batchBytes] = [[], 0];
+    const isBatchFull = batch.length >= maxPipelinedRequests || batchBytes >= maxPipelinedBytes;
+    if (isBatchFull) {
+      await Promise.all(batch.map(read));
+      batch = [];
+      batchBytes = 0;
+    }
   }
   await Promise.all(batch.map(read));
   return survey;

@@ -1,5 +1,5 @@
 // Follows deleted znodes and their ancestors through a snapshot and the transaction logs, to find the data, version and ACL
-// that each had just before its delete.
+// that each had just before its delete. A row is the number of a tracked path, and a column holds one attribute for every row.
 //
 // A snapshot is fuzzy: it can already include changes that follow the zxid in its name. Replaying them again is harmless,
 // because each operation has the complete new data and version, or ACL.
@@ -13,11 +13,11 @@ import { type Column, type Row, RowSet, SharedColumn, uint32Column, zxidColumn }
 import type { MemoryGuard } from './memory.ts';
 import { rootRow } from './paths.ts';
 import type { Deletes } from './selection.ts';
-import type { Values } from './values.ts';
+import type { ZnodeDataStore } from './values.ts';
 
 /** The znodes as they were before their deletes. */
 export interface Originals {
-  readonly values: Values;
+  readonly values: ZnodeDataStore;
   readonly acls: SharedColumn<Acl>;
   readonly modes: SharedColumn<ZnodeMode>;
   readonly czxids: Column<bigint>;
@@ -32,11 +32,11 @@ export interface Originals {
 const persistent: ZnodeMode = { kind: 'persistent' };
 
 export class ZnodeTracker implements Originals {
-  readonly values: Values;
+  readonly values: ZnodeDataStore;
   readonly acls = new SharedColumn(openAcl);
-  readonly modes = new SharedColumn(persistent, (mode) =>
-    mode.kind === 'ttl' ? `${mode.ttlMs}` : mode.kind,
-  );
+  readonly modes = new SharedColumn(persistent, {
+    keyOf: (mode) => (mode.kind === 'ttl' ? `${mode.ttlMs}` : mode.kind),
+  });
   readonly czxids = zxidColumn();
   readonly versions = uint32Column();
   readonly sequenceCounters = uint32Column();
@@ -49,8 +49,10 @@ export class ZnodeTracker implements Originals {
   /** The rows whose delete has been replayed. Later znodes with the same path do not replace them. */
   readonly #final = new RowSet();
   #snapshotZxid = 0n;
+  /** True while the log scanner collects the data of a tracked znode. */
+  #isBuffering = false;
 
-  constructor(deletes: Deletes, values: Values, memory: MemoryGuard) {
+  constructor(deletes: Deletes, values: ZnodeDataStore, memory: MemoryGuard) {
     this.#deletes = deletes;
     this.values = values;
     this.#memory = memory;
@@ -87,33 +89,38 @@ export class ZnodeTracker implements Originals {
    * may be changed and deleted later.
    */
   applyLogs(logs: readonly DataFile[]): ReadonlyMap<DataFile, LogScan> {
-    const { paths, lastDeleteZxid } = this.#deletes;
-    const range = { first: this.#snapshotZxid + 1n, last: highestZxid };
-    // True while the scanner collects the data of a tracked znode, for which the memory guard must reserve room.
-    let isBuffering = false;
-    const needsContent = (path: string): boolean => {
-      isBuffering = paths.find(path) !== undefined;
-      return isBuffering;
-    };
     const scans = new Map<DataFile, LogScan>();
     let reachedZxid = this.#snapshotZxid;
     let isPastGap = false;
     for (const log of logsFrom(logs, this.#snapshotZxid)) {
-      const visit: VisitTransaction = ({ zxid, operations }) => {
-        isBuffering = false;
+      const scan = this.#scanLog(log, ({ zxid, operations }) => {
         if (zxid <= reachedZxid) return;
-        const startsEpoch = counterOf(zxid) === 1;
-        const followsGap = zxid > reachedZxid + 1n && !startsEpoch;
         // Only a gap after the last delete stops the replay. For an earlier gap, `reconstruct` rejects the whole result.
-        isPastGap ||= followsGap && zxid > lastDeleteZxid;
+        isPastGap ||= hasGap(reachedZxid, zxid) && zxid > this.#deletes.lastDeleteZxid;
         if (isPastGap) return;
         reachedZxid = zxid;
         for (const operation of operations) this.#apply(operation, zxid, log);
-      };
-      const scanner = this.#memory.watch(logScanner(range, visit, { needsContent }), () => isBuffering);
-      scans.set(log, scanFile(log.path, scanner));
+      });
+      scans.set(log, scan);
     }
     return scans;
+  }
+
+  /** Visits the log's transactions after the snapshot, while the memory guard watches the scanner. */
+  #scanLog(log: DataFile, visit: VisitTransaction): LogScan {
+    const range = { first: this.#snapshotZxid + 1n, last: highestZxid };
+    // The scanner first asks whether a znode's data is needed, then buffers that data, and finally reports the transaction.
+    const needsContent = (path: string): boolean => {
+      this.#isBuffering = this.#deletes.paths.find(path) !== undefined;
+      return this.#isBuffering;
+    };
+    const onTransaction: VisitTransaction = (transaction, endOffset) => {
+      this.#isBuffering = false;
+      visit(transaction, endOffset);
+    };
+    const scanner = logScanner(range, onTransaction, { needsContent });
+    const watched = this.#memory.watch(scanner, () => this.#isBuffering);
+    return scanFile(log.path, watched);
   }
 
   #apply(operation: Operation, zxid: bigint, log: DataFile): void {
@@ -134,8 +141,9 @@ export class ZnodeTracker implements Originals {
     }
     if (isCreate || name === 'setACL') this.#setAcl(row, acl);
     if (!name.startsWith('delete')) return;
-    // A path can be created and deleted many times. The original is the first znode to be deleted at or after the path's
-    // cutoff zxid. After an earlier delete, the path is unknown again until its next create.
+    // A path can be created and deleted many times. Its cutoff is the zxid of its last selected delete or, for an ancestor,
+    // the lowest cutoff beneath it. The first delete from then on removes the original. After an earlier delete, the path is
+    // unknown again until its next create.
     const deletesOriginal = zxid >= cutoffZxids.get(row);
     if (deletesOriginal) this.#final.add(row);
     else this.#known.delete(row);
@@ -162,6 +170,11 @@ export class ZnodeTracker implements Originals {
     if (row !== undefined && counter >>> 0 > this.sequenceCounters.get(row))
       this.sequenceCounters.set(row, counter);
   }
+}
+
+function hasGap(previousZxid: bigint, zxid: bigint): boolean {
+  const startsEpoch = counterOf(zxid) === 1;
+  return zxid > previousZxid + 1n && !startsEpoch;
 }
 
 function modeOf({ name, isEphemeral, ttlMs }: Operation): ZnodeMode {

@@ -1,6 +1,8 @@
 // Prepares the reconstructed znodes for the plan: their order, their sequence numbers and the size of their requests.
+//
+// An undelete restores a data version with one "increment" per version: a setData without data, in the multi of the create.
 import { measureRequests } from '../../../zookeeper/requests.ts';
-import { type Row, uint32Column } from './columns.ts';
+import { type Column, type Row, uint32Column } from './columns.ts';
 import { rootRow } from './paths.ts';
 import type { Original, Tree } from './plan.ts';
 import type { Reconstruction } from './reconstruct.ts';
@@ -8,15 +10,17 @@ import type { Reconstruction } from './reconstruct.ts';
 export function buildTree(reconstruction: Reconstruction): Tree {
   const { paths, deleted, originals } = reconstruction;
   const { acls, modes, values, versions, sequenceCounters } = originals;
-  const [minParentCounters, createBytes, twoStepBytes] = [uint32Column(), uint32Column(), uint32Column()];
-  // The size of one version increment, which is a setData without data.
-  const incrementBytes = uint32Column();
+  const minParentCounters = uint32Column();
+  const createBytes = uint32Column();
+  // Data that is too large for a create is written in two steps: an empty create, then a setData. This is the larger request.
+  const twoStepBytes = uint32Column();
+  const bytesPerIncrement = uint32Column();
   for (let row = rootRow + 1; row < paths.size; row += 1) {
     const path = paths.path(row);
     minParentCounters.set(row, minParentCounter(path, sequenceCounters.get(paths.parent(row))));
     const withoutData = measureRequests({ path, acl: acls.get(row), mode: modes.get(row) });
     createBytes.set(row, withoutData.create + values.length(row));
-    incrementBytes.set(row, withoutData.setDataInMulti);
+    bytesPerIncrement.set(row, withoutData.setDataInMulti);
     twoStepBytes.set(row, Math.max(withoutData.create, withoutData.setData + values.length(row)));
   }
   const original = (row: Row): Original => ({
@@ -28,14 +32,15 @@ export function buildTree(reconstruction: Reconstruction): Tree {
     createBytes: createBytes.get(row),
     twoStepBytes: twoStepBytes.get(row),
     version: versions.get(row),
-    versionBytes: versions.get(row) * incrementBytes.get(row),
+    versionIncrementBytes: versions.get(row) * bytesPerIncrement.get(row),
   });
-  return { rows: orderDepthFirst(reconstruction, (row) => minParentCounters.get(row)), original };
+  return { rows: orderDepthFirst(reconstruction, minParentCounters), original };
 }
 
 /**
- * Returns the znode's sequence number plus one, or 0 if its name is not sequential. A sequential name ends in ten digits. If
- * the parent's counter never reached that number, the application chose it, for example as a timestamp.
+ * Returns the lowest sequence counter at which the parent cannot issue this name again: the name's number plus one, or 0 if
+ * the name is not sequential. A sequential name ends in ten digits. If the parent's counter never reached that number, the
+ * application chose it, for example as a timestamp.
  */
 function minParentCounter(path: string, parentCounter: number): number {
   const suffix = path.slice(-10);
@@ -50,7 +55,7 @@ function minParentCounter(path: string, parentCounter: number): number {
  */
 function orderDepthFirst(
   { paths, originals }: Reconstruction,
-  sequenceOf: (row: Row) => number,
+  minParentCounters: Column<number>,
 ): Uint32Array {
   const { czxids } = originals;
   // Count each znode's descendants. A child's row is higher than its parent's.
@@ -60,16 +65,17 @@ function orderDepthFirst(
     descendants.set(parent, descendants.get(parent) + descendants.get(row) + 1);
   }
   // List all rows but the root, grouped by parent. A parent therefore gets its position before its children do.
-  // Siblings from the same transaction share a czxid, so their sequence numbers decide.
+  // Siblings from the same transaction share a czxid, so the sequence numbers in `minParentCounters` decide.
   const byParent = new Uint32Array(paths.size - 1)
     .map((_, index) => index + 1)
     .sort(
       (a, b) =>
         paths.parent(a) - paths.parent(b) ||
         Number(czxids.get(a) - czxids.get(b)) ||
-        sequenceOf(a) - sequenceOf(b),
+        minParentCounters.get(a) - minParentCounters.get(b),
     );
   const ordered = new Uint32Array(paths.size);
+  ordered[0] = rootRow;
   // The last position that is taken in each row's subtree. A child takes the next one, and reserves room for its descendants.
   const lastPositions = uint32Column();
   for (const row of byParent) {

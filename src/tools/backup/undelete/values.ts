@@ -14,10 +14,10 @@ interface OpenFile {
 }
 
 /** Keeps the files open, so that they stay readable even if the server purges them during the undelete. */
-export class Values implements Disposable {
+export class ZnodeDataStore implements Disposable {
   readonly #openFiles = new Map<string, OpenFile>();
   /** Undefined for null data. */
-  readonly #files = new SharedColumn<OpenFile | undefined>(undefined, (file) => file?.path ?? '');
+  readonly #files = new SharedColumn<OpenFile | undefined>(undefined, { keyOf: (file) => file?.path ?? '' });
   readonly #offsets = new Column(Float64Array, 0);
   readonly #lengths = uint32Column();
   readonly #checksums = uint32Column();

@@ -4,28 +4,29 @@
 // Invariant: the create and its increments share one transaction, so no client reads an intermediate value or version.
 // Invariant: a version never prevents an undelete. If it cannot be reached, the znode is created without it, and reported.
 import { type ReadonlyRowSet, type Row, RowSet } from './columns.ts';
-import type { Original, Plan, Survey, Tree } from './plan.ts';
+import type { Original, Plan, Survey, Surveyed, Tree } from './plan.ts';
 
 export interface VersionLimits {
   /** The budget: the most increments for all znodes together. */
   readonly maxIncrements: number;
   readonly maxRequestBytes: number;
-  /** The largest size of one znode's increments (its `versionBytes`) that this process has the memory for. */
-  readonly maxVersionBytes: number;
+  /** The largest size of one znode's increments that this process has the memory for. */
+  readonly maxVersionIncrementBytes: number;
   /** True if the znode's ACL allows the setData operations that raise its version. */
-  mayWrite(row: Row): boolean;
+  mayRestoreVersion(row: Row): boolean;
 }
 
-/** `already-restored` means that an earlier run or plan created the znode with a lower version. */
-export type LowerVersionCause = 'too-large' | 'not-writable' | 'over-budget' | 'already-restored';
+/** Why a znode ends up with a lower version than its original. `created-earlier` refers to an earlier run or plan. */
+export type LowerVersionCause = 'too-large' | 'not-writable' | 'over-budget' | 'created-earlier';
 
 export interface VersionPlan {
   /** The znodes that are created with their original version, if that is above 0. */
   readonly restored: ReadonlyRowSet;
-  readonly lowered: ReadonlyMap<LowerVersionCause, ReadonlyRowSet>;
-  readonly increments: number;
+  readonly loweredByCause: ReadonlyMap<LowerVersionCause, ReadonlyRowSet>;
+  readonly plannedIncrements: number;
   /** The budget with which no znode would be `over-budget`. */
   readonly neededIncrements: number;
+  /** About how much the planned increments add to each server's transaction log. */
   readonly logBytes: number;
 }
 
@@ -33,41 +34,56 @@ export interface VersionPlan {
  * Returns the request limit that a server needs to create the znode with its version. The increments may fill only half of a
  * request, because other clients' writes wait while the transaction is applied.
  */
-export function requestLimitFor({ createBytes, versionBytes }: Original): number {
-  return Math.max(createBytes + versionBytes, 2 * versionBytes);
+export function requestLimitFor({ createBytes, versionIncrementBytes }: Original): number {
+  return Math.max(createBytes + versionIncrementBytes, 2 * versionIncrementBytes);
 }
 
 export function planVersions(tree: Tree, survey: Survey, plan: Plan, limits: VersionLimits): VersionPlan {
   const restored = new RowSet();
-  const lowered = new Map<LowerVersionCause, RowSet>();
-  // Records that the znode ends up with a lower version than its original.
+  const loweredByCause = new Map<LowerVersionCause, RowSet>();
   const lower = (row: Row, cause: LowerVersionCause): void => {
-    if (!lowered.has(cause)) lowered.set(cause, new RowSet());
-    lowered.get(cause)?.add(row);
-    restored.delete(row);
+    if (!loweredByCause.has(cause)) loweredByCause.set(cause, new RowSet());
+    loweredByCause.get(cause)?.add(row);
   };
   for (const row of tree.rows) {
-    const original = tree.original(row);
-    // A value that does not fit in the create request follows in its own setData, which already gives version 1.
-    const versionWithoutIncrements = plan.setData.has(row) ? 1 : 0;
-    if (original.version <= versionWithoutIncrements) continue;
-    const live = survey.get(row);
-    const isFromEarlierUndelete = live !== 'missing' && live !== 'unreadable' && live.creator === 'undelete';
-    if (isFromEarlierUndelete && live.hasLowerVersion) lower(row, 'already-restored');
-    if (!plan.create.has(row)) continue;
-    if (isTooLarge(original, limits)) lower(row, 'too-large');
-    else if (limits.mayWrite(row)) restored.add(row);
-    else lower(row, 'not-writable');
+    const result = classifyVersion(row, tree.original(row), survey.get(row), plan, limits);
+    if (result === 'restorable') restored.add(row);
+    else if (result !== 'nothing-to-do') lower(row, result);
   }
   const neededIncrements = sum(tree, restored, 'version');
   const excessIncrements = neededIncrements - limits.maxIncrements;
-  for (const row of selectHighest(tree, restored, excessIncrements)) lower(row, 'over-budget');
-  const [increments, logBytes] = [sum(tree, restored, 'version'), sum(tree, restored, 'versionBytes')];
-  return { restored, lowered, increments, neededIncrements, logBytes };
+  for (const row of selectHighest(tree, restored, excessIncrements)) {
+    restored.delete(row);
+    lower(row, 'over-budget');
+  }
+  const plannedIncrements = sum(tree, restored, 'version');
+  const logBytes = sum(tree, restored, 'versionIncrementBytes');
+  return { restored, loweredByCause, plannedIncrements, neededIncrements, logBytes };
 }
 
-function isTooLarge(original: Original, { maxRequestBytes, maxVersionBytes }: VersionLimits): boolean {
-  return original.versionBytes > maxVersionBytes || requestLimitFor(original) > maxRequestBytes;
+/** Considers one znode, without regard to the budget. */
+function classifyVersion(
+  row: Row,
+  original: Original,
+  live: Surveyed,
+  plan: Plan,
+  limits: VersionLimits,
+): LowerVersionCause | 'restorable' | 'nothing-to-do' {
+  // A value that does not fit in the create request follows in its own setData, which already gives version 1.
+  const versionWithoutIncrements = plan.twoStepCreate.has(row) ? 1 : 0;
+  if (original.version <= versionWithoutIncrements) return 'nothing-to-do';
+  const isFromEarlierUndelete = live !== 'missing' && live !== 'unreadable' && live.creator === 'undelete';
+  if (isFromEarlierUndelete && live.hasLowerVersion) return 'created-earlier';
+  if (!plan.create.has(row)) return 'nothing-to-do';
+  if (isTooLarge(original, limits)) return 'too-large';
+  return limits.mayRestoreVersion(row) ? 'restorable' : 'not-writable';
+}
+
+function isTooLarge(original: Original, limits: VersionLimits): boolean {
+  return (
+    original.versionIncrementBytes > limits.maxVersionIncrementBytes ||
+    requestLimitFor(original) > limits.maxRequestBytes
+  );
 }
 
 /** Yields the fewest znodes whose versions add up to `excess` or more. */
@@ -82,7 +98,7 @@ function* selectHighest(tree: Tree, rows: ReadonlyRowSet, excess: number): Gener
   }
 }
 
-function sum(tree: Tree, rows: ReadonlyRowSet, field: 'version' | 'versionBytes'): number {
+function sum(tree: Tree, rows: ReadonlyRowSet, field: 'version' | 'versionIncrementBytes'): number {
   let total = 0;
   for (const row of rows) total += tree.original(row)[field];
   return total;

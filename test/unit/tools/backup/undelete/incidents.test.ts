@@ -127,7 +127,8 @@ it.each<[string, Transaction[], string[]]>([
   ],
 ])('groups the incidents for %s', async (_, transactions, expected) => {
   const groups = groupIncidents(await incidentsOf(transactions, '/'));
-  expect(groups.map(({ ranges, path }) => `${ranges.map(({ first }) => first)} ${path}`)).toEqual(expected);
+  const actual = groups.map((group) => `${group.incidents.map(({ first }) => first)} ${group.path}`);
+  expect(actual).toEqual(expected);
 });
 
 const application = 9n;

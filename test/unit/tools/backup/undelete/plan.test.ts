@@ -18,7 +18,7 @@ type Znode = Partial<Original> & { readonly live?: Surveyed; readonly wasSeen?: 
 function existing(creator: Existing['creator'], fields: Partial<Existing> = {}): Existing {
   return {
     creator,
-    hasOriginalData: false,
+    isRecreatedWithSameData: false,
     isBlank: false,
     hasLowerVersion: false,
     sequenceCounter: 0,
@@ -47,11 +47,11 @@ function plan(
       createBytes: 50,
       twoStepBytes: 50,
       version: 0,
-      versionBytes: 0,
+      versionIncrementBytes: 0,
       ...all[row]?.[1],
     }),
   };
-  const seen = new RowSet([...paths.keys()].filter((row) => all[row]?.[1].wasSeen));
+  const doNotRecreate = new RowSet([...paths.keys()].filter((row) => all[row]?.[1].wasSeen));
   const defaults = {
     beneathRecreated: false,
     allowLowerCounters: false,
@@ -61,11 +61,19 @@ function plan(
   const result = planUndelete(
     tree,
     { get: (row) => all[row]?.[1].live ?? 'missing' },
-    { ...defaults, seen, ...options },
+    { ...defaults, doNotRecreate, ...options },
   );
-  const { create: _, setData: __, counters, increments, totalIncrements, minIncrements, ...sets } = result;
+  const {
+    create: _,
+    twoStepCreate: __,
+    counterRows,
+    incrementsByRow,
+    totalIncrements,
+    minIncrements,
+    ...sets
+  } = result;
   const writes = Array.from(listWrites(tree, result), ({ kind, row }) =>
-    kind === 'advance-counter' ? `${paths[row]} +${increments.get(row)}` : `${kind} ${paths[row]}`,
+    kind === 'advance-counter' ? `${paths[row]} +${incrementsByRow.get(row)}` : `${kind} ${paths[row]}`,
   );
   const lists = Object.entries(sets).map(
     ([name, rows]) => [name, Array.from(rows, (row) => paths[row])] as const,
@@ -74,7 +82,7 @@ function plan(
     writes,
     ...Object.fromEntries(lists.filter(([, list]) => list.length > 0)),
     ...(totalIncrements > 0 && {
-      cost: [totalIncrements, minIncrements, ...counters.map((row) => paths[row])],
+      cost: [totalIncrements, minIncrements, ...counterRows.map((row) => paths[row])],
     }),
     ...(isIncomplete(result) && { isIncomplete: true }),
   };
@@ -111,7 +119,7 @@ describe('missing znodes', () => {
 });
 
 describe("the application's znodes", () => {
-  const copy = existing('application', { hasOriginalData: true });
+  const copy = existing('application', { isRecreatedWithSameData: true });
 
   it.each<[string, Surveyed]>([
     ["an undelete's znode", existing('undelete')],

@@ -5,7 +5,7 @@ import { describe, expect, it, onTestFinished } from 'vitest';
 import { OperationalError } from '../../../../../src/base/problem.ts';
 import { MemoryGuard } from '../../../../../src/tools/backup/undelete/memory.ts';
 import { type Reconstruction, reconstruct } from '../../../../../src/tools/backup/undelete/reconstruct.ts';
-import { Values } from '../../../../../src/tools/backup/undelete/values.ts';
+import { ZnodeDataStore } from '../../../../../src/tools/backup/undelete/values.ts';
 import { openDataSet } from '../../../../../src/zookeeper/data/files.ts';
 import type { Files } from '../../../../support/data-files/data-set.ts';
 import { snappyOf, snapshotWith, type Znode } from '../../../../support/data-files/snapshot.ts';
@@ -19,7 +19,7 @@ function reconstructFrom(files: Files, first: bigint, last = first, path = '/'):
   mkdirSync(`${directory.path}/version-2`);
   for (const [name, bytes] of Object.entries(files))
     writeFileSync(`${directory.path}/version-2/${name}`, bytes);
-  const workspace = { values: new Values(), memory: new MemoryGuard(directory.path) };
+  const workspace = { values: new ZnodeDataStore(), memory: new MemoryGuard(directory.path) };
   onTestFinished(() => workspace.values[Symbol.dispose]());
   // The files are deleted before their values are read, as autopurge can do.
   return reconstruct(
