@@ -84,19 +84,19 @@ export function findExpiryReason(
  * Only these flags can discard a member's writes, so the rest of the request has no deadline. The flags never expire if:
  * - startup has already accepted the request, because peers may have acted on it; or
  * - an earlier release recorded no deadline. Dropping the flags could then keep the ensemble down.
- * @param startedAt when this startup began. Flags that were valid then stay valid while it waits for its peers.
+ * @param startupBeganAt flags that were valid at this time stay valid while the startup waits for its peers
  */
 export function expireRecoveryFlags(
   request: RecoveryRequest | undefined,
   { volume, time }: VolumeAtTime,
-  startedAt = time,
+  startupBeganAt = time,
 ): { readonly request: RecoveryRequest; readonly reason: string } | undefined {
   const expiry = parseExpiry(request?.expiry ?? '');
   const isAcceptedByStartup = request?.proposedIdentity !== undefined;
   if (!request || !expiry || isAcceptedByStartup) return undefined;
-  // `startedAt` precedes the staging if the request arrived during this startup, or if the clock was wrong then. It says
-  // nothing about the deadline in either case, so the current time is checked instead.
-  const timeToCheck = isBeforeStaging(expiry, startedAt) ? time : startedAt;
+  // The startup can precede the request: the request arrived during the wait, or the clock was wrong. `startupBeganAt` then
+  // says nothing about the deadline, so the current time is checked instead.
+  const timeToCheck = isBeforeStaging(expiry, startupBeganAt) ? time : startupBeganAt;
   const reason = findExpiryReason(expiry, { volume, time: timeToCheck });
   if (reason === undefined) return undefined;
   return { request: { ...request, lost: [], discardsNewer: false, expiry: undefined }, reason };
@@ -112,6 +112,7 @@ export function findOverdueReason({
   time,
 }: RestoredVolumeAtTime): string | undefined {
   if (!request || !history || !isJustRestored(history)) return undefined;
+  // No server has started on the restored data, so `started` still has the time at which the restore was staged.
   const stagedAt = history.started.time;
   // Earlier releases recorded no deadline. If such a restore replaces an ensemble, it gets the default lifetime.
   const replacesEnsemble = request.replaces !== undefined;

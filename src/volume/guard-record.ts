@@ -1,8 +1,8 @@
-// Reads and changes the guard record: the log that the server guard was writing, and the last transaction that it saw reach the
-// disk. A server opens a new log in every run, so the log's name also shows whether the last run was guarded.
+// Reads and changes the guard record. It names the transaction log that the server was writing, and the last transaction that the
+// guard saw reach the disk. A server opens a new log in every run, so the log's name also shows whether the last run was guarded.
 //
-// The record is one line: `ZXID CHECKSUM version-2/log.ZXID`. Earlier releases write only the log's name, and read only the part
-// after the slash. With forceSync=no, the guard omits the first two fields.
+// The record is one line: `LOGGED_ZXID CHECKSUM version-2/log.FIRST_ZXID`. The path comes last, so that older toolkit releases
+// can still read the log's name. The first two fields are absent with forceSync=no, and in a record from such a release.
 import { existsSync, statSync } from 'node:fs';
 import { ignoreErrors, readText, removeFile, writeFile } from '../base/files.ts';
 import { adler32 } from '../zookeeper/data/adler32.ts';
@@ -26,7 +26,8 @@ export function readGuardRecord(dataLogDir: string): GuardRecord | undefined {
   const path = guardRecordPath(dataLogDir);
   return ignoreErrors(() => {
     const text = readText(path).trim();
-    const log = parseFileName(text);
+    const fileName = text.slice(text.lastIndexOf('/') + 1);
+    const log = parseFileName(fileName);
     const digits = /^([0-9a-f]+) /.exec(text)?.[1];
     const loggedZxid = digits === undefined ? undefined : zxidFromHex(digits);
     if (!log) return undefined;

@@ -2,8 +2,8 @@
 // change would let the old and the new members form separate quorums.
 //
 // The volume history records every startup, but a startup does not prove that the server served: it may never have reached
-// a quorum. So the history also records a `VolumeFingerprint`. If the next startup finds a different fingerprint, the
-// server has served in between.
+// a quorum. So the history also records `started.before`, the volume's fingerprint just before the startup. If the next
+// startup finds a different fingerprint, the server has served in between.
 
 import { buildMemberList, parseMemberList } from '../zookeeper/member-list.ts';
 import type { History, LastStart, RecordedStart } from './history.ts';
@@ -13,7 +13,7 @@ import { hasUsableData, type Volume, type VolumeFingerprint } from './volume.ts'
 export type ServedMembers = Pick<RecordedStart, 'members' | 'id'>;
 
 /** Returns the last startup after which the server served, which may be the most recent startup. */
-export function lastServed(history: History, current: VolumeFingerprint): RecordedStart | null {
+export function findLastServed(history: History, current: VolumeFingerprint): RecordedStart | null {
   const { before: _, ...start } = history.started;
   return hasServedSinceStart(history, current) ? start : history.served;
 }
@@ -41,7 +41,7 @@ export function continueHistory(history: History, volumeId: string, started: Las
     volumeId,
     origin,
     first,
-    served: lastServed(history, started.before),
+    served: findLastServed(history, started.before),
     started,
     ...(restoredFrom && { restoredFrom }),
   };
@@ -53,22 +53,38 @@ export function continueHistory(history: History, volumeId: string, started: Las
  * served, and an empty log directory's new time would suggest that logs were deleted.
  */
 export function ignoreCopiedTimes(history: History, volume: Volume): History {
-  const { fingerprint: current, myIdModifiedMs = 0 } = volume;
-  const { before, time } = history.started;
-  // Startup writes myid no later than the recorded `time`. If the file is newer, a copy has reset the file times.
-  const wereTimesReset = Math.floor(myIdModifiedMs) > Date.parse(time);
-  const isChangedByCopy = (recordedMs: number, currentMs: number | null) =>
-    wereTimesReset || currentMs === roundDownToSecond(recordedMs);
-
-  let { epoch, logDirModifiedMs } = before;
-  // Update the epoch file's time only if the newest log and snapshot are unchanged. Otherwise, the server really was active.
-  if (epoch && current.epoch && haveSameNewestFiles(before, current)) {
-    const { writtenMs } = current.epoch;
-    if (isChangedByCopy(epoch.writtenMs, writtenMs)) epoch = { ...epoch, writtenMs };
-  }
-  if (logDirModifiedMs !== null && isChangedByCopy(logDirModifiedMs, current.logDirModifiedMs))
-    logDirModifiedMs = current.logDirModifiedMs;
+  const { before } = history.started;
+  const wereTimesReset = hasCopyResetTimes(history, volume);
+  const epoch = correctEpochTime(before, volume.fingerprint, wereTimesReset);
+  const logDirModifiedMs = correctLogDirTime(before, volume.fingerprint, wereTimesReset);
   return { ...history, started: { ...history.started, before: { ...before, epoch, logDirModifiedMs } } };
+}
+
+/** Startup writes myid no later than the time that it records. If the file is newer, a copy has reset the file times. */
+export function hasCopyResetTimes({ started }: History, { myIdModifiedMs = 0 }: Volume): boolean {
+  return Math.floor(myIdModifiedMs) > Date.parse(started.time);
+}
+
+function correctEpochTime(
+  before: VolumeFingerprint,
+  current: VolumeFingerprint,
+  wereTimesReset: boolean,
+): VolumeFingerprint['epoch'] {
+  // A new log or snapshot shows that the server really was active.
+  if (!before.epoch || !current.epoch || !haveSameNewestFiles(before, current)) return before.epoch;
+  const { writtenMs } = current.epoch;
+  const wasRounded = writtenMs === roundDownToSecond(before.epoch.writtenMs);
+  return wereTimesReset || wasRounded ? { ...before.epoch, writtenMs } : before.epoch;
+}
+
+function correctLogDirTime(
+  { logDirModifiedMs: recordedMs }: VolumeFingerprint,
+  { logDirModifiedMs: currentMs }: VolumeFingerprint,
+  wereTimesReset: boolean,
+): number | null {
+  if (recordedMs === null) return null;
+  const wasRounded = currentMs === roundDownToSecond(recordedMs);
+  return wereTimesReset || wasRounded ? currentMs : recordedMs;
 }
 
 function haveSameNewestFiles(a: VolumeFingerprint, b: VolumeFingerprint): boolean {
@@ -93,5 +109,9 @@ export function inferLastServed(volume: Volume, id: number): ServedMembers | und
  * `server.4=zk-3:2888:3888:observer;2181` becomes `server.4=0.0.0.0:1:1:observer`.
  */
 function withPlaceholderAddress(line: string): string {
-  return line.replace(/(?<=^server\.\d+)=.*?(:observer)?(?:;.*)?$/, (_, role = '') => `=0.0.0.0:1:1${role}`);
+  const [, id, value = ''] = /^server\.(\d+)=(.*)$/.exec(line) ?? [];
+  if (id === undefined) return line;
+  const [addressAndRole = ''] = value.split(';');
+  const role = addressAndRole.endsWith(':observer') ? ':observer' : '';
+  return `server.${id}=0.0.0.0:1:1${role}`;
 }

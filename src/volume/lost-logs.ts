@@ -2,6 +2,7 @@
 import { compareZxids, counterOf, epochOf, zxidToHex } from '../zookeeper/data/zxid.ts';
 import type { GuardRecord } from './guard-record.ts';
 import type { History } from './history.ts';
+import { hasCopyResetTimes } from './last-served.ts';
 import type { Volume, VolumeFingerprint } from './volume.ts';
 
 /** Returns the evidence as a clause for a message, or undefined if there is none. */
@@ -10,19 +11,24 @@ export function describeLostLog(history: History, volume: Volume): string | unde
   const { before, members } = history.started;
   if (isLogLost(before.newestLog, fingerprint))
     return `${logName(before.newestLog)} existed at the last startup`;
-  // A leader can truncate a member's logs or send it a snapshot, so the remaining evidence holds only without peers.
+  // The remaining evidence concerns logs that were created during the last run, and holds only without peers. In that run, a
+  // leader may have removed such a log by truncation, or sent a snapshot of writes that this server never logged.
   if (members.servers.size > 1) return undefined;
   // The evidence also needs a previous startup. A null volume ID, as after a restore, means that there was none.
   if (history.volumeId === null) return undefined;
   const record = findCurrentRecord(history, volume);
-  // A power failure can lose a new log until its first commit. A record without a zxid is assumed to name a committed log.
-  const wasLogCommitted =
-    record && (record.loggedZxid === undefined || record.loggedZxid >= record.newestLog);
-  if (wasLogCommitted && isLogLost(record.newestLog, fingerprint))
+  if (record && wasLogCommitted(record) && isLogLost(record.newestLog, fingerprint))
     return `the server last wrote to ${logName(record.newestLog)}`;
-  // `logDirModifiedMs` is null if the logs share their directory with the snapshots.
+  // In a separate log directory, `logDirModifiedMs` reveals a deleted log (rules/history.ts). It is null if the logs share
+  // their directory with the snapshots, so that case needs other signs.
   const lacksLogInSharedDir = fingerprint.newestLog === null && fingerprint.logDirModifiedMs === null;
   return lacksLogInSharedDir ? describeLostFirstLog(history, volume) : undefined;
+}
+
+/** A power failure can lose a new log until its first commit, so only a log with a commit is certain to have existed. */
+function wasLogCommitted({ newestLog: firstZxidOfLog, loggedZxid }: GuardRecord): boolean {
+  // A record that has only the log's name cannot show a commit, so one is assumed.
+  return loggedZxid === undefined || loggedZxid >= firstZxidOfLog;
 }
 
 /**
@@ -31,10 +37,10 @@ export function describeLostLog(history: History, volume: Volume): string | unde
  */
 export function findLastLoggedZxid(history: History, volume: Volume): bigint | undefined {
   const zxid = volume.guardRecord?.loggedZxid;
+  if (!zxid) return undefined;
   // Startup copies the zxid into the history after it has found that transaction in the logs.
   const wasConfirmedAtStartup = zxid === history.started.before.loggedZxid;
   if (!wasConfirmedAtStartup && !findCurrentRecord(history, volume)) return undefined;
-  if (!zxid) return undefined;
   // The leader of a later epoch may have truncated the log while the server ran without the guard. The zxid is then too high.
   const hasEnteredLaterEpoch = (volume.fingerprint.epoch?.value ?? 0) > epochOf(zxid);
   return hasEnteredLaterEpoch ? undefined : zxid;
@@ -57,13 +63,13 @@ function isLogLost(log: bigint | null, now: VolumeFingerprint): boolean {
 }
 
 /** Without the guard, nothing records a server's first log until it restarts, so only indirect signs can show its loss. */
-function describeLostFirstLog({ started }: History, volume: Volume): string | undefined {
+function describeLostFirstLog(history: History, volume: Volume): string | undefined {
   const snapshot = volume.fingerprint.newestSnapshot ?? 0n;
-  const isSnapshotNew = snapshot > (started.before.newestSnapshot ?? 0n);
+  const isSnapshotNew = snapshot > (history.started.before.newestSnapshot ?? 0n);
   // A zxid with counter 0 only marks the start of an epoch. Any other zxid is a write, which the server logs.
   if (counterOf(snapshot) > 0 && isSnapshotNew) return 'the server has stored writes since its last startup';
-  // Startup writes myid no later than `started.time`. If the file is newer, a copy has reset the times that show a deletion.
-  const wereTimesReset = Math.floor(volume.myIdModifiedMs ?? 0) > Date.parse(started.time);
+  // `wasFileDeleted` is inferred from modification times, so it proves nothing if a copy of the volume has reset them.
+  const wereTimesReset = hasCopyResetTimes(history, volume);
   // A purge could also explain a deleted file, but it deletes nothing while snapshot.0 is the newest.
   const wasLogDeleted = volume.wasFileDeleted && snapshot === 0n && !wereTimesReset;
   return wasLogDeleted ? 'a file was deleted since the last startup' : undefined;

@@ -55,11 +55,12 @@ export type WaitProgress =
     }
   | StartupOutcome;
 
-/** The fields that startup adds to a `RecoveryRequest`. */
+/** Startup's progress on a recovery that the operator has requested. The fields are added to the `RecoveryRequest`. */
 interface RecoveryProgress {
   readonly kind: 'requested';
-  /** Marks the request as accepted. For a restore, `replacedEpoch` is added at the same time. */
+  /** Marks the request as accepted. */
   readonly proposedIdentity?: EnsembleIdentity;
+  /** Added when a restore is accepted: the old ensemble's last epoch whose writes the restore may discard. */
   readonly replacedEpoch?: number | undefined;
   /** The empty servers that may vote for this server. They are added in a later step than the acceptance. */
   readonly authorizedVoters?: readonly number[];
@@ -121,10 +122,10 @@ export function planVolumeFiles(
 ): readonly PlannedFile[] {
   const startup = { prerequisite, progress, server, currentStart };
   const isUndecided = prerequisite === 'consult-peers' && progress === undefined;
-  if (isUndecided) return planRecoveryRequest(server);
+  if (isUndecided) return refreshRecoveryRequestIfAny(server);
   switch (progress?.kind) {
     case 'requested':
-      return planRecoveryRequest(server, progress);
+      return refreshRecoveryRequestIfAny(server, progress);
     case 'identity-updated':
       return [amendHistory(startup, { ensemble: renderIdentity(progress.identity) })];
     case 'superseded':
@@ -155,8 +156,14 @@ function planLostVolume({ server, currentStart: { toolkit, time } }: Startup): r
   ];
 }
 
-/** Rewrites the operator's recovery request, if there is one, with the current voters and the progress so far. */
-function planRecoveryRequest(server: ServerOnVolume, progress?: RecoveryProgress): readonly PlannedFile[] {
+/**
+ * Rewrites the operator's recovery request with the progress so far and the current voters. A request that was created by hand
+ * has no voters yet. Recording them lets a later change of the voters cancel the request.
+ */
+function refreshRecoveryRequestIfAny(
+  server: ServerOnVolume,
+  progress?: RecoveryProgress,
+): readonly PlannedFile[] {
   const { isRecoverySource, request, proposedIdentity } = server.volumeState;
   if (!isRecoverySource) return [];
   const text = renderRequest({
@@ -187,6 +194,8 @@ function renderMarker({ prerequisite, progress, server }: Startup): string {
   const { preparedVoters = [], proposedIdentity } = server.volumeState;
   const agreedSoFar = { voters: listVoters(server.ensemble), preparedVoters, proposedIdentity };
   if (progress?.kind === 'prepared') return renderBootstrapMarker({ ...agreedSoFar, ...progress });
+  // A server without peers also ends with `bootstrapped`, but has no agreement to record. After a joint bootstrap, the marker
+  // keeps the agreement, because this server may still crash before ZooKeeper starts.
   const isJointBootstrap = progress?.kind === 'bootstrapped' && prerequisite !== 'bootstrap-alone';
   return isJointBootstrap ? renderBootstrapMarker(agreedSoFar) : newVolumeMarker;
 }
@@ -256,26 +265,36 @@ function amendHistory(startup: Startup, changes: Partial<History>): PlannedFile 
   return { path: historyPath(settings.values.dataDir), text: renderHistory({ ...history, ...changes }) };
 }
 
+/** Returns the history with this startup as the most recent one. */
 function historyWithStartup(startup: Startup): History {
   const { volume, volumeState, ensemble } = startup.server;
-  const { history, content, lastServed } = volumeState;
-  const {
-    newVolumeId,
-    membership: _,
-    members = toMemberList(ensemble),
-    ...versionsAndTime
-  } = startup.currentStart;
-  const start = { members, id: ensemble.myId, ...versionsAndTime };
-  const started = { ...start, before: volume.fingerprint };
-  const origin = chooseOrigin(startup);
-  if (!history) {
-    // Without a history, `lastServed` holds only the members and the ID, inferred from the data. `start` fills in the rest.
-    const served = lastServed ? { ...start, ...lastServed } : null;
-    return { volumeId: newVolumeId, origin, first: start, served, started };
-  }
-  const continued = continueHistory(history, history.volumeId ?? newVolumeId, started);
+  const { history, content } = volumeState;
+  const thisStart = toRecordedStart(startup.currentStart, ensemble);
+  if (!history) return buildFirstHistory(startup, thisStart);
+  const volumeId = history.volumeId ?? startup.currentStart.newVolumeId;
+  const continued = continueHistory(history, volumeId, { ...thisStart, before: volume.fingerprint });
   // A volume that has lost its data gets new data, and with it a new origin.
-  return content === 'lost' ? { ...continued, origin } : continued;
+  return content === 'lost' ? { ...continued, origin: chooseOrigin(startup) } : continued;
+}
+
+function toRecordedStart(currentStart: CurrentStart, ensemble: Ensemble): RecordedStart {
+  // The volume ID and the membership describe the whole volume, so they are not recorded per startup.
+  const { newVolumeId: _id, membership: _mode, members = toMemberList(ensemble), ...details } = currentStart;
+  return { members, id: ensemble.myId, ...details };
+}
+
+/** On a volume without a history, this startup is both the first (`first`) and the most recent (`started`). */
+function buildFirstHistory(startup: Startup, thisStart: RecordedStart): History {
+  const { volume, volumeState } = startup.server;
+  const { lastServed } = volumeState;
+  return {
+    volumeId: startup.currentStart.newVolumeId,
+    origin: chooseOrigin(startup),
+    first: thisStart,
+    // If another image has served from the volume, its data reveals only the members and the ID. This startup fills in the rest.
+    served: lastServed ? { ...thisStart, ...lastServed } : null,
+    started: { ...thisStart, before: volume.fingerprint },
+  };
 }
 
 function chooseOrigin(startup: Startup): History['origin'] {

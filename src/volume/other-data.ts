@@ -11,22 +11,21 @@ import { type DataDirs, distinctDirs, hasData } from './volume.ts';
 const toolkitDirectory = /^(?:zk-restore|version-2)|\.(?:aside|before)-/;
 
 /**
- * @param reportIfUnreadable directories to inspect, and to report even if they are unreadable. Other unreadable directories
- * are skipped, because a container has many mounts that belong to other users.
+ * @param knownDataDirs the directories in which data is commonly found. Only these are reported if they are unreadable, because
+ * a container has many mounts that belong to other users.
  * @param roots the directories to search along with their subdirectories
  */
 export function findOtherData(
-  reportIfUnreadable: readonly string[],
+  knownDataDirs: readonly string[],
   roots: readonly string[],
   used: DataDirs,
 ): readonly OtherDirectory[] {
-  const usualPlaces = new Set([...reportIfUnreadable, ...roots.flatMap((root) => [root, `${root}/data`])]);
+  const usualPlaces = new Set([...knownDataDirs, ...roots.flatMap((root) => [root, `${root}/data`])]);
   const paths = new Set([...usualPlaces, ...roots.flatMap(listSubdirectories)]);
   for (const path of distinctDirs(used)) paths.delete(path);
-  // Only an unreadable directory has a `code`.
-  const found = inspectDirectories([...paths].map((path) => ({ path }))).filter(
-    ({ path, code }) => code === undefined || reportIfUnreadable.includes(path),
-  );
+  const found = [...paths]
+    .flatMap((path) => inspectDirectory(path) ?? [])
+    .filter(({ path, code: readError }) => readError === undefined || knownDataDirs.includes(path));
   // Data in a usual place is assumed to be this server's. Data elsewhere may belong to another server.
   return found.map((other) =>
     usualPlaces.has(other.path) ? other : { ...other, ownerIds: findOwnerIds(other, found) },
@@ -39,35 +38,43 @@ function listSubdirectories(root: string): readonly string[] {
     .map(({ name }) => `${root}/${name}`);
 }
 
-/**
- * Returns the server IDs that the directory may belong to, or undefined if they are unknown. A separate log directory has no
- * myid, so it takes the IDs of the directories that have only snapshots.
- */
+/** Returns the server IDs that the directory may belong to, or undefined if they are unknown. */
 function findOwnerIds(
   other: OtherDirectory,
   found: readonly OtherDirectory[],
 ): readonly number[] | undefined {
-  const isLogDirectory = !other.hasSnapshots && Number.isNaN(readMyId(other));
+  const myId = readMyId(other);
+  if (myId !== undefined) return [myId];
+  if (other.hasSnapshots) return undefined;
+  // A separate log directory has no myid. It may be the other half of any directory that has snapshots but no logs.
   const snapshotDirectories = found.filter(({ hasSnapshots, hasLogs }) => hasSnapshots && !hasLogs);
-  const ids = (isLogDirectory ? snapshotDirectories : [other]).map(readMyId);
-  return ids.length === 0 || ids.some(Number.isNaN) ? undefined : ids;
+  const ids = snapshotDirectories.flatMap((directory) => readMyId(directory) ?? []);
+  const areAllKnown = ids.length === snapshotDirectories.length;
+  return ids.length > 0 && areAllKnown ? ids : undefined;
 }
 
-/** Returns NaN if the file is missing or invalid. */
-function readMyId({ path }: OtherDirectory): number {
-  return Number.parseInt(ignoreErrors(() => readText(`${path}/myid`)) ?? '', 10);
+/** Returns undefined if the file is missing or invalid. */
+function readMyId({ path }: OtherDirectory): number | undefined {
+  const id = Number.parseInt(ignoreErrors(() => readText(`${path}/myid`)) ?? '', 10);
+  return Number.isNaN(id) ? undefined : id;
 }
 
-/** Returns the directories that contain ZooKeeper data now, or that are unreadable and therefore might. */
-export function inspectDirectories(directories: readonly OtherDirectory[]): readonly OtherDirectory[] {
-  return directories.flatMap(({ path, ownerIds }): readonly OtherDirectory[] => {
-    if (!mayHaveDataFiles(path)) return [];
-    const { volume, unreadable } = readVolume(path, path, 'names');
-    if (hasData(volume))
-      return [{ path, ownerIds, hasSnapshots: volume.hasValidSnapshot, hasLogs: volume.hasTransactionLogs }];
-    const failure = unreadable.find((entry) => entry.path === `${path}/version-2`);
-    return failure ? [{ path, ownerIds, code: failure.code }] : [];
+/** Inspects the results of `findOtherData` again, when the volume is reloaded. Drops the directories whose data is gone. */
+export function inspectDirectories(foundEarlier: readonly OtherDirectory[]): readonly OtherDirectory[] {
+  return foundEarlier.flatMap(({ path, ownerIds }): readonly OtherDirectory[] => {
+    const current = inspectDirectory(path);
+    return current ? [{ ...current, ownerIds }] : [];
   });
+}
+
+/** Returns undefined unless the directory contains ZooKeeper data, or is unreadable and therefore might. */
+function inspectDirectory(path: string): OtherDirectory | undefined {
+  if (!mayHaveDataFiles(path)) return undefined;
+  const { volume, unreadable } = readVolume(path, path, 'names');
+  if (hasData(volume))
+    return { path, hasSnapshots: volume.hasValidSnapshot, hasLogs: volume.hasTransactionLogs };
+  const failure = unreadable.find((entry) => entry.path === `${path}/version-2`);
+  return failure && { path, code: failure.code };
 }
 
 /** True if version-2 exists, or if the directory exists but cannot be searched. */

@@ -57,30 +57,37 @@ export function readVolume(
   const { newestValid, torn } = snapshots;
   const history = reader.text(historyPath(dataDir));
   const myId = reader.text(`${dataDir}/myid`);
+  const parsesFiles = inspection === 'contents';
+  // Compared with the time in the history, this reveals a copied volume.
+  const myIdModifiedMs = myId && history ? reader.modifiedMs(`${dataDir}/myid`) : null;
+  // A history records the members. Without one, as on another image's volume, only the data has them.
+  const membersInData =
+    parsesFiles && history === undefined ? readMembers(reader, data, snapshots) : undefined;
+  // If there are snapshots but no logs, a deletion is a sign that the logs were deleted.
+  const hasOnlySnapshots = data.logs.length === 0 && data.snapshots.length > 0;
+  const hasSignOfDeletion = hasOnlySnapshots && wasFileDeleted(dataDir);
   // A replay is slow, so it is tried only if the logs must make up for a corrupt or missing snapshot.
   const mustReplayLogs = newestValid ? torn.length > 0 : data.logs.length > 0;
-  const hasOnlySnapshots = data.logs.length === 0 && data.snapshots.length > 0;
+  const replayFacts = parsesFiles && mustReplayLogs ? inspectReplay(data, snapshots) : notReplayed;
   const volume: Volume = {
     marker,
     history,
     myId,
-    // Compared with the time in the history, this reveals a copied volume.
-    myIdModifiedMs: (myId && history && reader.modifiedMs(`${dataDir}/myid`)) || undefined,
+    myIdModifiedMs: myIdModifiedMs || undefined,
     misplaced,
     lacksLogDirectory,
     hasValidSnapshot: newestValid !== undefined,
     tornSnapshots: torn.map(({ name }) => name),
-    membersInData:
-      history === undefined && inspection === 'contents' ? readMembers(reader, data, snapshots) : undefined,
+    membersInData,
     guardRecord,
-    wasFileDeleted: (hasOnlySnapshots && wasFileDeleted(dataDir)) || undefined,
+    wasFileDeleted: hasSignOfDeletion ? true : undefined,
     hasTransactionLogs: data.logs.length > 0,
-    ...(inspection === 'contents' && mustReplayLogs ? inspectReplay(data, snapshots) : notReplayed),
+    ...replayFacts,
     epochFilesAtMinusOne: findEpochFilesAtMinusOne(reader, dataDir),
     logVolumeId: dataDir === dataLogDir ? undefined : reader.text(logVolumeIdPath(dataLogDir))?.trim(),
     fingerprint: {
       ...readFingerprint(reader, dirs, data.logs.at(-1), newestValid),
-      ...(inspection === 'contents' && confirmLoggedZxid(reader, dataLogDir, guardRecord?.loggedZxid)),
+      ...(parsesFiles ? confirmLoggedZxid(reader, dataLogDir, guardRecord?.loggedZxid) : {}),
     },
     hasPendingRestore: reader.text(restoreRequestPath(dataDir)) !== undefined,
   };
@@ -211,17 +218,21 @@ const notReplayed: ReplayFacts = { isReplayComplete: undefined };
 
 /** Checks whether the logs make up for a corrupt or missing snapshot. */
 function inspectReplay(data: DataSet, { newestValid }: Snapshots): ReplayFacts {
-  // `replayUsedLogs` skips empty logs. Without a valid snapshot they count, because their names may be the last trace of data.
+  // `replayUsedLogs` skips empty logs, and `replayVolume` includes them. Without a valid snapshot, the name of an empty log may
+  // be the only evidence that the volume had data.
   const { damage, completeZxid, last } = newestValid ? replayUsedLogs(data) : replayVolume(data);
   const losses = damage.filter(({ losesData }) => losesData);
   if (losses.length === 0) return { isReplayComplete: true };
   const logsHaveNoGap = completeZxid === last.zxid;
-  // With intact logs, a corrupt snapshot loses data only if the zxid in its name is beyond the end of the logs.
+  // If the logs have no gap, the replay blames a loss on a snapshot only if its zxid is beyond the end of the logs.
   const isSnapshotAheadOfLogs = logsHaveNoGap && losses.every(({ file }) => file.kind === 'snapshot');
   return { isReplayComplete: false, ...(isSnapshotAheadOfLogs && { isSnapshotAheadOfLogs: true }) };
 }
 
-/** Returns the guard record's `loggedZxid` if the logs confirm it: they end at or after that zxid, in the same epoch. */
+/**
+ * Returns the guard record's `loggedZxid` if the logs confirm it: they end at or after that zxid, in the same epoch. The history
+ * stores the result, and the next startup expects that transaction in the logs. An unconfirmed zxid could cause a false alarm.
+ */
 function confirmLoggedZxid(
   reader: Reader,
   dataLogDir: string,
@@ -238,6 +249,7 @@ function readMarker(reader: Reader, dataLogDir: string): string | undefined {
   return marker?.startsWith('found') ? 'bootstrap\n' : marker;
 }
 
+/** ZooKeeper writes -1 when it starts with neither data nor the marker. Until it is reset, that value breaks a bootstrap. */
 function findEpochFilesAtMinusOne(reader: Reader, dataDir: string): readonly EpochFile[] {
   return epochFiles.filter((file) => reader.text(epochPath(dataDir, file))?.trim() === '-1');
 }

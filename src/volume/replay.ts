@@ -28,6 +28,7 @@ export interface VolumeReplay extends DataState {
 export function findUnusedLogs(data: DataSet): readonly DataFile[] {
   const [snapshot] = validSnapshots(data);
   const lastNonEmptyIndex = data.logs.findLastIndex((file) => hasTransactions(data.readLog(file)));
+  // ZooKeeper never opens the logs before the start of its replay, so they are harmless even if they are empty.
   const startIndex = findReplayStart(data, snapshot);
   return data.logs.filter(
     (file, index) =>
@@ -36,8 +37,8 @@ export function findUnusedLogs(data: DataSet): readonly DataFile[] {
 }
 
 /**
- * Returns the index of the log at which the replay starts after the unused logs are removed. That is the first log that
- * ZooKeeper opens or, if that log is empty, the nearest earlier log with transactions. Returns -1 if there is none.
+ * Returns the index of the log at which the replay should start: the first log that ZooKeeper opens or, if that log is empty, the
+ * nearest earlier log with transactions. Returns -1 if there is none.
  */
 function findReplayStart(data: DataSet, snapshot: Snapshot | undefined): number {
   const [firstOpened] = logsFrom(data.logs, snapshot?.zxid ?? 0n);
@@ -113,7 +114,7 @@ function findLastContained({ path, name }: Snapshot, zxid: bigint): bigint {
     },
   };
   scanFile(path, snapshotScanner(name, visitor));
-  // Only a log can supply an ACL that the snapshot lacks, so such a snapshot replaces no logged transaction.
+  // Only a log can supply an ACL that the snapshot lacks, so this snapshot cannot stand in for the missing transactions.
   if (lacksAcl) return zxid;
   let last = zxid;
   while (contained.has(last + 1n)) last += 1n;

@@ -1,4 +1,5 @@
-// Commits, applies and cancels a restore that zk-restore has prepared in the staging directory of each data directory.
+// Commits, applies and cancels a restore that zk-restore has prepared. The data directory and the transaction log
+// directory each have a staging directory for it.
 //
 // A restore passes through these states:
 //
@@ -113,8 +114,9 @@ export function finishRestore(dirs: DataDirs): void {
   const stamp = readStamp(dirs);
   // The guard record identifies a log only by name, so it could be mistaken for the record of a restored log.
   removeGuardRecord(dataLogDir);
-  // `distinctDirs` lists the log directory first. With only the snapshots in place, a server would start without the logs.
-  for (const directory of distinctDirs(dirs)) replaceDataDirectory(dirs, directory, stamp);
+  // `distinctDirs` lists the log directory first. Otherwise, a crash in between would leave the restored snapshots in
+  // place, and a server would start without their logs.
+  for (const directory of distinctDirs(dirs)) replaceVersion2(dirs, directory, stamp);
   replaceHistory(dataDir, stamp);
   // Cancel an unfinished `zk-member resync`, which would otherwise move the restored data away.
   cancelSetAside(dirs);
@@ -125,7 +127,7 @@ export function finishRestore(dirs: DataDirs): void {
   removeStaged(dirs);
 }
 
-function replaceDataDirectory({ dataDir, dataLogDir }: DataDirs, directory: string, stamp: string): void {
+function replaceVersion2({ dataDir, dataLogDir }: DataDirs, directory: string, stamp: string): void {
   const staged = `${stagingPath(directory)}/version-2`;
   if (!existsSync(staged)) return;
   const data = `${directory}/version-2`;

@@ -9,7 +9,7 @@ import type { StartedAs } from '../zookeeper/published-state.ts';
 import { distance, type QuorumConfig, toQuorumConfig } from '../zookeeper/quorum.ts';
 import { type History, isJustRestored } from './history.ts';
 import { parseHistory } from './history-json.ts';
-import { ignoreCopiedTimes, inferLastServed, lastServed, type ServedMembers } from './last-served.ts';
+import { findLastServed, ignoreCopiedTimes, inferLastServed, type ServedMembers } from './last-served.ts';
 import { describeLostLog } from './lost-logs.ts';
 import { type BootstrapMarker, parseBootstrapMarker, parseRequest, type RecoveryRequest } from './marker.ts';
 import { hasData, hasUsableData, lastSyncToken, tornSnapshotZxids, type Volume } from './volume.ts';
@@ -25,7 +25,7 @@ export interface VolumeState {
   readonly history: History | undefined;
   /** The list that a new member list is checked against. Undefined if it is unknown, or if no write is at risk. */
   readonly lastServed: ServedMembers | undefined;
-  /** True if a server has run on the volume but never logged a write. */
+  /** True if a server has run on the volume but never logged a write, so that it has only the snapshot of an empty tree. */
   readonly hasOnlyInitialSnapshot: boolean;
   /** The identity for a new ensemble, from a bootstrap marker or from a recovery request that startup has accepted. */
   readonly proposedIdentity: EnsembleIdentity | undefined;
@@ -52,12 +52,14 @@ export interface VolumeState {
 /** @param ensemble the configured members. If specified, a marker that was written for other voters is ignored. */
 export function resolveVolumeState(volume: Volume, ensemble?: Ensemble): VolumeState {
   const parsed = parseVolume(volume, ensemble);
-  const hasCurrentData = hasUsableData(volume) && !isAbandonedBootstrap(parsed);
-  return hasCurrentData ? stateWithData(parsed) : stateWithoutData(parsed);
+  if (!hasUsableData(volume) || isAbandonedBootstrap(parsed)) return stateWithoutData(parsed);
+  return stateWithData(parsed);
 }
 
-interface ParsedVolume extends Pick<VolumeState, 'history' | 'lastServed' | 'hasOnlyInitialSnapshot'> {
+interface ParsedVolume extends Pick<VolumeState, 'history' | 'hasOnlyInitialSnapshot'> {
   readonly volume: Volume;
+  /** The members that the server last served with, according to the history or else the data. */
+  readonly servedMembers: ServedMembers | undefined;
   readonly bootstrapMarker: BootstrapMarker | undefined;
   readonly configuredVoters: readonly number[] | undefined;
 }
@@ -65,13 +67,14 @@ interface ParsedVolume extends Pick<VolumeState, 'history' | 'lastServed' | 'has
 function parseVolume(volume: Volume, ensemble: Ensemble | undefined): ParsedVolume {
   const recorded = parseHistory(volume.history);
   const history = recorded && ignoreCopiedTimes(recorded, volume);
-  const servedByHistory = history && lastServed(history, volume.fingerprint);
+  const servedByHistory = history && findLastServed(history, volume.fingerprint);
   return {
     volume,
     history,
     bootstrapMarker: parseBootstrapMarker(volume.marker),
-    lastServed: servedByHistory ?? inferLastServed(volume, ensemble?.myId ?? 0),
-    hasOnlyInitialSnapshot: history !== undefined && hasNeverLoggedWrite(volume, history),
+    // Without `ensemble`, this server's ID is unknown, and 0 is only a placeholder.
+    servedMembers: servedByHistory ?? inferLastServed(volume, ensemble?.myId ?? 0),
+    hasOnlyInitialSnapshot: history !== undefined && detectOnlyInitialSnapshot(volume, history),
     configuredVoters: ensemble && toQuorumConfig(toMemberList(ensemble), ensemble.myId).voters,
   };
 }
@@ -117,7 +120,7 @@ function stateWithoutData(parsed: ParsedVolume): VolumeState {
 }
 
 /** True if the volume has only the snapshot of an empty tree, and nothing suggests that it once had transaction logs. */
-function hasNeverLoggedWrite(volume: Volume, history: History): boolean {
+function detectOnlyInitialSnapshot(volume: Volume, history: History): boolean {
   const { origin, started } = history;
   const { tornSnapshots, fingerprint } = volume;
   // A restored backup always counts as data, even if its server never logged a write.
@@ -151,16 +154,16 @@ function isAbandonedBootstrap(parsed: ParsedVolume): boolean {
 
 /** Startup restricts member list changes so that no write is lost. A volume without writes needs no such restriction. */
 function lastServedToCheckAgainst(parsed: ParsedVolume): ServedMembers | undefined {
-  return parsed.hasOnlyInitialSnapshot && !isResizingByOne(parsed) ? undefined : parsed.lastServed;
+  return parsed.hasOnlyInitialSnapshot && !isResizingByOne(parsed) ? undefined : parsed.servedMembers;
 }
 
 /**
  * True if the server has served in a static ensemble that is gaining or losing one voter. The server then remains a member
  * even if its volume has no writes, because the ensemble may need its vote for a quorum.
  */
-function isResizingByOne({ history, lastServed, configuredVoters }: ParsedVolume): boolean {
-  if (!lastServed || !configuredVoters || history?.membership === 'dynamic') return false;
-  const lastVoters = quorumOf(lastServed).voters;
+function isResizingByOne({ history, servedMembers, configuredVoters }: ParsedVolume): boolean {
+  if (!servedMembers || !configuredVoters || history?.membership === 'dynamic') return false;
+  const lastVoters = quorumOf(servedMembers).voters;
   const involvesStandalone = Math.min(lastVoters.length, configuredVoters.length) < 2;
   return !involvesStandalone && distance(lastVoters, configuredVoters) === 1;
 }
@@ -175,7 +178,9 @@ function mayHaveRun({ volume, history }: ParsedVolume): boolean {
   // starts, so a volume that still has one is still empty.
   const isStillMarkedEmpty = volume.marker !== undefined && parseRequest(volume.marker) === undefined;
   if (isStillMarkedEmpty) return false;
-  return history !== undefined || hasData(volume) || (volume.fingerprint.epoch?.value ?? 0) >= 1;
+  // Even a corrupt snapshot shows that ZooKeeper has run.
+  const hasAnyDataFiles = hasData(volume);
+  return history !== undefined || hasAnyDataFiles || (volume.fingerprint.epoch?.value ?? 0) >= 1;
 }
 
 function findIncompleteBootstrap(parsed: ParsedVolume): QuorumConfig | undefined {
@@ -193,8 +198,8 @@ function findApplicableRequest(parsed: ParsedVolume): RecoveryRequest | undefine
   const hasSyncedSince =
     request.lastSync !== undefined && request.lastSync !== lastSyncToken(volume.fingerprint);
   if (hasSyncedSince) return undefined;
-  if (areConfiguredVoters(request.voters, parsed)) return request;
   const appliesToAnyVoters = request.voters === undefined;
+  if (!appliesToAnyVoters && areConfiguredVoters(request.voters, parsed)) return request;
   // Without its request, a restored backup would look like a standalone server's data, and would not wait for the peers.
   const isRestoredBackup = history !== undefined && isJustRestored(history);
   const survivesVoterChange = appliesToAnyVoters || isRestoredBackup;

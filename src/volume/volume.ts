@@ -20,7 +20,10 @@ export interface Volume {
    * snapshot is valid or there are no files.
    */
   readonly isReplayComplete: boolean | undefined;
-  /** True if the replay is incomplete only because a corrupt snapshot is named after a zxid beyond the end of the logs. */
+  /**
+   * True if the replay is incomplete only because a corrupt snapshot is named after a zxid beyond the end of the logs. A
+   * follower's crash can cause that without losing an acknowledged write (rules/files.ts).
+   */
   readonly isSnapshotAheadOfLogs?: true | undefined;
   readonly hasTransactionLogs: boolean;
   /** The kind of file that is in the wrong directory. Set only if the data and log directories are separate. */
@@ -28,8 +31,8 @@ export interface Volume {
   /** True if there are snapshots but the log directory's version-2, which every startup creates, is missing. */
   readonly lacksLogDirectory: boolean;
   /**
-   * A server writes -1 to its epoch files when it starts with neither data nor the marker. A later startup with the
-   * marker then fails: "The current epoch, ffffffffffffffff, is older than the last zxid, 0".
+   * The epoch files that contain -1. A server writes that when it starts with neither data nor the marker. A later startup
+   * with the marker then fails: "The current epoch, ffffffffffffffff, is older than the last zxid, 0".
    */
   readonly epochFilesAtMinusOne: readonly EpochFile[];
   /** The content of the marker; undefined if the file does not exist. */
@@ -39,7 +42,7 @@ export interface Volume {
   /** The volume ID stored in the transaction log directory; undefined without a separate directory or without the file. */
   readonly logVolumeId: string | undefined;
   readonly fingerprint: VolumeFingerprint;
-  /** True if the last change to the data directory's version-2 was a deletion. Read only if it has snapshots and no logs. */
+  /** A sign of deleted logs: there are snapshots but no logs, and the last change to dataDir/version-2 was a deletion. */
   readonly wasFileDeleted?: true | undefined;
   readonly guardRecord?: GuardRecord | undefined;
   /** The server, group and weight lines in /zookeeper/config after a replay. Read only if the volume has no history. */

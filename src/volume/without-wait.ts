@@ -23,9 +23,9 @@ export function planFilesWithoutWait(
 }
 
 /**
- * A server can adopt an empty volume that is mounted at another image's data directory. This plans a file that claims such a
- * volume. Without the file, the next startup would mistake this server's data for the other image's, and reject it. A startup
- * that locks the volume needs no such file, because its lock file is the claim.
+ * A server may use (adopt) an empty volume that is mounted at another image's data directory. This plans a file that marks the
+ * volume as this server's. Without it, the next startup would take the data for the other image's, which may be stale and which
+ * `findOtherLayout` therefore never adopts. A startup that locks the volume needs no such file, because the lock file marks it.
  */
 export function planClaim({ isLayoutAdopted, values }: Settings): readonly PlannedFile[] {
   return isLayoutAdopted ? [{ path: `${values.dataDir}/zk-bootstrap.adopted`, text: '' }] : [];

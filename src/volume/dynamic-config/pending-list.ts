@@ -26,15 +26,16 @@ export function reconcileWithLog(
 
   // Case 1: the file has a list that the log lacks. Suppose that server 1, the only voter, is making server 2 a voter.
   // Server 2 logs the change, and server 1 crashes before logging it. With a pending list, an election needs a quorum of
-  // both the old and the new voters, so server 1 now needs the vote of server 2. But no server votes for a candidate
-  // whose log is older than its own, so server 1 waits forever (observed with ZooKeeper 3.9.7).
+  // both the old and the new voters, so server 1 now needs the vote of server 2. Server 2 withholds it, because server 1
+  // has the older log. Server 2 cannot be elected either, because it is not yet a voter in the committed list. So no leader
+  // is ever elected (observed with ZooKeeper 3.9.7).
   // Discarding the list is safe: the change cannot have been committed, because the only voter has not logged it.
   if (pendingVersion > log.lastZxid && isSoleVoter(storedList.servers, myId))
     return { ...state, isPendingListDiscarded: true };
 
   // Case 2: the log has a list that the file lacks. If ZooKeeper cannot write the file, as on a full volume, it keeps
-  // running, and other servers may commit the change. Clearing `pendingList` makes startup rewrite the file from
-  // `pendingListCopy`, which therefore gets the logged list.
+  // running, and other servers may commit the change. The logged list becomes the copy, and the outdated file is treated as
+  // missing. Startup restores a missing file from the copy (plan.ts).
   if (versionOf(log.listText) > newestKnownVersion(storedList, pendingVersion))
     return { ...state, pendingList: undefined, pendingListCopy: log.listText };
   return state;
@@ -48,12 +49,13 @@ function versionOf(listText = ''): bigint {
 /**
  * Returns the highest version that the stored list or the pending list accounts for.
  *
- * The stored version can be one too low: a server that joins at version 9 stores version 8 (`addAsObserver` in start-list.ts).
- * The files do not show whether that happened, so the next version always counts as known. The cost is that startup overlooks
- * a logged reconfiguration that is the very next transaction after the committed one.
+ * A server that joins at version 9 stores version 8, so that it still accepts the leader's version 9 (start-list.ts). The files
+ * do not show whether that happened, so a stored version 8 always accounts for version 9 too. The cost is that startup
+ * overlooks a logged reconfiguration that is the very next transaction after the committed one.
  */
 function newestKnownVersion(storedList: MemberList, pendingVersion: bigint): bigint {
-  return pendingVersion > storedList.version ? pendingVersion : storedList.version + 1n;
+  const possibleJoinVersion = storedList.version + 1n;
+  return pendingVersion > storedList.version ? pendingVersion : possibleJoinVersion;
 }
 
 interface LogTail {

@@ -1,4 +1,8 @@
 // Plans the changes to DATA_DIR/membership just before a server with dynamic membership starts.
+//
+// A pending list must survive any number of restarts, because other servers may have committed it. ZooKeeper deletes its file
+// at the first startup after a crash and keeps the list only in memory, so a second crash would lose it. Startup therefore
+// saves a copy (`pendingListCopy`), and restores the file from that copy until the stored list has caught up.
 
 import { zooCfgFile } from '../../config/zoo-cfg.ts';
 import { epochOf } from '../../zookeeper/data/zxid.ts';
@@ -58,8 +62,8 @@ export function planReplacement(
 }
 
 /**
- * Discards a pending list that was never committed, as when only some servers logged a cut-over. With that list, this server
- * might never rejoin, because it would wait for a quorum of the pending list to follow the leader.
+ * Marks a pending list as discarded if it was never committed, as when only some servers logged a cut-over. With that list, this
+ * server might never rejoin, because it would not follow the leader until a quorum of the pending list does.
  * @param reported the member list of a serving peer. It has a `leaderEpoch` only if that peer is the leader.
  */
 export function withoutAbandonedList(
@@ -79,15 +83,16 @@ function planPendingList(start: StartList, state: DynamicConfigState, dataDir: s
   const { storedList, pendingList = '', pendingListCopy } = state;
   const path = pendingListPath(dataDir);
   const copyPath = pendingListCopyPath(dataDir);
-  const copy = pendingListCopy === undefined ? undefined : parseDynamicConfig(pendingListCopy);
-  const isObsolete = state.isPendingListDiscarded || supersedesPendingList(start, state);
-  switch (isObsolete ? 'discard' : choosePendingListAction(pendingList, copy, storedList)) {
-    case 'copy':
+  const discardBoth: StartFiles = { written: [], removed: [path, copyPath] };
+  const parsedCopy = pendingListCopy === undefined ? undefined : parseDynamicConfig(pendingListCopy);
+  if (state.isPendingListDiscarded || supersedesPendingList(start, state)) return discardBoth;
+  switch (choosePendingListAction(pendingList, parsedCopy, storedList)) {
+    case 'save-copy':
       return { written: [{ path: copyPath, text: pendingList }], removed: [] };
     case 'restore':
       return { written: [{ path, text: pendingListCopy ?? '' }], removed: [] };
     case 'discard':
-      return { written: [], removed: [path, copyPath] };
+      return discardBoth;
     case 'none':
       return { written: [], removed: [] };
   }
@@ -101,24 +106,19 @@ function supersedesPendingList(start: StartList, state: DynamicConfigState): boo
   return hasPendingList && writesList && start.configuration.version >= pendingVersion;
 }
 
-/** Falls back to startup's copy of the pending list (see `choosePendingListAction`). Returns 0 if neither exists. */
+/** Returns the version of the pending list, or else of its copy. Returns 0 if neither exists. */
 function parsePendingVersion({ pendingList, pendingListCopy }: DynamicConfigState): bigint {
   return parseDynamicConfig(pendingList || pendingListCopy || '').version;
 }
 
-/**
- * A pending list must survive any number of restarts, because other servers may have committed it. ZooKeeper deletes its file
- * at the first startup after a crash and keeps the list only in memory, so a second crash would lose it. Startup therefore
- * copies the file, and restores it from the copy until the stored list has caught up.
- */
 export function choosePendingListAction(
   pendingList: string | undefined,
-  copy: MemberList | undefined,
+  parsedCopy: MemberList | undefined,
   storedList: MemberList | undefined,
-): 'none' | 'copy' | 'restore' | 'discard' {
-  if (pendingList?.trim()) return 'copy';
-  if (copy === undefined) return 'none';
-  return storedList && copy.version > storedList.version ? 'restore' : 'discard';
+): 'none' | 'save-copy' | 'restore' | 'discard' {
+  if (pendingList?.trim()) return 'save-copy';
+  if (parsedCopy === undefined) return 'none';
+  return storedList && parsedCopy.version > storedList.version ? 'restore' : 'discard';
 }
 
 function isOlderThan(version: bigint, listPath: string): boolean {

@@ -32,11 +32,10 @@ export function chooseStartList(inputs: StartInputs): StartList {
   const { myServer, configured, outcome } = inputs;
   if (outcome.kind === 'recovered') return listForRecovery(inputs);
   const newest = findNewestList(inputs);
-  // In kept mode, the server takes its peers' version. With dynamic membership, the first leader replaces version 0.
+  // `keptVersion`, the peers' version, is set only in kept mode. Otherwise the list has version 0 until a leader assigns one.
   if (newest === undefined) return newList(configured.values(), outcome.keptVersion ?? 0n);
-  return newest.configuration.servers.has(myServer.id)
-    ? newest
-    : addAsObserver(myServer, newest.configuration);
+  const list = newest.configuration;
+  return list.servers.has(myServer.id) ? newest : addAsObserver(myServer, list);
 }
 
 /**
@@ -50,11 +49,11 @@ function listForRecovery({ myServer, storedList, configured, outcome }: StartInp
 }
 
 function findNewestList({ storedList, outcome }: StartInputs): StartList | undefined {
-  const reported = outcome.configuration;
+  const reportedList = outcome.configuration;
   const storedVersion = storedList?.version ?? 0n;
   // A stored list at version 0 may be outdated: without reconfiguration, the version stays 0 when the members change.
-  if (reported && (storedVersion === 0n || reported.version > storedVersion))
-    return newList(reported.servers.values(), reported.version);
+  if (reportedList && (storedVersion === 0n || reportedList.version > storedVersion))
+    return newList(reportedList.servers.values(), reportedList.version);
   return storedList && { configuration: storedList, isOnVolume: true };
 }
 

@@ -1,5 +1,5 @@
-// Checks whether ZooKeeper can load a volume's snapshots, logs and epoch files. A quick scan only raises a suspicion; a
-// full scan decides. Files that a running server is writing can look corrupt, so the caller must hold the volume lock.
+// Checks whether ZooKeeper can load a volume's snapshots, logs and epoch files. A quick scan can clear a volume, but only a
+// full scan reports a problem. Files that a running server is writing can look corrupt, so the caller must hold the volume lock.
 //
 // A hole is an incomplete record inside a log, with valid records after it. A gap is a range of zxids that no log has. An
 // unused log has no transaction, as after a crash during a rollover.
@@ -30,6 +30,8 @@ export function diagnose(server: DiagnosedServer): readonly Problem[] {
   const open = (depth: Depth) =>
     withoutLogs(openDataSet(server.dataDir, server.dataLogDir, depth), unusedLogs);
   const data = open('quick');
+  // A quick scan skips most checksums, and does not look past a hole. If the last run failed to load the data, the cause may
+  // be a corrupt record that only a full scan finds.
   const canTrustQuickScan = !mayHaveHole(server, data) && didLastRunLoadData(server, data);
   if (canTrustQuickScan) {
     const replay = replayVolume(data, server.recordLimit);
@@ -46,37 +48,49 @@ function findProblems(
   replay: VolumeReplay,
   unusedLogs: readonly DataFile[],
 ): readonly Problem[] {
-  const { dataDir, dataLogDir, state, isStandalone, redundancy } = server;
+  const { dataDir, state, isStandalone, redundancy } = server;
   const hasData = replay.snapshot !== undefined || replay.last.zxid > 0n;
   // ZooKeeper compares zxids as signed 64-bit numbers.
   const lastZxid = hasData ? BigInt.asIntN(64, replay.last.zxid) : -1n;
-  const fix = lostWritesFixes[redundancy];
   const loadFailures = [
     checkSnapshots(replay, replaceDataFixes[redundancy]),
-    ...checkLogsForCorruption(replay, fix),
+    ...checkLogsForCorruption(replay, lostWritesFixes[redundancy]),
     checkRecordSizes(replay),
     isStandalone ? undefined : checkEpochs(dataDir, lastZxid, redundancy),
   ].filter((problem) => problem !== undefined);
-  const logAtLastStartup = findLogAtLastStartup(state.history, unusedLogs);
-  const loss =
-    checkFirstLog(replay, logAtLastStartup, fix) ?? checkLogsForHole(replay, dataLogDir, redundancy);
-  if (loss) return [...loadFailures, loss];
-  if (isLossReportedByFileRules(server)) return loadFailures;
-  if (replay.damage.some(({ stopsServer }) => stopsServer)) return loadFailures;
+  const loss = findSilentLoss(server, replay, findLogAtLastStartup(state.history, unusedLogs));
+  return loss ? [...loadFailures, loss] : loadFailures;
+}
 
-  const missing =
+/** Looks for transactions that ZooKeeper would omit without an error. Returns only the most specific problem. */
+function findSilentLoss(
+  server: DiagnosedServer,
+  replay: VolumeReplay,
+  firstZxidOfLogAtLastStartup: bigint,
+): Problem | undefined {
+  const { dataLogDir, redundancy } = server;
+  const fix = lostWritesFixes[redundancy];
+  const lossWithKnownCause =
+    checkFirstLog(replay, firstZxidOfLogAtLastStartup, fix) ??
+    checkLogsForHole(replay, dataLogDir, redundancy);
+  if (lossWithKnownCause) return lossWithKnownCause;
+  // The remaining checks find only that transactions are missing. That adds nothing if a lost snapshot is already reported, or
+  // if ZooKeeper would fail at a corrupt log, and so would not start without them.
+  if (isSnapshotLossReported(server)) return undefined;
+  if (replay.damage.some(({ stopsServer }) => stopsServer)) return undefined;
+  return (
     checkLogsForGap(replay, fix) ??
-    checkLoggedTransactions(replay, server, logAtLastStartup) ??
-    checkSignsOfLoss(replay, server);
-  return missing ? [...loadFailures, missing] : loadFailures;
+    checkLoggedTransactions(replay, server, firstZxidOfLogAtLastStartup) ??
+    checkSignsOfLoss(replay, server)
+  );
 }
 
 /** True if the newest snapshot is corrupt or missing, and the logs cannot replace it. rules/files.ts reports that loss. */
-function isLossReportedByFileRules({ volume }: DiagnosedServer): boolean {
-  if (volume.isReplayComplete !== false) return false;
-  // Those rules may accept one case: an older snapshot is valid, and the logs merely end before the corrupt snapshot's zxid.
-  const mayBeAccepted = volume.hasValidSnapshot && volume.isSnapshotAheadOfLogs;
-  return !mayBeAccepted;
+function isSnapshotLossReported({ volume }: DiagnosedServer): boolean {
+  const logsCannotReplaceSnapshot = volume.isReplayComplete === false;
+  // A follower's crash can leave this state without losing an acknowledged write, so rules/files.ts does not always report it.
+  const mayBeHarmless = volume.hasValidSnapshot && volume.isSnapshotAheadOfLogs;
+  return logsCannotReplaceSnapshot && !mayBeHarmless;
 }
 
 const mebibyte = 1024 ** 2;

@@ -17,8 +17,9 @@ export function checkEpochs(dataDir: string, lastZxid: bigint, redundancy: Redun
   const accepted = readEpoch(dataDir, 'acceptedEpoch') ?? dataEpoch;
   const currentPath = epochPath(dataDir, 'currentEpoch');
   const acceptedPath = epochPath(dataDir, 'acceptedEpoch');
-  // `current` is NaN if its file is corrupt.
-  const correctEpoch = Math.max(dataEpoch, current || dataEpoch);
+  // A currentEpoch that is corrupt (NaN) or still 0 says nothing about the correct epoch.
+  const isCurrentKnown = !Number.isNaN(current) && current !== 0;
+  const correctEpoch = isCurrentKnown ? Math.max(dataEpoch, current) : dataEpoch;
 
   if (Number.isNaN(current)) return corruptEpochFile(currentPath, correctEpoch, redundancy);
   if (Number.isNaN(accepted)) return corruptEpochFile(acceptedPath, correctEpoch, redundancy);
@@ -68,7 +69,7 @@ function corruptEpochFile(path: string, correctEpoch: number, redundancy: Redund
   );
 }
 
-/** Editing the file is the last resort, if the other members have no quorum to copy the data from. */
+/** Prefers a resync. The operator should edit the file only if the other members have no quorum. */
 function epochFix(path: string, correctEpoch: number, redundancy: Redundancy): string {
   const command = shell`sh -c ${shell`echo ${correctEpoch} > ${path}`}`;
   return redundancy === 'quorum'

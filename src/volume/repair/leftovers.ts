@@ -24,12 +24,14 @@ export function isTemporarySnapshot({ kind, name }: DataFile): boolean {
 }
 
 /**
- * Returns the next cleanup step. Snapshots that were set aside earlier are removed before another is set aside.
- * Invariant: however often a sync is interrupted, at most one temporary snapshot remains, and it is complete.
+ * Returns the next step of the cleanup, and changes nothing. The caller applies the step, and calls again while `file` exists.
+ *
+ * Repeated interruptions must not fill the volume. So a snapshot that was set aside is kept only until the next interrupted
+ * sync, and only a complete snapshot takes its place.
  */
 export function cleanUpTemporarySnapshot(file: DataFile, dirs: DataDirs): Cleanup {
   const earlier = listSetAsideSnapshots(dirs);
-  // The extension before the suffix selects the compression.
+  // Strip .tmp, because `readSnapshot` selects the decompressor by the extension (.gz or .snappy).
   const isComplete = readSnapshot({ ...file, name: file.name.replace(temporarySuffix, '') }).isValid;
   if (!isComplete) return { kind: 'remove-temporary-snapshots', paths: [...earlier, file.path] };
   if (hasServerContinuedFrom(file, dirs))
@@ -51,8 +53,9 @@ function hasServerContinuedFrom({ zxid }: DataFile, { dataDir, dataLogDir }: Dat
   return isNewest && data.logs.some((log) => log.zxid > zxid);
 }
 
-/** Lists the temporary snapshots that earlier startups have set aside. */
+/** Lists the temporary snapshots that earlier startups have moved from version-2 up into the data directory. */
 export function listSetAsideSnapshots({ dataDir }: DataDirs): readonly string[] {
+  // Without version-2, the volume is new or empty, and the data directory itself may not exist.
   if (!existsSync(`${dataDir}/version-2`)) return [];
   return readdirSync(dataDir)
     .filter((name) => /^snapshot\..+\.tmp\.aside-\d+T\d+Z$/.test(name))

@@ -18,25 +18,25 @@ import { lostWritesFixes } from './redundancy.ts';
  *
  * Otherwise they are a warning, because the peers probably have them. A warning also lets an ensemble start from volumes that
  * were copied while it was running.
- * @param logAtLastStartup the zxid in the name of the log that was the newest at the last startup, or 0
+ * @param firstZxidOfLogAtLastStartup refers to the log that was the newest then; 0 if there was none
  */
 export function checkLoggedTransactions(
   replay: VolumeReplay,
   { volume, state: { history, content }, dataLogDir, redundancy }: DiagnosedServer,
-  logAtLastStartup: bigint,
+  firstZxidOfLogAtLastStartup: bigint,
 ): Problem | undefined {
   // The startup decision handles a volume that has lost all of its data.
   if (!history || content !== 'data') return undefined;
-  const ranges = listMissingRanges(replay, history, volume, logAtLastStartup);
+  const ranges = listMissingRanges(replay, history, volume, firstZxidOfLogAtLastStartup);
   const gap = ranges.findLast((range) => isCertainGap(range, replay));
   const range = gap ?? ranges.at(-1);
   if (!range) return undefined;
-  const { reached, missing } = range;
-  // The counter restarts in each epoch, so only the transactions in the epoch of `missing` can be counted.
-  const presentInEpoch = epochOf(missing) === epochOf(reached) ? counterOf(reached) : 0;
-  const count = counterOf(missing) - presentInEpoch;
+  const { reached, lastLogged } = range;
+  // The counter restarts in each epoch, so only the transactions in the epoch of `lastLogged` can be counted.
+  const presentInEpoch = epochOf(lastLogged) === epochOf(reached) ? counterOf(reached) : 0;
+  const count = counterOf(lastLogged) - presentInEpoch;
   const subject = `${dataLogDir}/version-2`;
-  const message = `${subject} lacks at least ${formatTransactions(count)} after zxid ${zxidText(reached)}: this server had logged up to zxid ${zxidText(missing)}`;
+  const message = `${subject} lacks at least ${formatTransactions(count)} after zxid ${zxidText(reached)}: this server had logged up to zxid ${zxidText(lastLogged)}`;
   const isOnlyVoter = redundancy === 'none';
   if (isOnlyVoter || gap)
     return {
@@ -54,7 +54,7 @@ interface MissingRange {
   /** The last transaction that is present before the range. */
   readonly reached: bigint;
   /** The last transaction of the range that the server is known to have logged. */
-  readonly missing: bigint;
+  readonly lastLogged: bigint;
 }
 
 /** Returns the oldest range first. */
@@ -62,37 +62,38 @@ export function listMissingRanges(
   replay: VolumeReplay,
   history: History,
   volume: Volume,
-  logAtLastStartup: bigint,
+  firstZxidOfLogAtLastStartup: bigint,
 ): readonly MissingRange[] {
-  const zxidsFromHistory = listFromLastStartup(history, replay, logAtLastStartup);
+  const zxidsFromHistory = listFromLastStartup(history, replay, firstZxidOfLogAtLastStartup);
   const zxidFromGuard = findLastLoggedZxid(history, volume) ?? 0n;
   return [...zxidsFromHistory, zxidFromGuard]
     .toSorted(compareZxids)
-    .map((missing) => ({ reached: reachedBefore(missing, replay), missing }))
-    .filter(({ reached, missing }) => reached < missing);
+    .map((lastLogged) => ({ reached: reachedBefore(lastLogged, replay), lastLogged }))
+    .filter(({ reached, lastLogged }) => reached < lastLogged);
 }
 
 /** Lists transactions that the logs had at the last startup, and that no leader has truncated since. */
 function listFromLastStartup(
-  { started: { before, members, time } }: History,
-  { snapshot, last }: VolumeReplay,
-  logAtLastStartup: bigint,
+  { started: { before: volumeAtLastStartup, members, time } }: History,
+  { snapshot, last: endOfReplay }: VolumeReplay,
+  firstZxidOfLogAtLastStartup: bigint,
 ): readonly bigint[] {
-  // A log is named after its first transaction.
-  const zxids = [logAtLastStartup, before.loggedZxid ?? 0n];
+  const zxids = [firstZxidOfLogAtLastStartup, volumeAtLastStartup.loggedZxid ?? 0n];
   if (members.servers.size <= 1) return zxids;
-  // In an ensemble, a leader may have truncated the log since that startup. A truncated member takes a snapshot before it logs
-  // again. So a zxid was certainly not truncated if a later transaction follows it, and there is no new snapshot.
+  // In an ensemble, a leader may have truncated the log since then. Suppose that the log had zxid 7, and now lacks it:
+  // - If the replay ends before 7, a truncation can explain that.
+  // - If it continues after 7, a truncation would normally have left a new snapshot, which a member takes before it logs
+  //   again. `isCertainGap` handles the exception.
   const hasNewSnapshot = snapshot !== undefined && statSync(snapshot.path).mtimeMs > Date.parse(time);
-  return hasNewSnapshot ? [] : zxids.filter((zxid) => zxid < last.zxid);
+  return hasNewSnapshot ? [] : zxids.filter((zxid) => zxid < endOfReplay.zxid);
 }
 
 /** True if transactions follow the range, and the range was lost rather than truncated by a leader. */
-function isCertainGap({ reached, missing }: MissingRange, { logs, damage, last }: VolumeReplay): boolean {
-  const isAfterLastTransaction = missing > last.zxid;
+function isCertainGap({ reached, lastLogged }: MissingRange, { logs, damage, last }: VolumeReplay): boolean {
+  const isAfterLastTransaction = lastLogged > last.zxid;
   if (isAfterLastTransaction) return false;
-  // A truncation can resemble a gap: if the leader fails right afterward, the member skips the usual snapshot.
-  // The truncated log then ends exactly at `reached`, without ZooKeeper's usual padding.
+  // A member normally takes a snapshot after a truncation, but not if its leader fails first. The truncation then resembles a
+  // gap, except that the log ends exactly at `reached`, without ZooKeeper's usual padding.
   const mayBeTruncated = logs.some(
     ({ path, runs, validBytes }) => runs.at(-1)?.last.zxid === reached && statSync(path).size === validBytes,
   );

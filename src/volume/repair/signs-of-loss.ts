@@ -34,6 +34,7 @@ function findSignInMiddle({ snapshot, damage, onlyInSnapshot, last }: VolumeRepl
   // `onlyInSnapshot` is a range of transactions that the logs lack. It is in the middle if logged transactions follow it.
   if (!snapshot || !onlyInSnapshot || onlyInSnapshot.last === last.zxid) return undefined;
   const range = `${zxidText(onlyInSnapshot.first)} to ${zxidText(onlyInSnapshot.last)}`;
+  // The snapshot was written while those transactions were applied, so it may have only some operations of a multi.
   return [
     snapshot.path,
     `has changes of the transactions ${range}, which no log has; it may have only part of a multi among them`,
@@ -46,12 +47,12 @@ function findSignAtEnd(replay: VolumeReplay, server: DiagnosedServer): Sign | un
   // `statZxid` is the latest change to any znode in the snapshot.
   if (snapshot && snapshot.statZxid > lastLogged)
     return [snapshot.path, `has later changes than the logs, which end at zxid ${zxidText(lastLogged)}`];
-  const newestLogAtStartup = server.state.history?.started.before.newestLog ?? 0n;
+  const newestLogZxidAtLastStartup = server.state.history?.started.before.newestLog ?? 0n;
   for (const [index, log] of logs.entries()) {
     const end = log.runs.at(-1)?.last.zxid ?? 0n;
     const isContinuedByNextLog = logs[index + 1]?.zxid === end + 1n;
     // A server without peers takes a snapshot at startup, so it no longer needs the logs that existed then.
-    const isCoveredBySnapshot = log.zxid <= newestLogAtStartup && end <= (snapshot?.zxid ?? 0n);
+    const isCoveredBySnapshot = log.zxid <= newestLogZxidAtLastStartup && end <= (snapshot?.zxid ?? 0n);
     if (isContinuedByNextLog || isCoveredBySnapshot) continue;
     const description = describeEnd(log, end);
     if (description) return [log.path, description];
@@ -86,18 +87,28 @@ function findSignOfDeletedLog(
   // `loggedZxid` is the guard record's zxid, and is set only if the logs have that transaction.
   const hasConfirmedGuardRecord = volume.fingerprint.loggedZxid !== undefined;
   if (!snapshot || !log || !history || hasConfirmedGuardRecord) return undefined;
-  const { before: volumeAtStartup, time: startupTime } = history.started;
-  const loggedBeforeSnapshot = snapshot.zxid - log.zxid;
-  const loggedAfterSnapshot = last.zxid - snapshot.zxid;
-  // A running server takes a snapshot when it closes a log, so a snapshot near the end of the last log suggests that another
-  // log followed. The harmless explanation is that the server stopped before its next write.
-  const isSnapshotNearEndOfLog = loggedAfterSnapshot < loggedBeforeSnapshot;
-  const isLogNewSinceStartup = log.zxid > (volumeAtStartup.newestLog ?? 0n);
-  if (isSnapshotNearEndOfLog && isLogNewSinceStartup)
+  const { before, time } = history.started;
+  const isLogNewSinceLastStartup = log.zxid > (before.newestLog ?? 0n);
+  if (isLogNewSinceLastStartup && seemsClosedForSnapshot(log, snapshot.zxid, last.zxid))
     return [log.path, `was closed for ${snapshot.name}, but no later log exists`];
   const directory = `${dataLogDir}/version-2`;
-  const hasChangedSinceStartup = statSync(directory).mtimeMs > Date.parse(startupTime);
-  if (hasChangedSinceStartup && wasFileDeleted(dataLogDir))
+  if (wasFileDeletedSince(time, dataLogDir))
     return [directory, `has lost a file since the last write to ${log.name}, through a purge or by hand`];
   return undefined;
+}
+
+/**
+ * A running server closes its log when it takes a snapshot, and opens another at its next write. The closed log can extend a few
+ * transactions past the snapshot's zxid. As a heuristic, a log is treated as closed if that zxid is past the log's midpoint.
+ * Then either the next log was deleted, or the server stopped before its next write.
+ */
+function seemsClosedForSnapshot(log: Log, snapshotZxid: bigint, lastZxid: bigint): boolean {
+  const loggedBeforeSnapshot = snapshotZxid - log.zxid;
+  const loggedAfterSnapshot = lastZxid - snapshotZxid;
+  return loggedAfterSnapshot < loggedBeforeSnapshot;
+}
+
+function wasFileDeletedSince(time: string, dataLogDir: string): boolean {
+  const hasChanged = statSync(`${dataLogDir}/version-2`).mtimeMs > Date.parse(time);
+  return hasChanged && wasFileDeleted(dataLogDir) === true;
 }

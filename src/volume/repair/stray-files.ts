@@ -1,4 +1,4 @@
-// Finds copies of data files that have a suffix, which interfere with ZooKeeper's startup.
+// Finds stray files in version-2: copies of data files with an extra suffix, which interfere with ZooKeeper's startup.
 
 import type { Problem } from '../../base/problem.ts';
 import { renameCommand } from '../../base/shell.ts';
@@ -19,8 +19,9 @@ export function findSuffixedFiles({ dataDir, dataLogDir }: DataDirs): readonly D
 
 /** Parses a path such as `version-2/log.1a.bak`. Returns undefined for a regular data file, such as `snapshot.1a.gz`. */
 function parseSuffixedName(path: string): DataFile | undefined {
+  if (parseFileName(path)) return undefined;
   const [, base, suffix] = /^(.*\/\w+\.\w+)(\.[^/]*)$/.exec(path) ?? [];
-  const file = base && !parseFileName(path) ? parseFileName(base) : undefined;
+  const file = base ? parseFileName(base) : undefined;
   return file && { ...file, path, name: `${file.name}${suffix}` };
 }
 
@@ -58,6 +59,7 @@ export function suffixedFileProblem(
 function isRecentEnoughToLoad({ kind, zxid }: DataFile, dataLogDir: string, snapshotZxid: bigint): boolean {
   if (kind === 'snapshot') return zxid >= snapshotZxid;
   const [firstOpenedLog] = logsFrom(listDataFiles(dataLogDir, 'log'), snapshotZxid);
+  // If no regular log starts at or before the snapshot, ZooKeeper would also open an older log with a suffix.
   const opensEveryLog = !firstOpenedLog || firstOpenedLog.zxid > snapshotZxid;
   return opensEveryLog || zxid >= firstOpenedLog.zxid;
 }

@@ -23,8 +23,11 @@ export function listUnusedLogs({ dataDir, dataLogDir }: DataDirs, volume: Volume
 }
 
 /**
- * True if the log was the newest at the last startup, the server has served since, and the log now has at most a header. That
- * startup would have set such a short log aside, so the log must have been emptied afterward.
+ * True if the log has lost its transactions since the last startup:
+ * 1. It was the newest log at that startup.
+ * 2. The server has served since, so that startup completed its repairs. They would have set the log aside if it had been
+ *    empty, so it had transactions then.
+ * 3. It now has at most a header.
  */
 function wasEmptied(log: DataFile, volume: Volume): boolean {
   const { history } = resolveVolumeState(volume);
@@ -33,8 +36,9 @@ function wasEmptied(log: DataFile, volume: Volume): boolean {
 }
 
 /**
- * Returns the zxid in the name of the log that was the newest at the last startup. Returns 0 if there was no log, or if the
- * history names an unused log, which an earlier release may have recorded.
+ * Returns the zxid in the name of the log that was the newest at the last startup, or 0 if there was none. Callers report a loss
+ * if that transaction is missing. An older toolkit release may have recorded an unused log, which never had that transaction, so
+ * such a log also yields 0.
  */
 export function findLogAtLastStartup(history: History | undefined, unusedLogs: readonly DataFile[]): bigint {
   const recorded = history?.started.before.newestLog ?? 0n;

@@ -87,9 +87,9 @@ export function checkSnapshotTrust({ volume, settings }: VolumeRuleInput): Probl
  */
 export function checkTornSnapshot(input: VolumeRuleInput): Problem | undefined {
   const { volume, settings } = input;
-  // `isReplayComplete` is undefined if the newest snapshot is valid.
-  if (!volume.hasValidSnapshot || volume.isReplayComplete !== false) return undefined;
-  if (lacksOnlyUnloggedWrites(input)) return undefined;
+  const logsCannotReplaceSnapshot = volume.isReplayComplete === false;
+  if (!volume.hasValidSnapshot || !logsCannotReplaceSnapshot) return undefined;
+  if (lacksOnlyUnacknowledgedWrites(input)) return undefined;
   const { dataDir } = settings.values;
   const subject = `${dataDir}/version-2`;
   return {
@@ -107,17 +107,22 @@ export function checkTornSnapshot(input: VolumeRuleInput): Problem | undefined {
  * A follower applies commits without waiting for its own log, so a crash can tear a snapshot that is ahead of the log. The
  * follower has not acknowledged the transactions in between, and its leader sends them again.
  */
-function lacksOnlyUnloggedWrites(input: VolumeRuleInput): boolean {
+function lacksOnlyUnacknowledgedWrites(input: VolumeRuleInput): boolean {
   const { volume, state } = input;
+  // The last transaction that the guard saw reach the disk.
   const guardZxid = state.history && findLastLoggedZxid(state.history, volume);
   if (!volume.isSnapshotAheadOfLogs || guardZxid === undefined) return false;
   const isOnlyVoter = findRedundancy(input) === 'none';
   if (isOnlyVoter) return false;
-  // The logs must still have the last write that the guard saw reach the disk. `loggedZxid` is set only if they do.
-  if (volume.fingerprint.loggedZxid !== guardZxid) return false;
+  if (!logsHaveGuardZxid(volume, guardZxid)) return false;
   // A follower acknowledges a snapshot when it enters an epoch, so a snapshot from a later epoch may have been acknowledged.
   const mayBeAcknowledged = tornSnapshotZxids(volume).some((torn) => epochOf(torn) > epochOf(guardZxid));
   return !mayBeAcknowledged;
+}
+
+/** Reading the volume copies the guard record's zxid into the fingerprint only if the logs have that transaction. */
+function logsHaveGuardZxid({ fingerprint }: Volume, guardZxid: bigint): boolean {
+  return fingerprint.loggedZxid === guardZxid;
 }
 
 /**
@@ -169,12 +174,12 @@ function describeMissingSnapshot({ tornSnapshots }: Volume): string {
   return `has no valid snapshot (corrupt: ${tornSnapshots.join(' and ')})`;
 }
 
-/** Earlier versions start from transaction logs only. */
+/** Before 3.5.3, ZooKeeper can start from transaction logs without a snapshot. */
 function requiresSnapshot(version: string | undefined): boolean {
   return version !== undefined && isAtLeast(version, '3.5.3');
 }
 
-/** snapshot.trust.empty lets these versions start from transaction logs only. */
+/** Since 3.5.6, snapshot.trust.empty lets ZooKeeper start from transaction logs without a snapshot. */
 function hasTrustEmptySetting(version: string | undefined): boolean {
   return version === undefined || isAtLeast(version, '3.5.6');
 }

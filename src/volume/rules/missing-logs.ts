@@ -31,30 +31,34 @@ function areLogsLostWithContainer({ containerMounts = [], settings: { values } }
 }
 
 /**
- * Suggests storing the logs in the data directory. A volume without a history then starts from its last snapshot. With a
- * history, `checkOlderLogs` would still report the lost logs, so the fix must also replace the data.
+ * Suggests storing the logs in the data directory. Without a volume history, the server then starts from its last snapshot. With
+ * one, `checkOlderLogs` would still report the lost logs, so the fix must also replace the data.
  */
 function suggestKeepingLogsOnVolume(input: VolumeRuleInput): string {
   const { settings, volume } = input;
-  const condition = 'if they were lost with the previous container';
-  const moveLogs = `set ${suggestSetting(settings, 'dataLogDir', settings.values.dataDir)}`;
+  const logDirSetting = suggestSetting(settings, 'dataLogDir', settings.values.dataDir);
+  const advice = `if they were lost with the previous container, set ${logDirSetting}`;
   const hasHistory = volume.history !== undefined;
-  if (findRedundancy(input) === 'none') {
-    const loss = hasHistory
-      ? `and ${lostWritesFixes.none}`
-      : 'which gives up every write since the last snapshot';
-    return `${condition}, ${moveLogs}, ${loss}`;
-  }
-  const resync = hasHistory ? ` and ${suggestSetting(settings, 'autoResync', 'true')}` : '';
-  return `${condition}, ${moveLogs}${resync}, on one member at a time and only while the others serve as a majority, and wait until that member serves; two such members could form a quorum with stale data`;
+  if (findRedundancy(input) === 'none')
+    return hasHistory
+      ? `${advice}, and ${lostWritesFixes.none}`
+      : `${advice}, which gives up every write since the last snapshot`;
+  const precaution =
+    'on one member at a time and only while the others serve as a majority, and wait until that member serves; two such members could form a quorum with stale data';
+  return hasHistory
+    ? `${advice} and ${suggestSetting(settings, 'autoResync', 'true')}, ${precaution}`
+    : `${advice}, ${precaution}`;
 }
 
+/**
+ * Suggests replacing the data, and as a last resort accepting the loss. Without a volume history, creating an empty log directory
+ * accepts it. With one, `checkOlderLogs` would reject that directory, so `lostWritesFixes` offers a sole voter a salvage instead.
+ */
 function suggestReplacingLogs(input: VolumeRuleInput): string {
   const { settings, volume } = input;
-  // With a history, `checkOlderLogs` would refuse the empty directory.
-  if (volume.history !== undefined) return `if they are lost, ${lostWritesFixes[findRedundancy(input)]}`;
-  const replace = `if they are lost, ${replaceDataFixes[findRedundancy(input)]}`;
+  const redundancy = findRedundancy(input);
+  if (volume.history !== undefined) return `if they are lost, ${lostWritesFixes[redundancy]}`;
   const logDirectory = `${settings.values.dataLogDir}/version-2`;
-  const lastResort = findRedundancy(input) === 'none' ? 'without a backup' : 'only if no member has its logs';
-  return `${replace}; ${lastResort}, give up every write since the last snapshot: ${shell`mkdir -p ${logDirectory}`}`;
+  const lastResortCondition = redundancy === 'none' ? 'without a backup' : 'only if no member has its logs';
+  return `if they are lost, ${replaceDataFixes[redundancy]}; ${lastResortCondition}, give up every write since the last snapshot: ${shell`mkdir -p ${logDirectory}`}`;
 }

@@ -49,15 +49,15 @@ export function listSearchRoots(
   return [...new Set([...mounts, dataDir, dataLogDir])].filter((path) => !holdsBackup(path));
 }
 
-/** A tmpfs is excluded because it is empty in a new container. */
+/** Excludes read-only mounts, which have the kind `none`, and a tmpfs, which is empty in a new container. */
 function mayHoldEarlierData({ kind, scratch, path }: Mount): boolean {
-  const isWritable = kind !== 'none';
-  return isWritable && scratch !== 'tmpfs' && !/^\/(?:proc|sys)(?:\/|$)/.test(path);
+  const isKernelMount = /^\/(?:proc|sys)(?:\/|$)/.test(path);
+  return kind !== 'none' && scratch !== 'tmpfs' && !isKernelMount;
 }
 
 /** Returns what the volume lacks that another directory could have, or undefined if there is no reason to look elsewhere. */
 function findMissingPart(volume: Volume): 'data' | 'snapshots' | 'transaction logs' | undefined {
-  // A volume that is being resynced, or has joined before, gets its data from the peers.
+  // The origin `joined`, which a resync also sets, means that the volume gets its data from the peers.
   if (!hasData(volume)) return parseHistory(volume.history)?.origin === 'joined' ? undefined : 'data';
   // Only the toolkit writes a history, so the server has already started with these directories.
   if (volume.history !== undefined) return undefined;
@@ -65,14 +65,23 @@ function findMissingPart(volume: Volume): 'data' | 'snapshots' | 'transaction lo
   return volume.hasValidSnapshot || volume.isReplayComplete ? undefined : 'snapshots';
 }
 
+/** An unused directory that has data, or that is unreadable and therefore might. */
 export interface OtherDirectory {
   readonly path: string;
+  /** Set only for an unreadable directory: the code of the read error, such as `EACCES`. */
+  readonly code?: string;
+  /** This field and `hasLogs` are set only for a readable directory. */
   readonly hasSnapshots?: boolean;
   readonly hasLogs?: boolean;
-  /** The server IDs that the data may belong to. Undefined if they are unknown, or if the path is a usual place for data. */
+  /** The IDs of the servers that the data may belong to. If undefined, the data is assumed to be this server's. */
   readonly ownerIds?: readonly number[] | undefined;
-  /** The error code if the directory cannot be read, and so may hold data; undefined if it does hold data. */
-  readonly code?: string;
+}
+
+type Half = 'snapshots' | 'transaction logs';
+
+/** True if the directory has this kind of file, and not the other kind. */
+function hasOnly(half: Half, { hasSnapshots = false, hasLogs = false }: OtherDirectory): boolean {
+  return half === 'snapshots' ? hasSnapshots && !hasLogs : hasLogs && !hasSnapshots;
 }
 
 /** @param found the unused directories that hold, or may hold, snapshots or transaction logs */
@@ -85,34 +94,32 @@ export function checkOtherDirectories(
   const { dataDir, ensembleState } = settings.values;
   const missing = findMissingPart(volume);
   if (missing === undefined) return [];
-  // Keep the data that may be this server's: its owner is unknown, or has this server's ID.
-  const withData = found.filter(({ ownerIds }) => !ownerIds || ownerIds.some((id) => id === myId));
-  if (missing !== 'data') return checkOtherHalf(missing, withData, settings);
+  // Ignore the data that is known to belong to another server.
+  const candidates = found.filter(({ ownerIds }) => !ownerIds || ownerIds.some((id) => id === myId));
+  if (missing !== 'data') return checkOtherHalf(missing, candidates, settings);
   if (ensembleState === 'new') return [];
-  return withData.map((other) => ({
+  return candidates.map((other) => ({
     id: 'data-in-other-folder',
     severity: 'error',
     subject: other.path,
     message: `${other.path} ${other.code === undefined ? 'contains ZooKeeper data' : `cannot be read (${other.code}) and may contain data`}, but ${dataDir} (${displayName(settings, 'dataDir')}) is empty; the server would start without the data`,
-    fix: `${suggestUsing(other, withData, settings)}; to ignore the data and start empty, set ${suggestSetting(settings, 'ensembleState', 'new')} for one startup`,
+    fix: `${suggestUsing(other, candidates, settings)}; to ignore the data and start empty, set ${suggestSetting(settings, 'ensembleState', 'new')} for one startup`,
   }));
 }
 
 /** Reports the directories that have only the missing kind of file. A directory with both kinds is a separate copy. */
 function checkOtherHalf(
-  missing: 'snapshots' | 'transaction logs',
-  withData: readonly OtherDirectory[],
+  missing: Half,
+  candidates: readonly OtherDirectory[],
   settings: Settings,
 ): readonly Problem[] {
-  const needsSnapshots = missing === 'snapshots';
-  const needsLogs = !needsSnapshots;
-  const setting = needsSnapshots ? 'dataDir' : 'dataLogDir';
+  const setting = missing === 'snapshots' ? 'dataDir' : 'dataLogDir';
   const suggestUsingPath = (path: string): string =>
     directory.parse(path).ok
       ? `to use the data, set ${suggestSetting(settings, setting, path)}`
       : suggestMounting(settings.values[setting]);
-  return withData
-    .filter(({ hasSnapshots, hasLogs }) => hasSnapshots === needsSnapshots && hasLogs === needsLogs)
+  return candidates
+    .filter((candidate) => hasOnly(missing, candidate))
     .map(({ path }) => ({
       id: 'data-in-other-folder',
       severity: 'error',
@@ -125,14 +132,14 @@ function checkOtherHalf(
 /** A directory with only snapshots or only logs is paired with another directory that has only the other kind. */
 function suggestUsing(
   other: OtherDirectory,
-  withData: readonly OtherDirectory[],
+  candidates: readonly OtherDirectory[],
   settings: Settings,
 ): string {
-  const onlySnapshots = withData.find(({ hasSnapshots, hasLogs }) => hasSnapshots && !hasLogs);
-  const onlyLogs = withData.find(({ hasSnapshots, hasLogs }) => hasLogs && !hasSnapshots);
-  const lacksSnapshots = other.hasLogs && !other.hasSnapshots;
-  const dataDir = lacksSnapshots && onlySnapshots ? onlySnapshots.path : other.path;
-  const dataLogDir = other.hasLogs ? other.path : onlyLogs?.path;
+  const findPathWithOnly = (half: Half): string | undefined =>
+    candidates.find((candidate) => hasOnly(half, candidate))?.path;
+  const pairedSnapshotDir = hasOnly('transaction logs', other) ? findPathWithOnly('snapshots') : undefined;
+  const dataDir = pairedSnapshotDir ?? other.path;
+  const dataLogDir = other.hasLogs ? other.path : findPathWithOnly('transaction logs');
   const areValid = [dataDir, dataLogDir ?? dataDir].every((path) => directory.parse(path).ok);
   if (!areValid) return suggestMounting(settings.values.dataDir);
   const changes = [

@@ -26,8 +26,8 @@ interface DisjointAddresses {
 /**
  * Suppose that a volume last served with prod-0 to prod-2, and is now configured with test-0 to test-2. It may be mounted
  * in the wrong ensemble. A copied ensemble has the same ensemble ID as the original, so only the addresses tell them apart.
- * The two lists must therefore share an address. To confirm an intended change, the operator creates the marker, and this
- * check is then skipped.
+ * The two lists must therefore share an address. To confirm an intended change, the operator creates the marker. That
+ * makes the volume a recovery source, for which `mustCompareMembers` is false.
  */
 export function checkOtherEnsemble(input: VolumeRuleInput): Problem | undefined {
   const disjoint = mustCompareMembers(input.state) ? findUnconfirmedChange(input) : undefined;
@@ -56,16 +56,20 @@ function followsSourceEnsemble({ settings, state, stored }: VolumeRuleInput): bo
 
 function findUnconfirmedChange({ state, ensemble, stored }: VolumeRuleInput): DisjointAddresses | undefined {
   if (stored) {
-    if (isUnlistedInPlace(stored, state, ensemble)) return undefined;
+    const isUnlistedOnSameHost = isUnlistedInPlace(stored, state, ensemble);
+    if (isUnlistedOnSameHost) return undefined;
     // The server takes its ports from the stored list, so only the hosts are compared.
     return findDisjoint(listHosts, stored, ensemble);
   }
-  // A confirmation must survive a restart that comes before the server has served. By then ZooKeeper has deleted the marker,
-  // but the history has the confirmed addresses.
-  const lastStarted = state.history?.started.members.servers;
-  const wasAcceptedAtLastStartup = lastStarted?.size && !findDisjointAddresses(lastStarted, ensemble);
-  if (wasAcceptedAtLastStartup) return undefined;
+  // Suppose that the operator confirmed new addresses, and the server restarts before it has served with them. ZooKeeper has
+  // deleted the marker by then, so the confirmation survives only in the member list of the last startup.
+  if (sharesAddress(state.history?.started.members.servers, ensemble)) return undefined;
   return findDisjointAddresses(state.lastServed?.members.servers, ensemble);
+}
+
+function sharesAddress(servers: Servers | undefined, ensemble: Ensemble): boolean {
+  if (servers === undefined || servers.size === 0) return false;
+  return findDisjointAddresses(servers, ensemble) === undefined;
 }
 
 /**
@@ -120,6 +124,7 @@ export function checkSuperseded({ state, ensemble, settings }: VolumeRuleInput):
       peerEnsemble: { id: successor, createdMs: state.history?.successorCreatedMs },
       localEnsemble: state.identity,
     });
+  // The history records an empty member list for a standalone server.
   const wasStandalone = !state.hasStoredList && state.lastServed?.members.servers.size === 0;
   const conflict = wasStandalone
     ? `${dataDir} comes from a standalone server, and ${peer} serves other data`

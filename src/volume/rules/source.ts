@@ -25,10 +25,11 @@ export function findSourceServers(
 export function checkUnusedSource({ settings, state, stored }: VolumeRuleInput): Problem | undefined {
   if (!settings.values.joinServers || findSourceServers(settings, state, stored).length > 0) return undefined;
   const subject = displayName(settings, 'joinServers');
+  const origin = state.history?.origin;
+  const mayComeFromSource = origin === 'joined' || origin === 'restored';
   return {
     id: 'join-has-no-effect',
-    // Data that was bootstrapped or adopted here cannot have come from the source.
-    severity: state.history?.origin === 'joined' || state.history?.origin === 'restored' ? 'note' : 'warning',
+    severity: mayComeFromSource ? 'note' : 'warning',
     subject,
     message: `${subject} has no effect, because this volume has the data of an ensemble without those servers`,
     fix: 'after a cut-over, remove the setting; to attach to those servers, start every server of this deployment with a new volume',

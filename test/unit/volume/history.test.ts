@@ -9,7 +9,7 @@ import {
   type RecordedStart,
 } from '../../../src/volume/history.ts';
 import { parseHistory, renderHistory } from '../../../src/volume/history-json.ts';
-import { continueHistory, lastServed } from '../../../src/volume/last-served.ts';
+import { continueHistory, findLastServed } from '../../../src/volume/last-served.ts';
 import { emptyFingerprint, type VolumeFingerprint } from '../../../src/volume/volume.ts';
 import { buildMemberList, formatMemberList, parseMemberList } from '../../../src/zookeeper/member-list.ts';
 
@@ -201,7 +201,7 @@ describe('buildRestoredHistory', () => {
   });
 });
 
-describe('lastServed', () => {
+describe('findLastServed', () => {
   const standalone: History = {
     ...history,
     started: { ...threeMembers, members: buildMemberList([]), before },
@@ -217,7 +217,7 @@ describe('lastServed', () => {
     ['a standalone server has a newer snapshot', standalone, { newestSnapshot: 0x300000005n }],
   ])('returns the most recent startup if %s', (_name, recorded, changes) => {
     const { before: _, ...started } = recorded.started;
-    expect(lastServed(recorded, { ...before, ...changes })).toEqual(started);
+    expect(findLastServed(recorded, { ...before, ...changes })).toEqual(started);
   });
 
   it.each<Case>([
@@ -226,7 +226,7 @@ describe('lastServed', () => {
     ['the epoch file is missing', history, { epoch: null }],
     ['a standalone server wrote nothing', standalone, {}],
   ])('returns the earlier startup if %s', (_name, recorded, changes) => {
-    expect(lastServed(recorded, { ...before, ...changes })).toEqual(threeMembers);
+    expect(findLastServed(recorded, { ...before, ...changes })).toEqual(threeMembers);
   });
 });
 

@@ -94,7 +94,7 @@ describe('choosePendingListAction', () => {
 
   // Version 9 is committed. Columns: title, text of the pending list file (its version is hexadecimal), saved copy, action.
   it.each([
-    ['copies a pending list', 'server.1=a\nversion=a', undefined, 'copy'],
+    ['copies a pending list', 'server.1=a\nversion=a', undefined, 'save-copy'],
     ['restores a pending list that ZooKeeper has deleted', undefined, voters([1], 10n), 'restore'],
     ['discards a committed pending list', undefined, nine, 'discard'],
     ['discards a pending list after a newer list was committed', undefined, voters([1], 8n), 'discard'],
