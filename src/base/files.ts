@@ -1,5 +1,6 @@
 // Reads small files without blocking on special files, and writes files atomically: after a crash, a file has either its
-// complete old content or its complete new content. Durable writes also survive a power failure.
+// complete old content or its complete new content. Durable writes also survive a power failure. The exception is a file that
+// cannot be replaced, such as a bind mount, which is overwritten in place.
 import {
   chmodSync,
   closeSync,
@@ -111,7 +112,7 @@ export interface WriteOptions {
   readonly isDurable?: boolean;
   /** Defaults to the mode of the existing file, or to 0644. */
   readonly mode?: number | undefined;
-  /** Lets the write succeed on a file system that cannot apply a private `mode`. By default, such a write fails. */
+  /** Lets the write succeed on a file system that cannot apply an owner-only `mode`. By default, such a write fails. */
   readonly mayBeExposed?: boolean | undefined;
 }
 
@@ -124,18 +125,18 @@ export function removeFile(path: string): 'removed' {
   });
 }
 
-/** Writes a file atomically, unless it already has this content. */
+/** Writes a file unless it already has this content. The write is atomic if the file can be replaced. */
 export function writeFile(
   path: string,
   content: string | Buffer,
   { isDurable = true, mode, mayBeExposed }: WriteOptions = {},
 ): WriteOutcome {
   const bytes = Buffer.from(content);
-  const isSecret = mode !== undefined && isPrivate(mode) && !mayBeExposed;
+  const isSecret = mode !== undefined && isOwnerOnly(mode) && !mayBeExposed;
   return attemptWrite(path, () => {
     const isUnchanged = ignoreErrors(() => readBytes(path))?.equals(bytes);
     const stats = statSync(path, { throwIfNoEntry: false });
-    const existingMode = stats && stats.mode & 0o7777;
+    const existingMode = stats === undefined ? undefined : stats.mode & 0o7777;
     if (isUnchanged) {
       if (mode !== undefined && (existingMode ?? 0) !== mode) setMode(path, mode, isSecret);
       return 'unchanged';
@@ -191,12 +192,12 @@ function setMode(file: string | number, mode: number, isSecret: boolean): void {
     if (isPath) chmodSync(file, mode);
     else fchmodSync(file, mode);
   } catch {
-    if (isSecret && !isPrivate((isPath ? statSync(file) : fstatSync(file)).mode))
+    if (isSecret && !isOwnerOnly((isPath ? statSync(file) : fstatSync(file)).mode))
       throw fileError(notPrivateCode);
   }
 }
 
-function isPrivate(mode: number): boolean {
+function isOwnerOnly(mode: number): boolean {
   return (mode & 0o077) === 0;
 }
 

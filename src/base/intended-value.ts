@@ -43,13 +43,25 @@ function spellNumber(text: string, unit: string): readonly string[] {
     /^(\d+(?:\.\d+)?(?:e[+-]?\d+)?) ?([a-z]*)$/.exec(ungrouped.toLowerCase()) ?? [];
   // 10.000 is ambiguous, because the dot may group thousands or start a fraction.
   if (digits === undefined || /^\d{1,3}\.\d{3}$/.test(digits)) return [];
-  // An unknown suffix has no factor and yields "NaN", which the final filter drops.
-  const scale = (factor = Number.NaN) => String(Number(digits) * factor);
-  if (suffix === '') return [scale(1)];
-  const jvmSize = /^[kmgt]i?b?$/.test(suffix)
-    ? [`${digits}${suffix[0]}`, `${scale(conversions.MiB?.[suffix])}m`]
-    : [];
-  return [scale(conversions[unit]?.[suffix]), ...jvmSize].filter((spelling) => /^\d/.test(spelling));
+  if (suffix === '') return [String(Number(digits))];
+  const converted = convert(digits, suffix, unit);
+  return [...(converted === undefined ? [] : [converted]), ...spellJvmSize(digits, suffix)];
+}
+
+/** Spells 2GiB as 2g and 2048m. The second form helps with a fraction, which the JVM rejects: 1.5g becomes 1536m. */
+function spellJvmSize(digits: string, suffix: string): readonly string[] {
+  if (!/^[kmgt]i?b?$/.test(suffix)) return [];
+  const inSameUnit = `${digits}${suffix[0]}`;
+  const mebibytes = convert(digits, suffix, 'MiB');
+  return mebibytes === undefined ? [inSameUnit] : [inSameUnit, `${mebibytes}m`];
+}
+
+/** Returns undefined if there is no conversion between the units, or if the result overflows. */
+function convert(digits: string, fromUnit: string, toUnit: string): string | undefined {
+  const factor = conversions[toUnit]?.[fromUnit];
+  if (factor === undefined) return undefined;
+  const converted = Number(digits) * factor;
+  return Number.isFinite(converted) ? String(converted) : undefined;
 }
 
 function spellSwitch(text: string): readonly string[] {

@@ -72,16 +72,21 @@ export function explainPermissions(
 
 /** Returns the outermost ancestor that this process cannot enter, or `path` itself if it can enter them all. */
 export function findInaccessibleAncestor(path: string): string {
-  const directory = dirname(path);
-  if (directory === path) return path;
-  const outerAncestor = findInaccessibleAncestor(directory);
-  const isBlockedAboveDirectory = outerAncestor !== directory;
-  if (isBlockedAboveDirectory) return outerAncestor;
+  return listAncestors(path).find((directory) => !canEnter(directory)) ?? path;
+}
+
+/** Returns `/`, `/a` and `/a/b` for `/a/b/c`. */
+function listAncestors(path: string): readonly string[] {
+  const parent = dirname(path);
+  return parent === path ? [] : [...listAncestors(parent), parent];
+}
+
+function canEnter(directory: string): boolean {
   try {
     accessSync(directory, constants.X_OK);
-    return path;
+    return true;
   } catch {
-    return directory;
+    return false;
   }
 }
 

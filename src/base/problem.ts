@@ -81,35 +81,53 @@ export function errorCode(error: unknown): string {
 const secretKey =
   '[\\w.-]{0,200}?(?:password|passwd|passphrase|(?:key|store)pass|secret|token|superdigest|credential|(?:api|access|license)[._-]?key)[\\w.-]{0,200}';
 
+/** A flag starts at the start of the text, or after a space, a quote, `=` or `(`. */
+const atFlagStart = String.raw`(?<![^\s"'=(])`;
+/** Matches `="two words"` or `='two words'`. The opening double quote may be escaped. */
+const quotedValue = String.raw`=\\?"[^"\n]*"|='[^'\n]*'`;
+/** Matches a JVM flag up to the next space outside a quoted value, such as `-Dkey="two words"`. */
+const bareFlag = String.raw`${atFlagStart}-[a-z](?:${quotedValue}|\S)*`;
 /** Matches a JVM flag in quotes, such as `"-Dkey=two words"`. */
 const quotedFlag = String.raw`(?<!\S)(?:"-[a-z][^"\n]*"|'-[a-z][^'\n]*')\S*`;
-/** Matches a JVM flag up to the next space outside a quoted value, such as `-Dkey="two words"`. */
-const bareFlag = String.raw`(?<![^\s"'=(])-[a-z](?:=\\?"[^"\n]*"|='[^'\n]*'|\S)*`;
 const jvmFlag = `${quotedFlag}|${bareFlag}`;
-/**
- * Matches a property or variable anywhere in a line, such as a comment. A dotted key can also end at a space, as in a
- * Properties file. The value is the rest of the line, including spaces and continuation lines. The one capture group holds the
- * key and its separator.
- */
-const assignment = String.raw`(?<![\w./-])(${secretKey}(?:["']?[ \t]*[=:][ \t]*|(?<=\.\w{0,40}password)[ \t]+))\S(?:\\\r?\n|.)*`;
 
-/** Hides the user information and the query of a URL. An AWS secret key can contain slashes. */
+/** A key does not start in the middle of a word or a path. */
+const atKeyStart = String.raw`(?<![\w./-])`;
+/** Matches the separator in `key=value`, `key: value` or `"key": value`. */
+const equalsOrColon = String.raw`["']?[ \t]*[=:][ \t]*`;
+/** Matches the separator in `ssl.keyStore.password value`, which a Properties file allows. */
+const spaceAfterDottedPassword = String.raw`(?<=\.\w{0,40}password)[ \t]+`;
+const separator = `(?:${equalsOrColon}|${spaceAfterDottedPassword})`;
+/** Includes continuation lines, which follow a trailing backslash. */
+const restOfLine = String.raw`\S(?:\\\r?\n|.)*`;
+/** Matches a secret property or variable anywhere in a line, even in a comment. Captures the key with its separator. */
+const assignment = `${atKeyStart}(${secretKey}${separator})${restOfLine}`;
+
+/** The password may contain slashes, as an AWS secret key does. */
+const userAndPassword = String.raw`[^\s/:]*:\S*`;
+const userOnly = String.raw`[^\s/]+`;
+const urlCredentials = new RegExp(`(?<=://)(?:${userAndPassword}|${userOnly})(?=@)`, 'g');
+/** Matches a URL that has a query, and captures the part from `://` through `?`. */
+const urlWithQuery = /(:\/\/[^\s?]{0,2000}\?)[^\s"'=]*=[^\s"']*/g;
+
+/** Turns `https://user:password@host/path?key=value` into `https://[hidden]@host/path?[hidden]`. */
 function redactUrls(text: string): string {
-  return text
-    .replace(/(?<=:\/\/)(?:[^\s/:]*:\S*|[^\s/]+)(?=@)/g, '[hidden]')
-    .replace(/(:\/\/[^\s?]{0,2000}\?)[^\s"'=]*=[^\s"']*/g, '$1[hidden]');
+  return text.replace(urlCredentials, '[hidden]').replace(urlWithQuery, '$1[hidden]');
 }
 
-/** Hides everything after `SECRET_KEY=` in a flag, except a closing quote. The key can be a property or a Java agent's option. */
+/** Turns `-Dpassword=x` into `-Dpassword=[hidden]`, and keeps a closing quote. The key can also be a Java agent's option. */
 function redactFlag(flag: string): string {
-  return flag.replace(new RegExp(`(?<![\\w./-])(${secretKey}=).+?("?)$`, 'i'), '$1[hidden]$2');
+  return flag.replace(new RegExp(`${atKeyStart}(${secretKey}=).+?("?)$`, 'i'), '$1[hidden]$2');
 }
 
 /** Replaces the passwords, secrets, tokens, digests and URL credentials in a value or file with `[hidden]`. */
 export function redact(text: string): string {
-  return redactUrls(text).replace(new RegExp(`${jvmFlag}|${assignment}`, 'gi'), (match, key?: string) =>
-    key === undefined ? redactFlag(match) : `${key}[hidden]`,
-  );
+  const flagOrAssignment = new RegExp(`${jvmFlag}|${assignment}`, 'gi');
+  return redactUrls(text).replace(flagOrAssignment, (match, keyAndSeparator?: string) => {
+    // Only `assignment` has a capture group.
+    const isFlag = keyAndSeparator === undefined;
+    return isFlag ? redactFlag(match) : `${keyAndSeparator}[hidden]`;
+  });
 }
 
 export function hasSecret(text: string): boolean {
@@ -133,13 +151,11 @@ export function redactProblem({ id, severity, subject, message, fix }: Problem):
 }
 
 /**
- * Returns the invalid part of an input for a message, or `[hidden]` if the part is a fragment of a secret's value. `redact`
- * recognizes a secret by its key, so it would miss such a fragment.
+ * Prepares a part of an input for `quote`, which recognizes a secret only by its key. Returns `[hidden]` if the part is a
+ * fragment of a secret's value without the key. Any other part is returned unchanged, for `quote` to redact.
  */
 export function visiblePart(input: string, part = input): string {
-  // This part includes the secret's key, so `quote` redacts it later.
-  if (hasSecret(part)) return part;
+  const mayBeFragment = !hasSecret(part) && hasSecret(input);
   // A part that disappears when the whole input is redacted belongs to a secret's value.
-  const isSecretFragment = hasSecret(input) && !redact(input).includes(part);
-  return isSecretFragment ? '[hidden]' : part;
+  return mayBeFragment && !redact(input).includes(part) ? '[hidden]' : part;
 }

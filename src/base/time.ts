@@ -35,6 +35,7 @@ const duration = /(\d{1,9}(?:\.\d+)?) ?((?:SEC(?:OND)?|MIN(?:UTE)?|HOUR|HR|DAY|W
 /** Parses `30m`, `1h30m`, `2 hours ago`, `now-5m` or `now`. */
 function parseAge(text: string, nowMs: number): number | undefined {
   if (text === 'NOW') return nowMs;
+  // `NOW-5M`, `-5M` and `5M AGO` all become `5M`.
   const durations = text.replace(/^(?:NOW ?)?- ?| AGO$/g, '');
   if (durations === '' || durations.replace(duration, '') !== '') return undefined;
   let timeMs = nowMs;
@@ -124,17 +125,17 @@ function parseCalendarTime(text: string): ParseResult<number> {
 function splitCalendarTime(text: string) {
   const expanded = text.replace(compactTime, '$1-$2-$3T$4:$5:$6');
   const datePattern = datePatterns.find((pattern) => pattern.test(expanded));
-  const [date, withoutDate] = extract(datePattern, expanded);
+  const date = datePattern?.exec(expanded)?.groups;
+  // In `Mar 1 14:30:00 UTC 2026`, the date surrounds the time of day and the zone, which must stay in the text.
+  const withoutDate = datePattern ? expanded.replace(datePattern, ` ${date?.clockAndZone ?? ''} `) : expanded;
   const [clock, withoutClock] = extract(clockPattern, withoutDate);
   const [offset, rest] = extract(offsetPattern, withoutClock);
   return { date, clock, offset, zoneName: rest.replace(decoration, ' ').trim() };
 }
 
-/** Returns the named groups of the match, and the text without the match. A group named `clockAndZone` stays in the text. */
-function extract(pattern: RegExp | undefined, text: string): readonly [Groups | undefined, string] {
-  const groups = pattern?.exec(text)?.groups;
-  if (!pattern || !groups) return [undefined, text];
-  return [groups, text.replace(pattern, ` ${groups.clockAndZone ?? ''} `)];
+/** Returns the named groups of the match, and the text with a space in place of the match. */
+function extract(pattern: RegExp, text: string): readonly [Groups | undefined, string] {
+  return [pattern.exec(text)?.groups, text.replace(pattern, ' ')];
 }
 
 /** Returns the RFC 3339 form without a zone, or undefined if there is no such day or time of day. */
