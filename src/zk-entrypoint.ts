@@ -5,7 +5,7 @@ import { basename } from 'node:path';
 import { execCommand } from './base/exec.ts';
 import { exitOnSignals, exitProcess, reportError, runCommand } from './base/exit.ts';
 import { logInfo, logProblems, setDetailLevel, setLogFormat, writeTerminationLog } from './base/log.ts';
-import { exitCodes, OperationalError, redact } from './base/problem.ts';
+import { exitCodes, OperationalError, type Problem, redact } from './base/problem.ts';
 import { leaveSignalsToKernel } from './base/signals.ts';
 import { writeStdout } from './base/streams.ts';
 import { toolkitCommand } from './base/toolkit-command.ts';
@@ -60,6 +60,7 @@ async function main(argv: readonly string[]): Promise<number> {
   const { logFormat, logLevel } = server.settings.values;
   setLogFormat(logFormat);
   setDetailLevel(['DEBUG', 'TRACE', 'ALL'].includes(logLevel) ? 'debug' : 'off');
+  // A failure is reported here rather than by the caller, because the hint for a volume error needs `server`.
   const prepared = await prepareServer(name, server, { load, flags }).catch((error: unknown) =>
     exitProcess(reportFailure(error, server)),
   );
@@ -77,16 +78,21 @@ function takeFlagsOrExec(argv: readonly string[]): readonly string[] {
   if (command === undefined || command.startsWith('-') || command === 'completion') return argv;
   if (basename(command) === 'zkServer.sh' && args[0] === 'start-foreground') return args.slice(1);
   const warning = checkCustomCommand([command, ...args], process.env);
-  // This image lacks Kafka's script for starting ZooKeeper. If that script is the command itself, the exec would fail and
-  // suggest correcting the path, which cannot help. Fail here instead, with the fix from the warning.
-  if (warning?.id === 'kafka-start-script-missing' && warning.subject === command)
-    throw new OperationalError(exitCodes.notFound, {
-      ...warning,
-      id: 'program-not-found',
-      severity: 'error',
-    });
-  if (warning) logProblems(name, [warning]);
+  if (warning) {
+    rejectKafkaStartScript(command, warning);
+    logProblems(name, [warning]);
+  }
   return execCommand([command, ...args], process.env);
+}
+
+/**
+ * Throws if the command itself is Kafka's script for starting ZooKeeper, which this image lacks. The exec would fail too, but
+ * it would suggest correcting the path. The warning has the fix that helps.
+ */
+function rejectKafkaStartScript(command: string, warning: Problem): void {
+  const isKafkaStartScript = warning.id === 'kafka-start-script-missing' && warning.subject === command;
+  if (!isKafkaStartScript) return;
+  throw new OperationalError(exitCodes.notFound, { ...warning, id: 'program-not-found', severity: 'error' });
 }
 
 /** bin/internal/run-server locks the volume, starts the commands that run alongside ZooKeeper, and then executes zkServer.sh. */

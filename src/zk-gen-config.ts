@@ -121,6 +121,7 @@ async function main(argv: readonly string[]): Promise<number> {
 
   const { options: givenOptions, flags: settingFlags } = commandLine;
   const reportKind = chooseReportKind(givenOptions);
+  // The handlers keep a signal from interrupting a write. A report writes no files, so it needs none.
   if (reportKind === undefined) exitOnSignals(name);
   const load = () => loadServer(settingFlags, process.env);
   const server = load();
@@ -159,9 +160,9 @@ async function generateWithoutWait(server: Server): Promise<void> {
   const { prerequisite } = configure(startup, acquired).plan;
   rejectUnprotectedEmptyStart(server, prerequisite);
   const markerFiles = planFilesWithoutWait(prerequisite, volume, settings);
-  // If the server has adopted a volume at another image's data directory, a claim file identifies that volume as its own.
-  const claimFiles = planClaim(settings);
-  writeFiles(name, [...markerFiles, ...claimFiles]);
+  // If the data directory is at another image's path, a file tells the next startup that the data is this server's own.
+  const ownershipFiles = planClaim(settings);
+  writeFiles(name, [...markerFiles, ...ownershipFiles]);
   logProblems(name, [
     ...customConfigProblems(server),
     ...checkNotBootstrapped(prerequisite, volume, settings),
@@ -191,21 +192,25 @@ function runReport(reportKind: ReportKind, localServer: Server, options: GivenOp
   const throwConfigurationErrors = (): void => {
     for (const result of results) requirePlan(name, result, localServer.settings);
   };
-
-  if (reportKind === 'explain' || options.has('json')) {
-    // This output helps to diagnose configuration errors, so it is printed before they are thrown.
+  // --explain and --json help to diagnose configuration errors, so their output comes before the errors are thrown.
+  const printThenValidate = (): void => {
     print(options.has('json') ? `${JSON.stringify(report.json, null, 2)}\n` : report.text);
     if (reportKind === 'explain')
       for (const { problems } of results) logProblems(name, selectBySeverity(problems, 'note'));
     throwConfigurationErrors();
     assertSameMemberList(servers);
-  } else {
+  };
+  // Other reports are printed only for a valid configuration. Unlike --explain, they log only the compatibility notes.
+  const validateThenPrint = (): void => {
     throwConfigurationErrors();
     // These notes are the same for every member.
     if (results[0]) logProblems(name, compatibilityNotes(results[0]));
     assertSameMemberList(servers);
     print(report.text);
-  }
+  };
+
+  if (reportKind === 'explain' || options.has('json')) printThenValidate();
+  else validateThenPrint();
   return report.isDifferent ? exitCodes.different : exitCodes.done;
 }
 

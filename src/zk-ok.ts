@@ -13,6 +13,8 @@ import {
   toCheckResult,
 } from './health/check.ts';
 import { now, pause, startTime } from './health/clock.ts';
+import type { LocalDeployment } from './health/ensemble/deployment.ts';
+import type { EnsembleCheck } from './health/ensemble/run.ts';
 import { type Attempt, checkLocalServer } from './health/local-server.ts';
 import {
   type ProbeFlags,
@@ -193,14 +195,17 @@ async function probeUntilHealthy(
     const attemptEnd = (attempts === 1 ? start : now()) + plan.timeoutMs;
     const result = await probe(plan, plan.targets[0] as Target, Math.min(waitEnd, attemptEnd));
     if (result.reason === 'ok' || plan.waitMs === undefined) return { result, attempts };
-    // If --wait expires during an attempt, that failure says nothing about the server, so report the previous result.
-    const hadShortenedTimeout = attemptEnd > waitEnd;
-    const isCutShort = hadShortenedTimeout && (result.reason === 'timeout' || now() >= waitEnd);
-    if (isCutShort) return previous ? { result: previous, attempts: attempts - 1 } : { result, attempts };
+    if (isCutShort(result, attemptEnd, waitEnd))
+      return previous ? { result: previous, attempts: attempts - 1 } : { result, attempts };
     if (now() >= waitEnd) return { result, attempts };
     previous = result;
     await pause(Math.min(200, waitEnd - now()));
   }
+}
+
+/** True if --wait expired before the attempt had its full timeout. Such a failure says nothing about the server. */
+function isCutShort(failure: CheckResult, attemptEnd: number, waitEnd: number): boolean {
+  return attemptEnd > waitEnd && (failure.reason === 'timeout' || now() >= waitEnd);
 }
 
 async function probe(plan: ProbePlan, target: Target, deadline: number): Promise<CheckResult> {
@@ -235,29 +240,38 @@ async function probeSession(
   return toCheckResult(result.address, { ...result, reason: failure?.reason ?? 'ok', explanation });
 }
 
-async function checkEnsemble(plan: ProbePlan, flags: Flags): Promise<number> {
-  const {
-    describePendingRequest,
-    queryDesiredState,
-    createTopologyReader,
-    membersFromTargets,
-    probeEnsemble,
-    retryOnOtherPort,
-  } = await import('./health/ensemble/run.ts');
-  // What the local server's settings say about its ensemble. Undefined on a machine that has no server settings.
-  const deployment = flags.all
-    ? await (await import('./startup/deployment.ts')).loadDeployment(process.env)
-    : undefined;
-  // The topology is the list of members to query. With --all, it can change during --watch, so a function reads it.
-  const readerOrProblems = flags.all
-    ? await createTopologyReader(process.env, isTlsRequested(flags), deployment)
-    : () => membersFromTargets(plan.targets);
+/** What --all learns from the local server's settings and zoo.cfg. */
+interface LocalEnsemble extends Pick<EnsembleCheck, 'currentTopology' | 'desiredState' | 'pendingRequest'> {
+  /** Undefined on a machine that has no server settings. */
+  readonly deployment: LocalDeployment | undefined;
+}
+
+/** @throws {OperationalError} if the members cannot be listed */
+async function loadLocalEnsemble(flags: Flags): Promise<LocalEnsemble> {
+  const { createTopologyReader, describePendingRequest, queryDesiredState } = await import(
+    './health/ensemble/run.ts'
+  );
+  const { loadDeployment } = await import('./startup/deployment.ts');
+  const deployment = await loadDeployment(process.env);
+  const readerOrProblems = await createTopologyReader(process.env, isTlsRequested(flags), deployment);
   if (typeof readerOrProblems !== 'function') throw new OperationalError(exitCodes.usage, readerOrProblems);
+  return {
+    deployment,
+    currentTopology: readerOrProblems,
+    desiredState: async () => queryDesiredState(process.env),
+    pendingRequest: () => describePendingRequest(process.env),
+  };
+}
+
+async function checkEnsemble(plan: ProbePlan, flags: Flags): Promise<number> {
+  const { membersFromTargets, probeEnsemble, retryOnOtherPort } = await import('./health/ensemble/run.ts');
+  const local = flags.all ? await loadLocalEnsemble(flags) : undefined;
+  const deployment = local?.deployment;
   // With --all, the timeout starts only now, because reading the settings and the StatefulSet has taken time.
   const start = flags.all ? now() : startTime();
   return probeEnsemble({
     commandName: name,
-    currentTopology: readerOrProblems,
+    currentTopology: local?.currentTopology ?? (() => membersFromTargets(plan.targets)),
     query: async (target, command, deadline) =>
       retryOnOtherPort(deployment, await queryTarget(plan, target, command, deadline), command, deadline),
     checkProtections: async (isServing) => deployment?.checkProtections(isServing) ?? [],
@@ -266,8 +280,8 @@ async function checkEnsemble(plan: ProbePlan, flags: Flags): Promise<number> {
     output: selectOutput(flags),
     isWide: flags.wide ?? false,
     isWatching: flags.watch ?? false,
-    desiredState: async () => (flags.all ? queryDesiredState(process.env) : undefined),
-    pendingRequest: () => (flags.all ? describePendingRequest(process.env) : undefined),
+    desiredState: async () => local?.desiredState(),
+    pendingRequest: () => local?.pendingRequest(),
     timeoutMs: plan.timeoutMs,
     start,
     retryUntil: start + (plan.waitMs ?? 0),

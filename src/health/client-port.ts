@@ -20,13 +20,20 @@ export function findClientPort(
   if (plaintextPort !== undefined) return { port: plaintextPort, isTls: false };
   const securePort = parsePort(configuration.get('secureClientPort'));
   if (securePort !== undefined) return { port: securePort, isTls: true };
+  const localPort = localId ? findLocalClientPort(configuration, localId) : undefined;
+  return localPort ?? findSharedClientPort(configuration);
+}
+
+function findLocalClientPort(
+  configuration: ReadonlyMap<string, string>,
+  localId: string,
+): ClientPort | undefined {
+  const line = configuration.get(`server.${localId}`);
+  if (line !== undefined) return parseLineClientPort(line);
   // During a move between deployments, this server may have no server line. Its port is then only in the `zkBootstrap.client`
   // entries that the toolkit adds to zoo.cfg.
   const hint = configuration.get(`${clientHintKey}.${localId}`) ?? configuration.get(clientHintKey);
-  // Such an entry has the format of the part of a server line after the semicolon. It applies only to a known server ID.
-  const hintAsLine = localId && hint && `;${hint}`;
-  const localPort = parseLineClientPort(configuration.get(`server.${localId}`) ?? hintAsLine);
-  return localPort ?? findSharedClientPort(configuration);
+  return hint === undefined ? undefined : parseClientEndpoints(hint.split(';'));
 }
 
 /** Returns the client port of the server lines, if they all have the same one. */
@@ -44,12 +51,13 @@ export function parsePort(value: string | undefined): number | undefined {
   return Number.isInteger(port) && port >= 1 && port <= 65_535 ? port : undefined;
 }
 
-/**
- * Returns the client port in a server line: HOST:PORT:PORT;[ADDRESS:]CLIENT_PORT. Since ZooKeeper 3.10, a TLS endpoint
- * can follow after a second semicolon. It is used if the plaintext endpoint is empty.
- */
-function parseLineClientPort(line = ''): ClientPort | undefined {
-  const [, plain, secure = ''] = line.split(';');
+/** Returns the client port in a server line: HOST:PORT:PORT;PLAINTEXT_ENDPOINT[;TLS_ENDPOINT]. */
+function parseLineClientPort(line: string): ClientPort | undefined {
+  return parseClientEndpoints(line.split(';').slice(1));
+}
+
+/** Each endpoint is [ADDRESS:]PORT. The TLS endpoint, which ZooKeeper 3.10 added, is used if the plaintext endpoint is empty. */
+function parseClientEndpoints([plain, secure = '']: readonly string[]): ClientPort | undefined {
   const port = /(?:^|:)(\d{1,5})\s*$/.exec(plain || secure)?.[1];
   return port === undefined ? undefined : { port: Number(port), isTls: !plain };
 }

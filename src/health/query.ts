@@ -39,7 +39,7 @@ export async function queryTarget(
   };
   const isTls = target.isTls ?? isTlsRequested(flags);
   const response = await queryPort({ port: target.port, isTls });
-  const shouldTryConfiguredPort = response.reply.kind === 'refused' && target.isDefaultPort && !isTls;
+  const shouldTryConfiguredPort = response.reply.kind === 'refused' && target.mayTryZooCfgPort && !isTls;
   if (!shouldTryConfiguredPort) return response;
   const configured = findClientPort(readServerConfiguration(environment));
   return configured && configured.port !== target.port ? queryPort(configured) : response;
@@ -78,12 +78,18 @@ function timeLeft(deadline: number): number {
   return Math.max(deadline - now(), 20);
 }
 
+/**
+ * The server's certificate is checked against the first name that is known: --server-name, the target's `certificateName`, the
+ * host in the local server's `server.N` line, or the host that is connected to.
+ */
 function buildTlsOptions(
   { flags, environment }: ProbeContext,
   { host, certificateName }: Target,
 ): ConnectionOptions {
   const configuration = readServerConfiguration(environment);
-  const localHost = flags.host === undefined ? readLocalHost(configuration) : undefined;
+  // Without --host, the local server is queried on a loopback or bind address, which its certificate may not list.
+  const isHostSpecified = flags.host !== undefined;
+  const localHost = isHostSpecified ? undefined : readLocalHost(configuration);
   const name = flags['server-name'] ?? certificateName ?? localHost;
   return readTls({ ...flags, 'server-name': name }, host, configuration);
 }

@@ -12,8 +12,8 @@ export interface Target {
   /** Undefined stands for whichever loopback address accepts the connection. */
   readonly host: string | undefined;
   readonly port: number;
-  /** True if no argument or variable specifies the local server's port. After a refused connection, zoo.cfg's port is tried. */
-  readonly isDefaultPort: boolean;
+  /** True if `port` is only the built-in default for the local server. If it refuses the connection, zoo.cfg's port is tried. */
+  readonly mayTryZooCfgPort: boolean;
   /** Whether zoo.cfg configures the port for TLS. If this is undefined, the flags decide. */
   readonly isTls?: boolean;
   /** The name to expect in the server's certificate, if it differs from the host. */
@@ -37,10 +37,11 @@ export function readTargets(
   const portOrDefault = specifiedPort ?? defaultPort;
   if (hosts !== undefined) return hosts.split(/[\s,]+/).map((text) => parseHost(text, portOrDefault));
 
-  // zoo.cfg applies only if the port is unspecified. An empty PORT argument is treated as specifying the default port.
-  const isDefaultPort = port === undefined && specifiedPort === undefined;
-  const configured = isDefaultPort && !isTls ? findZooCfgTarget(environment) : undefined;
-  return [configured ?? { host: findLocalAddress(isTls, environment), port: portOrDefault, isDefaultPort }];
+  // Any PORT argument rules out zoo.cfg's port. That includes an empty argument, which selects the default port.
+  const mayTryZooCfgPort = port === undefined && specifiedPort === undefined;
+  const configured = mayTryZooCfgPort && !isTls ? findZooCfgTarget(environment) : undefined;
+  if (configured) return [configured];
+  return [{ host: findLocalAddress(isTls, environment), port: portOrDefault, mayTryZooCfgPort }];
 }
 
 function parseHost(text: string, defaultPort: number): Target {
@@ -50,7 +51,7 @@ function parseHost(text: string, defaultPort: number): Target {
   const host = bracketed ?? plain ?? (isIP(text) === 6 ? text : undefined);
   if (host === undefined) throw invalidValueError('--host', 'HOST or HOST:PORT', text, hostExample);
   const port = portText === undefined ? defaultPort : parsePort('--host', portText, hostExample);
-  return { host, port, isDefaultPort: false };
+  return { host, port, mayTryZooCfgPort: false };
 }
 
 function parsePortArgument(text: string, example: number): number | undefined {
@@ -84,7 +85,7 @@ function findZooCfgTarget(environment: Environment): Target | undefined {
   const clientPort = findClientPort(configuration, readLocalId(configuration));
   if (!clientPort || clientPort.isTls) return undefined;
   const host = readBindAddress(configuration.get('clientPortAddress'));
-  return { host, port: clientPort.port, isDefaultPort: false };
+  return { host, port: clientPort.port, mayTryZooCfgPort: false };
 }
 
 /**

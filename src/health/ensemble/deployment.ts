@@ -1,4 +1,4 @@
-// Defines what zk-ok --all learns from the local server's settings, in addition to its zoo.cfg. startup/deployment.ts reads it.
+// Defines what zk-ok --all learns from the local server's settings, in addition to its zoo.cfg. startup/deployment.ts builds it.
 
 import type { Problem } from '../../base/problem.ts';
 import { notServing, type Reply } from '../../zookeeper/status.ts';
@@ -21,7 +21,8 @@ export interface LocalDeployment {
 
 /**
  * With TLS, a waiting server answers only on its plaintext port, and a running server may answer only on its TLS port.
- * If one port gives no answer, this returns the answer from the other port.
+ * If one port gives no answer, this returns the answer from the other port, with one exception. After a failed TLS query, only
+ * the answer "not serving" is accepted, because a serving server must answer on its TLS port.
  */
 export async function retryOnOtherPort(
   deployment: Pick<LocalDeployment, 'queryEitherPort'> | undefined,
@@ -33,7 +34,6 @@ export async function retryOnOtherPort(
   if (!isUnanswered || !deployment?.queryEitherPort) return response;
   const reply = await deployment.queryEitherPort(response.host, command, Math.max(deadline - now(), 1));
   if (reply.kind !== 'answer') return response;
-  // A server that is not serving may have no TLS port yet. Any other plaintext answer would hide a broken TLS port.
   const hidesTlsFailure = response.tls !== undefined && !reply.text.startsWith(notServing);
   return hidesTlsFailure ? response : { ...response, reply };
 }

@@ -20,6 +20,10 @@ export interface MemberEndpoint extends Endpoint {
   readonly usesDefaultPort: boolean;
 }
 
+interface DefaultEndpoint extends Endpoint {
+  readonly isSecureClientPort: boolean;
+}
+
 interface ClientSettings {
   /** The entries of zoo.cfg. */
   readonly configuration: ReadonlyMap<string, string>;
@@ -29,52 +33,44 @@ interface ClientSettings {
 
 /** Prefers a port in the member's server line to the default port, and plaintext to TLS unless TLS is requested. */
 export function chooseEndpoint(line: ServerLine, settings: ClientSettings): MemberEndpoint {
-  const plaintext = isPlaintextLocalOnly(line, settings) ? undefined : line.client;
-  // The TLS port and the default port fall back to this address too.
-  const address = readBindAddress(plaintext?.address);
+  const { isTlsRequested } = settings;
+  const defaultEndpoint = readDefaultEndpoint(settings);
+  const isLocalOnly = isPlaintextLocalOnly(line, settings);
+  const lineAddress = isLocalOnly ? undefined : readBindAddress(line.client?.address);
   // If the local server must be queried on secureClientPort, the same is assumed for every member.
-  const mustUseSecurePort = findRequiredSecurePort(settings) !== undefined;
-  const plaintextPort = mustUseSecurePort ? undefined : plaintext?.port;
+  const plaintextPort = isLocalOnly || defaultEndpoint.isSecureClientPort ? undefined : line.client?.port;
 
-  if (line.secureClient && (settings.isTlsRequested || plaintextPort === undefined)) {
-    const secureAddress = readBindAddress(line.secureClient.address) ?? address;
-    return { address: secureAddress, port: line.secureClient.port, isTls: true, usesDefaultPort: false };
+  if (line.secureClient && (isTlsRequested || plaintextPort === undefined)) {
+    const address = readBindAddress(line.secureClient.address) ?? lineAddress;
+    return { address, port: line.secureClient.port, isTls: true, usesDefaultPort: false };
   }
   if (plaintextPort !== undefined)
-    return { address, port: plaintextPort, isTls: settings.isTlsRequested, usesDefaultPort: false };
-  // Take only the default port's number. Its bind address belongs to the local server.
-  const { port, isTls } = readDefaultEndpoint(settings);
-  return { address, port, isTls, usesDefaultPort: true };
+    return { address: lineAddress, port: plaintextPort, isTls: isTlsRequested, usesDefaultPort: false };
+  // The default endpoint's address belongs to the local server, so it does not apply to this member.
+  const { port, isTls } = defaultEndpoint;
+  return { address: lineAddress, port, isTls, usesDefaultPort: true };
 }
 
 /** Returns the default port, with the address to which the local server binds it. */
-export function readDefaultEndpoint(settings: ClientSettings): Endpoint {
-  const { configuration } = settings;
+export function readDefaultEndpoint({ configuration, isTlsRequested }: ClientSettings): DefaultEndpoint {
+  const clientPort = parsePort(configuration.get('clientPort'));
+  const clientAddress = readBindAddress(configuration.get('clientPortAddress'));
+  const securePort = parsePort(configuration.get('secureClientPort'));
+  // If clientPort is bound to loopback, other hosts can reach only secureClientPort.
+  const needsTls = isTlsRequested || (configuration.has('secureClientPort') && isLoopbackIp(clientAddress));
+
+  if (securePort !== undefined) {
+    const address = readBindAddress(configuration.get('secureClientPortAddress'));
+    const secureEndpoint = { address, port: securePort, isSecureClientPort: true };
+    if (needsTls || clientPort === undefined) return { ...secureEndpoint, isTls: true };
+    // A port that is also clientPort accepts plaintext.
+    if (clientPort === securePort) return { ...secureEndpoint, isTls: false };
+  }
+  // Without clientPort, `findClientPort` returns the port that all server lines share, which can be a TLS port.
   const configured = findClientPort(configuration);
-  const isTls = needsTls(settings) || (configured?.isTls ?? false);
-  const securePort = findRequiredSecurePort(settings);
-  if (securePort !== undefined)
-    return {
-      address: readBindAddress(configuration.get('secureClientPortAddress')),
-      port: securePort,
-      isTls,
-    };
+  const isTls = needsTls || (configured?.isTls ?? false);
   const port = configured?.port ?? (isTls ? 2281 : 2181);
-  return { address: readBindAddress(configuration.get('clientPortAddress')), port, isTls };
-}
-
-/** Returns secureClientPort if zk-ok needs TLS, or if there is no separate plaintext port. Otherwise returns undefined. */
-function findRequiredSecurePort(settings: ClientSettings): number | undefined {
-  const securePort = parsePort(settings.configuration.get('secureClientPort'));
-  const clientPort = parsePort(settings.configuration.get('clientPort'));
-  const hasSeparatePlaintextPort = clientPort !== undefined && clientPort !== securePort;
-  return needsTls(settings) || !hasSeparatePlaintextPort ? securePort : undefined;
-}
-
-/** True if TLS is requested, or if other hosts can reach only secureClientPort because clientPort is bound to loopback. */
-function needsTls({ configuration, isTlsRequested }: ClientSettings): boolean {
-  const plaintextAddress = readBindAddress(configuration.get('clientPortAddress'));
-  return isTlsRequested || (configuration.has('secureClientPort') && isLoopbackIp(plaintextAddress));
+  return { address: clientAddress, port, isTls, isSecureClientPort: false };
 }
 
 /** True for a line such as `zk-0:2888:3888;127.0.0.1:2181` in an ensemble with TLS. Other hosts cannot reach that port. */

@@ -24,7 +24,7 @@ export interface EnsembleMember {
   readonly target: Target;
   /** Undefined for a host from the command line, whose role follows from its reply. */
   readonly role: Role | undefined;
-  /** Set if the member's client port is unknown, so that `target` has the local server's port as a guess. */
+  /** Set if the member's client port is unknown, so that `target` assumes the local server's port. */
   readonly assumedPort?: AssumedPort;
   /** The member's group and voting weight in a hierarchical quorum. They default to 0 and 1. */
   readonly group: number;
@@ -32,9 +32,9 @@ export interface EnsembleMember {
 }
 
 interface AssumedPort {
-  /** The member's quorum and election ports, which show whether it is running if the guess is wrong. */
+  /** The member's quorum and election ports, which show whether it is running if the assumed port is wrong. */
   readonly quorum: QuorumAddress;
-  /** True if another member has the same host, and may be the server that answers on the guessed port. */
+  /** True if another member has the same host, and may be the server that answers on the assumed port. */
   readonly isHostShared: boolean;
 }
 
@@ -78,15 +78,15 @@ export function membersFromConfiguration(
   const { lines, invalidLines } = parseServerLines(configuration);
   const servers = lines.map(({ id, line }): ConfiguredServer => {
     // The local server's port is in zoo.cfg, which takes precedence over `peerPorts`.
-    const completeLine = id === localId ? line : withClientPort(line, peerPorts.get(id));
-    return { ...line, id, endpoint: chooseEndpoint(completeLine, settings) };
+    const peerPort = id === localId ? undefined : peerPorts.get(id);
+    return { ...line, id, endpoint: chooseEndpoint(withClientPort(line, peerPort), settings) };
   });
   const problems = [...invalidLines, ...findSharedAddresses(servers, localId)];
   if (problems.length > 0) return problems;
 
   const { address: localAddress, port, isTls } = readDefaultEndpoint(settings);
   if (servers.length === 0)
-    return membersFromTargets([{ host: localAddress, port, isTls, isDefaultPort: false }]);
+    return membersFromTargets([{ host: localAddress, port, isTls, mayTryZooCfgPort: false }]);
   return buildTopology(servers, configuration, { id: localId, address: localAddress });
 }
 
@@ -99,12 +99,13 @@ function buildTopology(
   const members = servers.map((server): EnsembleMember => {
     const { id, host, role, endpoint } = server;
     const defaultAddress = id === local.id ? local.address : host;
-    const { address = defaultAddress, port, isTls } = endpoint;
+    const address = endpoint.address ?? defaultAddress;
+    const { port, isTls } = endpoint;
     const assumedPort = findAssumedPort(server, servers, local.id);
     return {
       id,
       name: chooseName(server, servers, assumedPort),
-      target: { host: address, port, isTls, isDefaultPort: false, certificateName: host },
+      target: { host: address, port, isTls, mayTryZooCfgPort: false, certificateName: host },
       role,
       group: groups.get(id) ?? 0,
       weight: Number(configuration.get(`weight.${id}`) ?? 1),
@@ -134,8 +135,8 @@ function withClientPort(line: ServerLine, port: number | undefined): ServerLine 
 }
 
 /**
- * A server line without a client port defaults to the port in zoo.cfg. That port belongs to the local server, so it is only a
- * guess for a peer. Without a local server, the port is trusted for every server.
+ * A server whose line has no client port is queried on the default port, which is the client port in zoo.cfg. That is the local
+ * server's port, so for a peer it is only assumed. Without a local server, the default port is trusted for every server.
  */
 function findAssumedPort(
   server: ConfiguredServer,
@@ -154,7 +155,7 @@ function findSharedAddresses(
   localId: number | undefined,
 ): readonly Problem[] {
   return servers.flatMap((server, index) => {
-    // A guessed default port may be shared, because `verifyAssumedPort` later checks which server answers on it.
+    // The local server and its peers may share the default port: `verifyAssumedPort` later checks it for each peer.
     if (localId !== undefined && server.endpoint.usesDefaultPort) return [];
     const address = clientAddressOf(server);
     const earlier = servers.slice(0, index).findLast((other) => clientAddressOf(other) === address);
@@ -175,7 +176,7 @@ function chooseName(
   const hosts = servers.map((server) => server.host);
   if (areUnique(hosts.map(shortHostname))) return shortHostname(host);
   if (areUnique(hosts)) return host;
-  // A guessed port is the same for every server on the host, so only the ID is unique.
+  // An assumed port is the same for every server on the host, so only the ID is unique.
   return assumedPort ? `server.${id}` : addressText({ host, port: endpoint.port });
 }
 

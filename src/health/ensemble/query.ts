@@ -22,8 +22,8 @@ export async function queryMembers(
   const states = withCurrentIdentities(
     await Promise.all(members.map((member) => queryMember(member, query))),
   );
-  // A member whose client port is not in zoo.cfg was queried on the local server's port. That guess needs verifying only
-  // if the ensemble looks unhealthy, or if another member on the same host may have replied.
+  // A member whose client port is not in zoo.cfg was queried on the local server's port. That assumed port needs verifying
+  // only if the ensemble looks unhealthy, or if another member on the same host may have replied.
   const mayBeWrongPort = evaluateEnsemble(states, hasGroups).condition !== 'ok';
   const mayBeWrongMember = members.some(({ assumedPort }) => assumedPort?.isHostShared);
   if (!mayBeWrongPort && !mayBeWrongMember) return states;
@@ -35,18 +35,22 @@ export async function queryMembers(
 export async function queryMember(member: EnsembleMember, query: Query): Promise<MemberState> {
   const { host, port, reply } = await query(member.target, commandForLevel.ready);
   const queriedAt = Date.now();
-  let ready = evaluateReply({ host, port, level: 'ready', allowReadOnly: true }, reply);
-  if (ready.reason === 'not-serving')
-    ready = withWaitReason(ready, (await query(member.target, waitReasonCommand)).reply);
-  const state = { member, address: addressText({ host, port }), queriedAt, ready };
-  if (!ready.serverStatus) return { ...state, synced: ready, counters: undefined, metrics: undefined };
-  const { reply: mntr } = await query({ ...member.target, host, port }, commandForLevel.synced);
-  const { reply: envi } = await query({ ...member.target, host, port }, 'envi');
+  let readyResult = evaluateReply({ host, port, level: 'ready', allowReadOnly: true }, reply);
+  if (readyResult.reason === 'not-serving')
+    readyResult = withWaitReason(readyResult, (await query(member.target, waitReasonCommand)).reply);
+  const state = { member, address: addressText({ host, port }), queriedAt, ready: readyResult };
+  // A server that reports no status fails the sync check for the same reason as the readiness check.
+  if (!readyResult.serverStatus)
+    return { ...state, synced: readyResult, counters: undefined, metrics: undefined };
+  // The first query may have tried several addresses. The others go to the address that answered.
+  const answeringTarget = { ...member.target, host, port };
+  const { reply: mntr } = await query(answeringTarget, commandForLevel.synced);
+  const { reply: envi } = await query(answeringTarget, 'envi');
   return {
     ...state,
     identity: envi.kind === 'answer' ? parsePublishedState(envi.text)?.identity : undefined,
     synced: evaluateReply({ host, port, level: 'synced' }, mntr),
-    counters: ready.serverStatus.counters,
+    counters: readyResult.serverStatus.counters,
     metrics: mntr.kind === 'answer' ? parseMntr(mntr.text) : undefined,
   };
 }

@@ -27,11 +27,11 @@ export function estimateWithUnqueried(
   const unqueried = voters.filter((state) => state.seenOnQuorumPorts !== undefined);
   const leader = queriedLeader ?? unqueried.find((state) => state.seenOnQuorumPorts === 'leader');
   if (!leader || unqueried.length === 0) return undefined;
-  // The followers' epochs are not compared with the leader's, which is unknown if the leader is unqueried.
   const confirmed = voters.filter((state) => state === leader || isFollowing(state));
   const running = voters.filter((state) => confirmed.includes(state) || unqueried.includes(state));
   const toMember = ({ member }: MemberState) => member;
-  if (failuresUntilQuorumLoss(voters.map(toMember), running.map(toMember)) === 0) return undefined;
+  const hasNoQuorum = failuresUntilQuorumLoss(voters.map(toMember), running.map(toMember)) === 0;
+  if (hasNoQuorum) return undefined;
 
   const summarize = (count: number, verb: 'are running' | 'serve'): Omit<Estimate, 'serving'> => ({
     condition: count === voters.length ? 'ok' : 'degraded',

@@ -16,18 +16,18 @@ function queryPort(
   port: number,
   {
     host,
-    isDefaultPort = false,
+    mayTryZooCfgPort = false,
     directory = '/nowhere',
     ms = 10_000,
   }: {
     host?: string;
-    isDefaultPort?: boolean;
+    mayTryZooCfgPort?: boolean;
     directory?: string;
     ms?: number;
   } = {},
 ) {
   const context = { flags: {}, environment: { ZK_CONF_DIR: directory } };
-  return queryTarget(context, { host, port, isDefaultPort }, 'ruok', now() + ms);
+  return queryTarget(context, { host, port, mayTryZooCfgPort }, 'ruok', now() + ms);
 }
 
 it('queries 127.0.0.1 if no host is specified', async () => {
@@ -50,7 +50,7 @@ it('falls back to the port in zoo.cfg only from the default port', async () => {
   await using server = await fakeServer(answering('imok'));
   writeFileSync(join(directory.path, 'zoo.cfg'), `clientPort=${server.port}\n`);
   const closed = await closedPort();
-  const fromDefaultPort = await queryPort(closed, { isDefaultPort: true, directory: directory.path });
+  const fromDefaultPort = await queryPort(closed, { mayTryZooCfgPort: true, directory: directory.path });
   expect(fromDefaultPort).toMatchObject({ port: server.port, reply: imok });
   const fromExplicitPort = await queryPort(closed, { directory: directory.path });
   expect(fromExplicitPort).toEqual({ host: '127.0.0.1', port: closed, reply: { kind: 'refused' } });
@@ -62,7 +62,7 @@ it('does not fall back to the plaintext port in zoo.cfg with --tls', async () =>
   writeFileSync(join(directory.path, 'zoo.cfg'), `clientPort=${server.port}\n`);
   const closed = await closedPort();
   const context = { flags: { tls: true }, environment: { ZK_CONF_DIR: directory.path } };
-  const target = { host: undefined, port: closed, isDefaultPort: true };
+  const target = { host: undefined, port: closed, mayTryZooCfgPort: true };
   expect(await queryTarget(context, target, 'ruok', now() + 10_000)).toMatchObject({
     port: closed,
     reply: { kind: 'refused' },
@@ -71,7 +71,7 @@ it('does not fall back to the plaintext port in zoo.cfg with --tls', async () =>
 
 it('uses the TLS setting and certificate name of the target', async () => {
   await using server = await fakeServer(answering('imok'));
-  const target = { host: '127.0.0.1', port: server.port, isDefaultPort: false };
+  const target = { host: '127.0.0.1', port: server.port, mayTryZooCfgPort: false };
   const query = (overrides: object, flags = {}) =>
     queryTarget({ flags, environment: {} }, { ...target, ...overrides }, 'ruok', now() + 10_000);
   expect(await query({ isTls: false }, { tls: true })).toMatchObject({ reply: imok, tls: undefined });

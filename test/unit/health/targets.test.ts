@@ -8,7 +8,7 @@ import { readServerConfiguration } from '../../../src/health/server-config.ts';
 import { readTargets } from '../../../src/health/targets.ts';
 import { temporaryDirectory } from '../../support/process/run.ts';
 
-const loopback = { host: undefined, port: 2181, isDefaultPort: true };
+const loopback = { host: undefined, port: 2181, mayTryZooCfgPort: true };
 
 describe('readTargets for the local server', () => {
   it.each<[title: string, port: string | undefined, environment: Record<string, string>, target: object]>([
@@ -17,13 +17,13 @@ describe('readTargets for the local server', () => {
       'prefers the port argument to ZK_CLIENT_PORT',
       '2182',
       { ZK_CLIENT_PORT: '1' },
-      { ...loopback, port: 2182, isDefaultPort: false },
+      { ...loopback, port: 2182, mayTryZooCfgPort: false },
     ],
     [
       'reads the port from ZK_CLIENT_PORT',
       undefined,
       { ZK_CLIENT_PORT: ' 2182 ' },
-      { ...loopback, port: 2182, isDefaultPort: false },
+      { ...loopback, port: 2182, mayTryZooCfgPort: false },
     ],
     [
       'ignores a Kubernetes service link in ZK_CLIENT_PORT',
@@ -83,7 +83,7 @@ describe('readTargets with --host', () => {
   ])('parses %s', (text, expected) => {
     const targets = readTargets(text, undefined, false, { ZK_CLIENT_PORT_ADDRESS: '127.0.0.2' });
     expect(targets.map(({ host, port }) => `${host}:${port}`)).toEqual(expected);
-    expect(targets.every(({ isDefaultPort }) => !isDefaultPort)).toBe(true);
+    expect(targets.every(({ mayTryZooCfgPort }) => !mayTryZooCfgPort)).toBe(true);
   });
 
   it.each(['a:b:c', '', 'a:', ':1', 'a:0', 'a:65536', '[a', 'a,:,b'])('rejects %j', (text) => {
@@ -153,7 +153,7 @@ describe("readTargets with another image's variables", () => {
       'uses the default port if zoo.cfg has none',
       { ZOO_PORT_NUMBER: '2190' },
       '',
-      { port: 2181, isDefaultPort: true },
+      { port: 2181, mayTryZooCfgPort: true },
     ],
   ])('%s', (_title, environment, lines, target) => {
     using directory = withGeneratedZooCfg(lines);

@@ -190,7 +190,7 @@ describe('membersFromConfiguration with members on one host without client ports
 });
 
 it('leaves the ID and role of a host from the command line unknown', () => {
-  const target = { host: '::1', port: 2181, isDefaultPort: false };
+  const target = { host: '::1', port: 2181, mayTryZooCfgPort: false };
   expect(membersFromTargets([target])).toEqual({
     members: [{ id: undefined, name: '[::1]:2181', target, role: undefined, group: 0, weight: 1 }],
     hasGroups: false,
@@ -227,7 +227,7 @@ describe('membersFromConfiguration client addresses', () => {
     'treats the port derived from the zoo.cfg %j as final, not as a default',
     (text) => {
       expect(membersOf(text).members).toMatchObject([
-        { target: { isDefaultPort: false, isTls: false }, group: 0 },
+        { target: { mayTryZooCfgPort: false, isTls: false }, group: 0 },
       ]);
     },
   );
