@@ -25,7 +25,8 @@ export async function withSession(
   work: (client: zookeeper.Client) => Promise<void>,
 ): Promise<'done' | 'timeout'> {
   // The client library does not support TLS, so it connects to a local pipe that forwards to the server over TLS. The
-  // pipe accepts only the library's own connection, which it recognizes by the source port.
+  // pipe accepts only the library's own connection, which it recognizes by the source port. `client` needs the pipe's
+  // address, so it is created afterward, but before the event loop can deliver a connection to `isFromClient`.
   const isFromClient = (socket: { readonly remotePort?: number | undefined }): boolean =>
     socket.remotePort === localPortOf(client);
   using pipe = tls && (await openTlsPipe({ ...tls, ...target }, isFromClient));
@@ -39,7 +40,7 @@ export async function withSession(
   let hasSession = false;
   client.once('connected', () => {
     hasSession = true;
-    // Start the work in a microtask, after the library has finished handling the connect response.
+    // The promise turns a synchronous exception from `work` into a rejection. Thrown here, it would be uncaught.
     Promise.resolve(client)
       .then(work)
       .then(() => outcome.resolve('done'), outcome.reject);

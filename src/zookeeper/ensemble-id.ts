@@ -1,9 +1,9 @@
 // Defines the ensemble identity, and decides which data belongs to an ensemble. Two ensembles can use the same zxids
 // for different writes, so startup compares identities to avoid mixing their data.
 //
-// Three events create an identity: a bootstrap (from empty volumes), a restore (from a backup) and a recovery (from a
-// surviving server's volume). A joining server inherits the identity. Data from earlier toolkit releases and other
-// images has none.
+// Four events create an identity: a bootstrap (from empty volumes), a restore (from a backup), a recovery (from a
+// surviving server's volume) and a rename (of the members' hosts). A joining server inherits the identity. Data from earlier
+// toolkit releases and other images has none.
 import { type LastWrite, zxidFromHex, zxidToHex } from './data/zxid.ts';
 
 export interface EnsembleIdentity {
@@ -94,8 +94,11 @@ export function isLater(a: EnsembleIdentity | undefined, b: EnsembleIdentity | u
 export function belongsTo(data: DataProvenance, ensemble: EnsembleIdentity): boolean {
   const { identity, epoch = 0 } = data;
   if (identity?.id === ensemble.id) return true;
-  if (identity !== undefined && !descendsFrom(ensemble, identity)) return false;
-  return ensemble.epoch > 0 ? epoch >= ensemble.epoch : !wasLastUsedBefore(data, ensemble.createdMs);
+  const mayHaveJoined = identity === undefined || descendsFrom(ensemble, identity);
+  if (!mayHaveJoined) return false;
+  const replacedAnotherEnsemble = ensemble.epoch > 0;
+  if (replacedAnotherEnsemble) return epoch >= ensemble.epoch;
+  return !wasLastUsedBefore(data, ensemble.createdMs);
 }
 
 /**
@@ -109,8 +112,8 @@ function wasLastUsedBefore({ startedMs, lastWrite }: DataProvenance, timeMs: num
 
 /**
  * Returns the ensemble that each server is in now, or undefined for a server without an identity. A server that kept
- * running through a recovery still reports the old identity, so each server gets the newest reported identity that its
- * data belongs to.
+ * running through a recovery still reports the old identity. So of the reported identities that a server's data belongs to,
+ * it gets the identity with the highest starting epoch.
  */
 export function currentIdentities(
   servers: readonly DataProvenance[],

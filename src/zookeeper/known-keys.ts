@@ -203,18 +203,27 @@ for (const row of knownKeys) {
 
 /**
  * Reports how a ZooKeeper version treats a zoo.cfg key. If the version is unknown, a key that any version reads is known.
- * @param suggest whether to search for a similar key if the key is unknown
+ * @param suggest whether to search for a similar key. Only that search detects a misspelled key under a prefix.
  */
 export function lookUpKey(key: string, version: string | undefined, { suggest = true } = {}): KeyLookUp {
   const rows = rowsByKey.get(key);
   if (rows && !isPrefix(key)) return classifyKey(rows, key, version);
   const prefix = [...rowsByKey.keys()].find((name) => isPrefix(name) && key.startsWith(name));
+  if (prefix !== undefined) return lookUpUnderPrefix(key, prefix, version, suggest);
+  return { kind: 'unknown', nearest: suggest ? nearestKey(key, '', version) : undefined };
+}
+
+/** The server accepts any key under a prefix such as `metricsProvider.`, but `metricsProvider.httpPrt` is a misspelling. */
+function lookUpUnderPrefix(
+  key: string,
+  prefix: string,
+  version: string | undefined,
+  suggest: boolean,
+): KeyLookUp {
   // A prefix alone is not a valid key.
   if (key === prefix) return { kind: 'unknown', nearest: undefined };
-  const nearest = suggest ? nearestKey(key, prefix ?? '', version) : undefined;
-  // The server accepts any key under a prefix such as `metricsProvider.`, but `metricsProvider.httpPrt` is a misspelling.
-  const isMisspelled = nearest !== undefined;
-  if (prefix === undefined || isMisspelled) return { kind: 'unknown', nearest };
+  const nearest = suggest ? nearestKey(key, prefix, version) : undefined;
+  if (nearest !== undefined) return { kind: 'unknown', nearest };
   return classifyKey(rowsByKey.get(prefix) ?? [], key, version);
 }
 

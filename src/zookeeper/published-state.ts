@@ -22,7 +22,7 @@ export interface PublishedState {
   readonly identity?: EnsembleIdentity | undefined;
   /**
    * Set if the server's toolkit keeps the members of another deployment in the list, as a move between two deployments
-   * requires. Earlier toolkit releases remove them.
+   * requires. Earlier toolkit releases remove them. Only the parser sets this field: `publishedPath` derives it from the mode.
    */
   readonly keepsForeignMembers?: true;
   /** The version of the member list in `kept` mode, where it cannot change while the server runs. */

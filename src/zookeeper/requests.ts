@@ -56,7 +56,8 @@ export async function readData(connection: Connection, path: string): Promise<Bu
 }
 
 /**
- * Sends a request of the given size that changes nothing. The server ignores the bytes after a request's last field.
+ * Tests whether the server's jute.maxbuffer allows a request of the given size, without changing anything. The request is a read
+ * with padding, which works because the server ignores the bytes after a request's last field.
  * @throws {RequestError} if the session fails, as it does if the size exceeds jute.maxbuffer
  */
 export async function sendPaddedRead(connection: Connection, bytes: number): Promise<void> {
@@ -107,7 +108,10 @@ function setDataFields(path: string, data: Uint8Array | null, version: number): 
   return [{ text: path }, { buffer: data }, { int: version }];
 }
 
-/** Returns the size in bytes of each way to write this znode, excluding the data. `create` is a multi with one operation. */
+/**
+ * Returns the size in bytes of each way to write this znode, excluding the data. `create` (a multi with one operation) and
+ * `setData` are whole requests. `setDataInMulti` is only what one more operation adds to a multi.
+ */
 export function measureRequests({
   path,
   acl,

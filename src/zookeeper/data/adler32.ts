@@ -8,8 +8,10 @@ const modulus = 65_521;
 export const checksumBlockBytes = 1024 ** 2;
 /** From this size on, zlib is up to ten times faster despite the cost of the call. */
 const minBytesForZlib = 16 * 1024;
-/** The number of bytes that can be added before the sums overflow 31 bits. */
-const bytesBetweenRemainders = 3_800;
+/** The sums are reduced by the modulus after this many bytes, before they can overflow 31 bits. */
+const bytesBetweenReductions = 3_800;
+/** Room for the headers and the trailer that zlib adds to a block, so that its output fits one buffer. */
+const zlibOverheadBytes = 1024;
 
 /** @param previousChecksum the checksum of the preceding bytes */
 export function adler32(
@@ -20,8 +22,10 @@ export function adler32(
 ): number {
   let checksum = previousChecksum;
   let at = start;
-  for (; end - at >= minBytesForZlib; at += checksumBlockBytes) {
-    checksum = addByZlib(checksum, bytes.subarray(at, Math.min(end, at + checksumBlockBytes)));
+  while (end - at >= minBytesForZlib) {
+    const blockEnd = Math.min(end, at + checksumBlockBytes);
+    checksum = addByZlib(checksum, bytes.subarray(at, blockEnd));
+    at = blockEnd;
   }
   return addBytes(checksum, bytes, at, end);
 }
@@ -31,7 +35,7 @@ function addBytes(previousChecksum: number, bytes: Uint8Array, start: number, en
   let low = previousChecksum & 0xffff;
   let at = start;
   while (at < end) {
-    const batchEnd = Math.min(at + bytesBetweenRemainders, end);
+    const batchEnd = Math.min(at + bytesBetweenReductions, end);
     for (; at < batchEnd; at += 1) {
       // `| 0` keeps the sums in V8's fast 32-bit integer arithmetic.
       low = (low + (bytes[at] ?? 0)) | 0;
@@ -51,7 +55,7 @@ function addByZlib(previousChecksum: number, bytes: Uint8Array): number {
     level: 0,
     windowBits: 9,
     memLevel: 1,
-    chunkSize: checksumBlockBytes + 1024,
+    chunkSize: checksumBlockBytes + zlibOverheadBytes,
   });
   const checksum = written.readUInt32BE(written.length - 4);
   // Frees the memory immediately, so that the next block reuses it.

@@ -23,7 +23,7 @@ export function* parseString(input: Input, maxBytes = maxBufferedBytes): Parser<
   const keptBytes = Math.min(length, maxBytes);
   yield* input.need(keptBytes);
   const text = input.take(keptBytes).toString();
-  input.at += length - keptBytes;
+  input.skip(length - keptBytes);
   return keptBytes < length ? text + cutMarker : text;
 }
 
@@ -31,7 +31,8 @@ export function* parseString(input: Input, maxBytes = maxBufferedBytes): Parser<
 export function* parseAcl(input: Input, visit: (entry: AclEntry) => void, maxIdBytes?: number): Parser<void> {
   for (let entries = yield* parseLength(input); entries > 0; entries -= 1) {
     yield* input.need(4);
-    const [permissions, scheme] = [input.int(), yield* parseString(input)];
+    const permissions = input.int();
+    const scheme = yield* parseString(input);
     // No server accepts such an entry. Without this check, a region of zeros would pass for millions of entries.
     if (scheme === '') throw new FormatError('an ACL has no scheme');
     visit({ permissions, scheme, id: yield* parseString(input, maxIdBytes) });

@@ -4,10 +4,10 @@ import type { LogScan } from './log.ts';
 import { epochOf } from './zxid.ts';
 
 /**
- * What the first transaction of a later log shows about the state from which the server continued:
- * - `continuous`: the state before the hole. The skipped records were discarded, or logged again.
- * - `broken`: a later state, because there is a gap in the zxids or the tree digest has changed.
- * - `unknown`: there is no such transaction, or it starts an epoch and the digests cannot be compared.
+ * Whether the first transaction of a later log follows on from the last record before the hole. If that record has zxid 5:
+ * - `continuous`: the later log starts at 6, for example. The skipped records were discarded, or logged again.
+ * - `broken`: the later log starts at 9, or the tree digest has changed. The server had more data than the logs replay.
+ * - `unknown`: there is no later transaction, or it starts an epoch and the digests cannot be compared.
  */
 export type Continuity = 'continuous' | 'broken' | 'unknown';
 
@@ -24,10 +24,10 @@ export function isHarmfulHole(log: LogScan, continuity: Continuity): boolean {
  * failure can persist the later sectors of a flush and lose the earlier sectors, on all members at the same time. A
  * failed write looks different: it leaves no blank sector, and the server keeps appending for much longer.
  */
-export function isUnflushedTail({ endsAtBlankSector, skipped }: LogScan): boolean {
+export function isUnflushedTail({ endsAtBlankSector: holeStartsAtBlankSector, skipped }: LogScan): boolean {
   const [first] = skipped;
   return (
-    endsAtBlankSector &&
+    holeStartsAtBlankSector &&
     first !== undefined &&
     skipped.every(
       ({ zxid, timeMs }) => epochOf(zxid) === epochOf(first.zxid) && timeMs - first.timeMs <= maxFlushSpanMs,

@@ -28,14 +28,14 @@ const maxTailBytes = 64;
 /** A Jute list with no items: the count 0. */
 const emptyList = Buffer.alloc(4);
 
-export interface Detail {
+export interface DecodeOptions {
   /** Selects the paths whose operations include their data and ACL. */
   readonly needsContent?: PathFilter | undefined;
   /** A summary keeps only the largest operation of each name, with a count. */
   readonly isSummary?: boolean;
 }
 
-interface RecordOptions extends Detail {
+interface RecordOptions extends DecodeOptions {
   readonly length: number;
   /** The position of the transaction in the log file. */
   readonly fileOffset: number;
@@ -50,9 +50,8 @@ export function* parseLargeTransaction(input: Input, record: RecordOptions): Par
   } catch (error) {
     if (!(error instanceof FormatError)) throw error;
   }
-  // The checksum covers the whole transaction. Move the read position to its end; `fill(0)` waits for the input to catch up.
-  const undecodedBytes = record.length - input.offset;
-  input.at += undecodedBytes;
+  // The checksum covers the whole transaction, so skip to its end and wait until the skipped bytes have arrived.
+  input.skipTo(record.length);
   yield* input.fill(0);
   return { transaction, checksum: input.checksum() };
 }
@@ -66,11 +65,11 @@ function* decode(input: Input, record: RecordOptions): Parser<Transaction> {
     return parseTransaction(bytes, 0, bytes.length, needsContent, fileOffset);
   };
   if (type !== opCodes.multi && type !== opCodes.closeSession) {
-    const { bytes, size } = yield* condenseOperation(input, type, length, needsContent);
+    const { bytes, dataBytes } = yield* condenseOperation(input, type, length, needsContent);
     const transaction = parseWithBody(bytes);
     return {
       ...transaction,
-      operations: transaction.operations.map((operation) => ({ ...operation, ...size })),
+      operations: transaction.operations.map((operation) => withDataBytes(operation, dataBytes)),
     };
   }
   // The body of a multi or closeSession is a list, which is decoded here. With an empty list in its place, `parseWithBody`
@@ -90,9 +89,9 @@ function* parseMulti(
     const type = input.int();
     const length = yield* parseLength(input);
     const start = input.offset;
-    const { bytes, size } = yield* condenseOperation(input, type, start + length, needsContent);
+    const { bytes, dataBytes } = yield* condenseOperation(input, type, start + length, needsContent);
     const body = new FieldReader(bytes, 0, bytes.length, fileOffset + start);
-    addOperation(parts, { ...parseOperation(type, body, needsContent), ...size }, isSummary);
+    addOperation(parts, withDataBytes(parseOperation(type, body, needsContent), dataBytes), isSummary);
   }
   return effectOfMulti(parts);
 }
@@ -110,45 +109,69 @@ function* parseCloseSession(input: Input, { isSummary }: RecordOptions): Parser<
 
 /** Appends the operation. In a summary, it is merged with an earlier operation of the same name instead. */
 function addOperation(operations: Operation[], operation: Operation, isSummary = false): void {
-  const index = isSummary ? operations.findIndex(({ name }) => name === operation.name) : -1;
-  const kept = operations[index];
-  if (kept)
-    operations[index] = { ...(largestOperation([kept, operation]) ?? kept), count: (kept.count ?? 1) + 1 };
-  else operations.push(operation);
+  const earlier = isSummary ? operations.find(({ name }) => name === operation.name) : undefined;
+  if (!earlier) {
+    operations.push(operation);
+    return;
+  }
+  const largest = largestOperation([earlier, operation]) ?? earlier;
+  operations[operations.indexOf(earlier)] = { ...largest, count: (earlier.count ?? 1) + 1 };
+}
+
+interface CondensedOperation {
+  /** The encoded operation. Its data and ACL are empty, unless `needsContent` selects its path. */
+  readonly bytes: Buffer;
+  /** The size of the original data; undefined if the operation has no data field. */
+  readonly dataBytes: number | undefined;
 }
 
 /**
- * Consumes an operation up to the offset `end`, and returns a small copy in `bytes`. The copy has empty data and an empty ACL,
- * unless `needsContent` selects its path. Data that is kept stays at its original offset. `size` is the original data's size.
+ * Consumes an operation up to the offset `end`, and returns a small copy. The fields before the data keep their size, so the
+ * file position that transaction.ts reports for the data stays correct.
  */
 function* condenseOperation(
   input: Input,
   type: number,
   end: number,
   needsContent: PathFilter | undefined,
-): Parser<{ readonly bytes: Buffer; readonly size: Pick<Operation, 'dataBytes'> }> {
+): Parser<CondensedOperation> {
   const [, fields] = layoutOf(type);
   const path = fields.includes('path') ? yield* parseString(input) : undefined;
   const isNeeded = path !== undefined && needsContent?.(path) === true;
   const kept: PacketField[] = path === undefined ? [] : [{ text: path }];
   if (fields.includes('config')) kept.push({ text: yield* parseString(input) });
-  const dataStart = input.offset + 4; // After the data's length field.
-  if (fields.includes('data')) kept.push({ buffer: yield* parseData(input, isNeeded) });
-  const size = fields.includes('data') ? { dataBytes: input.offset - dataStart } : {};
-  const acl: AclEntry[] = [];
-  // `parseAcl` truncates long IDs by default, but a needed ACL must be complete. No valid ID is longer than `end`.
-  const maxIdBytes = isNeeded ? end : undefined;
-  if (fields.includes('acl')) yield* parseAcl(input, (entry) => isNeeded && acl.push(entry), maxIdBytes);
-  const packet = encodePacket(fields.includes('acl') ? [...kept, ...aclFields(acl)] : kept);
+  let dataBytes: number | undefined;
+  if (fields.includes('data')) {
+    const dataStart = input.offset + 4; // After the data's length field.
+    kept.push({ buffer: yield* parseData(input, isNeeded) });
+    dataBytes = input.offset - dataStart;
+  }
+  const acl = fields.includes('acl') ? yield* condenseAcl(input, isNeeded, end) : [];
   // Remove the 4-byte length prefix that `encodePacket` adds.
-  return { bytes: Buffer.concat([packet.subarray(4), yield* takeTail(input, end)]), size };
+  const head = encodePacket([...kept, ...acl]).subarray(4);
+  return { bytes: Buffer.concat([head, yield* takeTail(input, end)]), dataBytes };
+}
+
+/** Consumes an ACL, and returns the fields that encode it, or that encode an empty ACL if it is not needed. */
+function* condenseAcl(input: Input, isNeeded: boolean, end: number): Parser<readonly PacketField[]> {
+  const entries: AclEntry[] = [];
+  // `parseAcl` truncates long IDs by default. A valid ID lies between the offsets 0 and `end`, so this limit keeps it whole.
+  const maxIdBytes = end;
+  if (isNeeded) yield* parseAcl(input, (entry) => entries.push(entry), maxIdBytes);
+  else yield* parseAcl(input, () => {});
+  return aclFields(entries);
+}
+
+/** Restores the original data size in an operation that was parsed from a condensed copy. */
+function withDataBytes(operation: Operation, dataBytes: number | undefined): Operation {
+  return dataBytes === undefined ? operation : { ...operation, dataBytes };
 }
 
 function* parseData(input: Input, isNeeded: boolean): Parser<Buffer | null> {
   yield* input.need(4);
   const length = input.int();
   if (isNeeded && length !== -1) return yield* copy(input, checkedLength(length));
-  input.at += checkedLength(length);
+  input.skip(checkedLength(length));
   return null;
 }
 
@@ -156,7 +179,7 @@ function* parseData(input: Input, isNeeded: boolean): Parser<Buffer | null> {
 function* takeTail(input: Input, end: number): Parser<Buffer> {
   if (input.offset > end) throw new FormatError('a field does not fit its record');
   const tail = yield* copy(input, Math.min(end - input.offset, maxTailBytes));
-  input.at += end - input.offset;
+  input.skipTo(end);
   return tail;
 }
 

@@ -1,8 +1,8 @@
 // Parses a transaction log as FileTxnLog.FileTxnIterator does, and reports where and why the server would stop reading.
 // A log is a file header, then one record per transaction, then preallocated zeros. The parser is a generator that
-// yields whenever it needs more input.
+// yields whenever it needs more input. Its read position is `input.offset` in the file, and `input.at` in the buffer.
 import { adler32, initialChecksum } from './adler32.ts';
-import { type Detail, parseLargeTransaction } from './large-transaction.ts';
+import { type DecodeOptions, parseLargeTransaction } from './large-transaction.ts';
 import {
   FormatError,
   type Input,
@@ -74,6 +74,12 @@ export interface LogScan {
  */
 export type Depth = 'quick' | 'full';
 
+/**
+ * Which records a scan validates. A range of zxids selects a quick scan that also validates the transactions in the range. If
+ * the log ends before the range does, that scan searches the rest of the file for records after a hole.
+ */
+type ScanMode = Depth | ZxidRange;
+
 /** @param endOffset the file offset after the record */
 export type VisitTransaction = (transaction: Transaction, endOffset: number) => void;
 
@@ -84,22 +90,22 @@ const fileHeader = Buffer.concat([Buffer.from('ZKLG\0\0\0\x02')], logHeaderBytes
 const prefixBytes = 12;
 const endOfRecord = 0x42;
 const sectorBytes = 512;
+/** The tail of a large record is buffered instead of streamed, because `isInBlankSector` needs the bytes before `endOfRecord`. */
+const tailBytes = sectorBytes;
 const zeros = Buffer.alloc(4096);
 /** Exceeds any jute.maxbuffer in practical use. An incomplete record that claims to be longer has a corrupt length field. */
 const maxPartialRecordBytes = 256 * 1024 ** 2;
 
 /**
- * @param depth a `Depth`, or a range of zxids. A range selects a quick scan that also validates the transactions in the
- * range. If the log ends before the range does, the scan searches the rest of the file for records after a hole.
  * @param visit receives every transaction that is validated
- * @param detail how much of each transaction to decode. Without a visitor, the default is a summary.
+ * @param decodeOptions what to keep of a validated transaction. Without a visitor, the default is a summary.
  */
 export function logScanner(
-  depth: Depth | ZxidRange,
+  mode: ScanMode,
   visit?: VisitTransaction,
-  detail: Detail = { isSummary: !visit },
+  decodeOptions: DecodeOptions = { isSummary: !visit },
 ): Scanner<LogScan> {
-  return scannerOf((input) => new LogParser(input, depth, visit, detail).parse());
+  return scannerOf((input) => new LogParser(input, mode, visit, decodeOptions).parse());
 }
 
 /** Renders a log that closes the sessions. The records list no paths, so the server looks up each session's ephemeral znodes. */
@@ -121,31 +127,36 @@ function renderCloseSession(session: bigint, zxid: bigint, timeMs: number): Buff
   return Buffer.concat([prefix, transaction, Buffer.of(endOfRecord)]);
 }
 
+/** A search for the valid records after a hole. */
+type Search = Scanner<LogScan['skipped']>;
+
 class LogParser {
   readonly #input: Input;
-  readonly #depth: Depth | ZxidRange;
+  readonly #mode: ScanMode;
   readonly #visit: VisitTransaction | undefined;
-  readonly #detail: Detail;
+  readonly #decodeOptions: DecodeOptions;
   readonly #runs: Run[] = [];
   readonly #sizes = { validBytes: 0, largestRecordBytes: 0, partialRecordBytes: 0 };
   #skipped: LogScan['skipped'] = [];
-  /** The search for records after a hole, if `#parseLargeRecord` has begun it. `#searchAfterEnd` finishes it. */
-  #startedSearch: Scanner<LogScan['skipped']> | undefined;
   #config: string | undefined;
   #largestRecordPath: string | undefined;
   #endsAtBlankSector = false;
   #endsInsideRecord = false;
 
-  constructor(input: Input, depth: Depth | ZxidRange, visit: VisitTransaction | undefined, detail: Detail) {
+  constructor(
+    input: Input,
+    mode: ScanMode,
+    visit: VisitTransaction | undefined,
+    decodeOptions: DecodeOptions,
+  ) {
     this.#input = input;
-    this.#depth = depth;
+    this.#mode = mode;
     this.#visit = visit;
-    this.#detail = detail;
+    this.#decodeOptions = decodeOptions;
   }
 
   *parse(): Parser<LogScan> {
-    const fault =
-      (yield* this.#parseHeader()) ?? (yield* this.#parseRecords()) ?? (yield* this.#searchAfterEnd());
+    const fault = (yield* this.#parseHeader()) ?? (yield* this.#parseRecords());
     const endOfLog = { skipped: this.#skipped, endsAtBlankSector: this.#endsAtBlankSector };
     return {
       runs: this.#runs,
@@ -173,14 +184,14 @@ class LogParser {
       // `has` is a fast path for `fill`, which waits for the bytes and returns false at the end of the file.
       if (!input.has(prefixBytes) && !(yield* input.fill(prefixBytes))) {
         this.#endsInsideRecord = input.has(1);
-        return undefined;
+        return yield* this.#searchAfterEnd();
       }
       const length = peekRecordLength(input);
       if (length < 0) return 'bad-length';
       if (length > maxBufferedBytes) {
         const outcome = yield* this.#parseLargeRecord(length);
         if (outcome === 'added') continue;
-        return outcome === 'incomplete' ? undefined : outcome;
+        return outcome;
       }
       const recordBytes = recordSize(length);
       if (!input.has(recordBytes)) yield* input.fill(recordBytes);
@@ -188,15 +199,15 @@ class LogParser {
       if (length === 0 || !isComplete(input, length)) {
         sizes.partialRecordBytes = length;
         this.#endsInsideRecord = length > 0 && !input.has(recordBytes);
-        // The byte that ended the log is the start of an empty record, or the place where `endOfRecord` is missing.
-        const distanceToEndingByte = length === 0 ? 0 : recordBytes - 1;
-        this.#endsAtBlankSector = yield* isInBlankSector(input, distanceToEndingByte);
-        return undefined;
+        // Check the sector where the server stops: at the start of the zeros, or at the missing `endOfRecord`.
+        const distanceToStop = length === 0 ? 0 : recordBytes - 1;
+        this.#endsAtBlankSector = yield* isInBlankSector(input, distanceToStop);
+        return yield* this.#searchAfterEnd();
       }
       const fault = this.#addRecord(length);
       if (fault) return fault;
       sizes.largestRecordBytes = Math.max(sizes.largestRecordBytes, length);
-      input.at += recordBytes;
+      input.skip(recordBytes);
     }
   }
 
@@ -204,31 +215,22 @@ class LogParser {
    * Parses a record that is too large to buffer, as a stream. If its length field is corrupt, these bytes may hold later
    * records instead. A stream cannot be read twice, so the bytes go to two scanners: `body` decodes them as one transaction,
    * and `search` looks for valid records among them.
+   * @returns `added` if the log continues after this record; otherwise the log's fault, if it has one
    */
-  *#parseLargeRecord(length: number): Parser<LogFault | 'added' | 'incomplete'> {
+  *#parseLargeRecord(length: number): Parser<'added' | LogFault | undefined> {
     const input = this.#input;
     const endOffset = input.offset + recordSize(length);
     const storedChecksum = input.view.getBigInt64(input.at);
     const search = this.#needsSearch() ? scannerOf(findValidRecords) : undefined;
-    const record = { ...this.#detail, length, fileOffset: input.offset + prefixBytes };
+    const record = { ...this.#decodeOptions, length, fileOffset: input.offset + prefixBytes };
     const body = scannerOf((bytes) => parseLargeTransaction(bytes, record));
     const prefix = input.take(prefixBytes);
     search?.write(prefix);
-    // The record's tail, which ends with the byte `endOfRecord`, stays in the buffer, because `isInBlankSector` needs it.
-    const tailBytes = sectorBytes;
     const bytesBeforeTail = recordSize(length) - prefixBytes - tailBytes;
     yield* input.pipe(bytesBeforeTail, search ? [body, search] : [body]);
-    const hasTail = yield* input.fill(endOffset - input.offset);
+    const hasTail = yield* input.fill(tailBytes);
     const hasEndOfRecord = hasTail && input.bytes[input.at + tailBytes - 1] === endOfRecord;
-    if (!hasEndOfRecord) {
-      if (length > maxPartialRecordBytes) return 'bad-length';
-      this.#sizes.partialRecordBytes = length;
-      this.#endsInsideRecord = !hasTail;
-      const distanceToLastByte = endOffset - input.offset - 1;
-      this.#endsAtBlankSector = yield* isInBlankSector(input, distanceToLastByte);
-      this.#startedSearch = search;
-      return 'incomplete';
-    }
+    if (!hasEndOfRecord) return yield* this.#endAtPartialLargeRecord(length, search);
     const restOfTransaction = input.take(tailBytes).subarray(0, -1);
     body.write(restOfTransaction);
     const { transaction, checksum } = body.end();
@@ -239,12 +241,21 @@ class LogParser {
     return 'added';
   }
 
+  /** Ends the scan at a large record that lacks `endOfRecord`. The input is at the record's tail, or at the end of the file. */
+  *#endAtPartialLargeRecord(length: number, search: Search | undefined): Parser<LogFault | undefined> {
+    if (length > maxPartialRecordBytes) return 'bad-length';
+    this.#sizes.partialRecordBytes = length;
+    this.#endsInsideRecord = !this.#input.has(tailBytes);
+    this.#endsAtBlankSector = yield* isInBlankSector(this.#input, tailBytes - 1);
+    return yield* this.#searchAfterEnd(search);
+  }
+
   /** A quick scan trusts the header of a record that continues the run. Every other record is validated. */
   #addRecord(length: number): LogFault | undefined {
     const run = this.#runs.at(-1);
-    if (!run || this.#depth === 'full') return this.#validateAndAdd(length);
+    if (!run || this.#mode === 'full') return this.#validateAndAdd(length);
     const next = peekNextInRun(this.#input, length, run);
-    if (!next || isInRequestedRange(next.zxid, this.#depth)) return this.#validateAndAdd(length);
+    if (!next || isInRequestedRange(next.zxid, this.#mode)) return this.#validateAndAdd(length);
     run.last = next;
     return undefined;
   }
@@ -256,7 +267,8 @@ class LogParser {
     try {
       const start = at + prefixBytes;
       const bufferOffset = offset - at; // The position of `bytes` in the file.
-      transaction = parseTransaction(bytes, start, start + length, this.#detail.needsContent, bufferOffset);
+      const { needsContent } = this.#decodeOptions;
+      transaction = parseTransaction(bytes, start, start + length, needsContent, bufferOffset);
     } catch (error) {
       if (error instanceof FormatError) return 'bad-record';
       throw error;
@@ -276,19 +288,21 @@ class LogParser {
     this.#visit?.(transaction, endOffset);
   }
 
-  /** True if the scan's depth calls for a search for valid records after the apparent end of the log. */
+  /** True if the scan mode calls for a search for valid records after the apparent end of the log. */
   #needsSearch(): boolean {
     const lastZxid = this.#runs.at(-1)?.last.zxid ?? 0n;
-    if (isRange(this.#depth)) return lastZxid < this.#depth.last;
-    return this.#depth === 'full' || this.#runs.length === 0;
+    if (isRange(this.#mode)) return lastZxid < this.#mode.last;
+    return this.#mode === 'full' || this.#runs.length === 0;
   }
 
-  /** Searches the rest of the file for valid records that the server would never reach. */
-  *#searchAfterEnd(): Parser<LogFault | undefined> {
+  /**
+   * Searches the rest of the file for valid records that the server would never reach.
+   * @param startedSearch the search to continue, if it has already received the start of a large record
+   */
+  *#searchAfterEnd(startedSearch?: Search): Parser<LogFault | undefined> {
     if (!this.#needsSearch()) return undefined;
-    const search = this.#startedSearch;
-    if (search) yield* this.#input.pipe(Number.POSITIVE_INFINITY, [search]);
-    this.#skipped = search ? search.end() : yield* findValidRecords(this.#input);
+    if (startedSearch) yield* this.#input.pipe(Number.POSITIVE_INFINITY, [startedSearch]);
+    this.#skipped = startedSearch ? startedSearch.end() : yield* findValidRecords(this.#input);
     return this.#skipped.length === 0 ? undefined : 'hole';
   }
 }
@@ -334,12 +348,12 @@ function peekZxidAndTime({ view, at }: Input): Pick<Transaction, 'zxid' | 'timeM
   return { zxid: field(txnHeader.zxid), timeMs: Number(field(txnHeader.time)) };
 }
 
-function isRange(depth: Depth | ZxidRange): depth is ZxidRange {
-  return typeof depth === 'object';
+function isRange(mode: ScanMode): mode is ZxidRange {
+  return typeof mode === 'object';
 }
 
-function isInRequestedRange(zxid: bigint, depth: Depth | ZxidRange): boolean {
-  return isRange(depth) && zxid >= depth.first && zxid <= depth.last;
+function isInRequestedRange(zxid: bigint, mode: ScanMode): boolean {
+  return isRange(mode) && zxid >= mode.first && zxid <= mode.last;
 }
 
 /** Returns how far the search can advance: almost a whole block if the block is all zeros, or else one byte. */

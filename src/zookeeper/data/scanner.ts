@@ -81,6 +81,16 @@ export class Input {
     return this.bytes.subarray(this.at - count, this.at);
   }
 
+  /** Advances the read position. The skipped bytes need not have arrived yet: the next `fill` or `need` waits for them. */
+  skip(count: number): void {
+    this.at += count;
+  }
+
+  /** Like `skip`, but takes the new value of `offset`. */
+  skipTo(offset: number): void {
+    this.skip(offset - this.offset);
+  }
+
   /** Returns the checksum of everything before the read position. */
   checksum(): number {
     return adler32(this.bytes, this.#checksum, 0, Math.min(this.at, this.end));

@@ -93,6 +93,7 @@ export class TreeWalker {
         this.#path.read(input, pathBytes);
         this.#next = 'data';
       }
+      // `#next` is now 'data'.
       if (!input.has(4)) return { at: 'end-of-input', neededBytes: 4 };
       // Either the caller reads the data or this loop skips it. In both cases, the walk resumes at the stat.
       this.#next = 'stat';
@@ -100,10 +101,10 @@ export class TreeWalker {
       this.#dataBytes = dataBytes;
       // The caller reads the configuration together with its length field, so stop before that field.
       if (this.#path.equals(configPath)) return { at: 'config-data' };
-      const dataLength = input.int(); // Unlike `dataBytes`, this is -1 for null data.
+      const rawLength = input.int(); // Unlike `dataBytes`, this is -1 for null data.
       this.#trackLargest(dataBytes);
       if (this.#selector?.selects(this.#path.toString()))
-        return { at: 'selected-data', path: this.#path.toString(), dataLength };
+        return { at: 'selected-data', path: this.#path.toString(), dataLength: rawLength };
       input.at += dataBytes;
     }
   }
@@ -184,6 +185,7 @@ class DepthFirstPath {
     input.at += pathBytes;
   }
 
+  /** The parent's path ends at the slash before the znode's name. `read` has checked that this slash is in the shared prefix. */
   parentByteLength(): number {
     let index = Math.max(0, this.#sharedLength - 1);
     while (index > 0 && this.#bytes[index] !== slash) index -= 1;

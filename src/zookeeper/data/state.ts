@@ -86,6 +86,13 @@ type ScannedSnapshot = DataFile & SnapshotScan;
 /** Whether the tree changed during a jump in the zxids, according to the digests in the logs. */
 type TreeComparison = 'unchanged' | 'changed' | 'unknown';
 
+/** What a jump in the zxids means. */
+type Jump =
+  /** Transactions are missing. `checkpoint` is set if one proves that. */
+  | { readonly kind: 'gap'; readonly checkpoint?: Checkpoint }
+  /** The zxids show only a new epoch. The tree digest has changed, is unchanged, or cannot be compared, respectively. */
+  | { readonly kind: 'digest-mismatch' | 'continuous' | 'unknown' };
+
 /**
  * Follows the zxids through the logs to find missing transactions.
  *
@@ -160,23 +167,24 @@ class Replay {
     if (zxid !== undefined) this.#checkpoints.push({ file, zxid });
   }
 
-  /** Reports a log that cannot be read to its end, and whether the unreadable part may hold needed transactions. */
   #reportFault(fault: LogFault, log: Log, laterLogs: readonly Log[]): void {
-    const [next] = laterLogs;
-    // `skipped` has the valid records after a hole, which the server never reads.
-    const lastSkippedZxid = log.skipped.at(-1)?.zxid;
-    const zxidBeforeNextLog = next && next.zxid - 1n;
-    const lastUnreadZxid = lastSkippedZxid ?? zxidBeforeNextLog;
-    const isAlreadyReplayed = lastUnreadZxid !== undefined && lastUnreadZxid <= this.#reachedZxid;
-    // A server creates a log before it writes the header, so a last log without a header has never held a transaction.
-    const isUnusedLastLog = fault === 'truncated-header' && next === undefined;
-    const isHarmful =
-      fault === 'hole' ? isHarmfulHole(log, this.#findContinuity(laterLogs)) : !isUnusedLastLog;
     this.#report(fault, log, describeFault(fault, log.validBytes), {
       // ZooKeeper skips a hole without an error.
       stopsServer: fault !== 'hole',
-      losesData: isHarmful && !isAlreadyReplayed,
+      losesData: this.#mayHideTransactions(fault, log, laterLogs),
     });
+  }
+
+  /** True if the part of the log that the server cannot read may hold transactions that the replay needs. */
+  #mayHideTransactions(fault: LogFault, log: Log, laterLogs: readonly Log[]): boolean {
+    const [nextLog] = laterLogs;
+    const lastUnreadZxid = findLastUnreadZxid(log, nextLog);
+    const isAlreadyReplayed = lastUnreadZxid !== undefined && lastUnreadZxid <= this.#reachedZxid;
+    if (isAlreadyReplayed) return false;
+    if (fault === 'hole') return isHarmfulHole(log, this.#findContinuity(laterLogs));
+    // A server creates a log before it writes the header, so a last log without a header has never held a transaction.
+    const isUnusedLastLog = fault === 'truncated-header' && nextLog === undefined;
+    return !isUnusedLastLog;
   }
 
   /** Determines whether the first transaction after a log with a hole continues from the state before the hole. */
@@ -184,28 +192,32 @@ class Replay {
     const next = laterLogs.flatMap(({ runs }) => runs)[0]?.first;
     if (!next) return 'unknown';
     if (next.zxid <= this.#reachedZxid + 1n) return 'continuous';
-    const tree = this.#compareTree(next);
-    if (tree === 'changed' || this.#isGapBefore(next.zxid, tree)) return 'broken';
-    return tree === 'unchanged' ? 'continuous' : 'unknown';
+    const { kind } = this.#classifyJump(next);
+    return kind === 'gap' || kind === 'digest-mismatch' ? 'broken' : kind;
   }
 
-  /** Reports missing transactions when the zxids jump ahead to this transaction. Only a new epoch justifies a jump. */
+  /** Reports missing transactions when the zxids jump ahead to this transaction. */
   #checkJump(transaction: Run['first'], log: Log): void {
-    const { zxid } = transaction;
-    const tree = this.#compareTree(transaction);
-    if (this.#isGapBefore(zxid, tree)) {
-      this.#reportGap(this.#findMissedCheckpoint(zxid, tree)?.file ?? log);
-    } else if (tree === 'changed') {
-      const description = `has a different tree digest at zxid ${zxidText(zxid)} than at ${zxidText(this.#reachedZxid)}, so transactions may be missing in between`;
+    const jump = this.#classifyJump(transaction);
+    if (jump.kind === 'gap') {
+      this.#reportGap(jump.checkpoint?.file ?? log);
+    } else if (jump.kind === 'digest-mismatch') {
+      const description = `has a different tree digest at zxid ${zxidText(transaction.zxid)} than at ${zxidText(this.#reachedZxid)}, so transactions may be missing in between`;
       this.#report('digest-mismatch', log, description);
     }
   }
 
-  #isGapBefore(zxid: bigint, tree: TreeComparison): boolean {
+  /** Classifies the jump from the reached zxid to this transaction. Only a new epoch justifies a jump. */
+  #classifyJump(transaction: Run['first']): Jump {
+    const { zxid } = transaction;
+    const tree = this.#compareTree(transaction);
+    const checkpoint = this.#findMissedCheckpoint(zxid, tree);
+    if (checkpoint) return { kind: 'gap', checkpoint };
     // The first transaction of an epoch has the counter 1. A jump to 0x200000003, for example, skips 0x200000002.
     const skipsStartOfEpoch = counterOf(zxid) !== 1;
-    const missesCheckpoint = this.#findMissedCheckpoint(zxid, tree) !== undefined;
-    return skipsStartOfEpoch || missesCheckpoint || this.#lacksEarlierData(zxid, tree);
+    if (skipsStartOfEpoch || this.#lacksEarlierData(zxid, tree)) return { kind: 'gap' };
+    if (tree === 'changed') return { kind: 'digest-mismatch' };
+    return { kind: tree === 'unchanged' ? 'continuous' : 'unknown' };
   }
 
   /**
@@ -265,18 +277,24 @@ class Replay {
   }
 }
 
+/** Returns the highest zxid that the unread part of a log can hold, if that is known. */
+function findLastUnreadZxid(log: Log, nextLog: Log | undefined): bigint | undefined {
+  const lastRecordAfterHole = log.skipped.at(-1);
+  if (lastRecordAfterHole) return lastRecordAfterHole.zxid;
+  // A log is named after its first transaction, so the previous log ends before that zxid.
+  return nextLog === undefined ? undefined : nextLog.zxid - 1n;
+}
+
 /**
  * Returns a zxid that the server must have reached, which is normally the zxid in the snapshot's name.
  *
  * A name such as snapshot.200000000 marks the start of an epoch, not a transaction. The snapshot's last znode change
- * (`statZxid`) is then more precise.
+ * (`statZxid`) is then more precise, if it precedes that epoch. A later change was made while the snapshot was being written,
+ * and does not show where the previous epoch ended, so the name is used.
  */
 function zxidProvenBySnapshot(snapshot: ScannedSnapshot): bigint | undefined {
-  if (counterOf(snapshot.zxid) === 0 && snapshot.isValid) {
-    // A change after the start of the epoch was made while the snapshot was being written.
-    const precedesSnapshot = snapshot.statZxid < snapshot.zxid;
-    if (precedesSnapshot) return snapshot.statZxid;
-  }
+  const isNamedAfterEpoch = counterOf(snapshot.zxid) === 0;
+  if (isNamedAfterEpoch && snapshot.isValid && snapshot.statZxid < snapshot.zxid) return snapshot.statZxid;
   return isInitial(snapshot) ? undefined : snapshot.zxid;
 }
 
