@@ -110,7 +110,9 @@ function chooseMostUrgentRepair(server: MemberServer): Repair | undefined {
     return reason === undefined ? { kind: 'force-resync' } : { kind: 'drop-expired-resync', reason };
   }
   const dataProblems = findDataProblems(server, findings);
-  return chooseUnusedLog(server, dataProblems) ?? chooseResyncOrReport(server, findings, dataProblems, request);
+  return (
+    chooseUnusedLog(server, dataProblems) ?? chooseResyncOrReport(server, findings, dataProblems, request)
+  );
 }
 
 /** An error other than corruption suggests a wrong setting or mount, so no snapshot may be moved or purged. */
@@ -157,7 +159,10 @@ function findDataProblems(server: MemberServer, { errors }: Findings): readonly 
 }
 
 /** A log that never had a transaction can mislead ZooKeeper's replay, so it is set aside. */
-function chooseUnusedLog({ settings, volume }: MemberServer, dataProblems: readonly Problem[]): Repair | undefined {
+function chooseUnusedLog(
+  { settings, volume }: MemberServer,
+  dataProblems: readonly Problem[],
+): Repair | undefined {
   // An operator who investigates an error must find every log in place.
   if (dataProblems.some(isError)) return undefined;
   const log = listUnusedLogs(settings.values, volume).at(-1);

@@ -51,7 +51,9 @@ export async function loadDeployment(environment: NodeJS.ProcessEnv): Promise<Lo
         : entries.set('secureClientPort', String(secureClientPort));
     },
     // Attached servers have no vote, so they are listed as observers.
-    attachedEntries: toEntries(toListWithClientPorts(attached.map((member) => ({ ...member, role: 'observer' })))),
+    attachedEntries: toEntries(
+      toListWithClientPorts(attached.map((member) => ({ ...member, role: 'observer' }))),
+    ),
     // With TLS, startup's network client tries the plaintext port and then the TLS port.
     queryEitherPort:
       tlsDir === undefined
@@ -77,7 +79,9 @@ function findStoredOrSourceList({
 
 /** Stands in for a missing list. Dynamic membership follows the StatefulSet, and the other modes follow the settings. */
 async function predictList(server: MemberServer): Promise<MemberList> {
-  return server.mode === 'dynamic' ? toListWithClientPorts(await listDeploymentMembers(server)) : toMemberList(server.ensemble);
+  return server.mode === 'dynamic'
+    ? toListWithClientPorts(await listDeploymentMembers(server))
+    : toMemberList(server.ensemble);
 }
 
 /** Returns the StatefulSet's replicas if they are known, and otherwise the members in the settings. */

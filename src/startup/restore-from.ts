@@ -58,7 +58,9 @@ async function answerProbesAndPeers(server: MemberServer, reason: () => string):
   const input = buildSurveyInput(server);
   const hello = encodeHello(buildHello(input, { ...input.self, content: 'empty' }));
   const { listen } = await createPeerIo(server);
-  return listen(server.settings.values.clientPort, listenAddress(server), () => hello, { holdReason: reason });
+  return listen(server.settings.values.clientPort, listenAddress(server), () => hello, {
+    holdReason: reason,
+  });
 }
 
 /** Runs zk-restore. Returns a summary of its error, or undefined if it has staged the backup. */

@@ -38,11 +38,20 @@ export function selectPeers(server: MemberServer, facts: MemberFacts): readonly 
   return listPeerIds(server, facts, toIds(foreign)).flatMap((id) => findMember(id) ?? []);
 }
 
-function listPeerIds(server: MemberServer, facts: MemberFacts, foreignIds: readonly number[]): readonly number[] {
+function listPeerIds(
+  server: MemberServer,
+  facts: MemberFacts,
+  foreignIds: readonly number[],
+): readonly number[] {
   const { mode, ensemble } = server;
   // A stored ID counts even if its stored address must not be queried, because the settings may supply another address.
   const storedIds = mode === 'static' ? [] : toIds(facts.stored ?? []);
-  const knownIds = [...foreignIds, ...findRequiredIds(server, facts), ...toIds(ensemble.members), ...storedIds];
+  const knownIds = [
+    ...foreignIds,
+    ...findRequiredIds(server, facts),
+    ...toIds(ensemble.members),
+    ...storedIds,
+  ];
   const ownDeploymentIds = without(knownIds, foreignIds);
   const guessedIds = searchesForUnknownMembers(server, facts) ? guessPodIds(server, ownDeploymentIds) : [];
   return [...new Set([...knownIds, ...guessedIds])]

@@ -54,7 +54,11 @@ export class StartupProcess {
   }
 
   /** The server logs to the console, so it can run without its log directory. */
-  #makeDirectories({ settings, account }: Server, directories: readonly string[], isFirstCall: boolean): void {
+  #makeDirectories(
+    { settings, account }: Server,
+    directories: readonly string[],
+    isFirstCall: boolean,
+  ): void {
     const owner = isFirstCall ? account : undefined;
     const { logDir, confDir, dataDir, dataLogDir } = settings.values;
     for (const directory of directories) {

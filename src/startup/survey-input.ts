@@ -115,7 +115,10 @@ function collectMemberFacts(
 }
 
 /** If the last served list shares no address with the settings, the volume was copied or the servers were renamed. */
-function detectCopyOrRename({ ensemble, volumeState }: MemberServer, { lastServed, storedList }: VolumeLists): boolean {
+function detectCopyOrRename(
+  { ensemble, volumeState }: MemberServer,
+  { lastServed, storedList }: VolumeLists,
+): boolean {
   // A move is the exception: the stored list may name only the other deployment, while this server keeps its host name.
   if (storedList !== undefined && isUnlistedInPlace(storedList.servers, volumeState, ensemble)) return false;
   return findDisjointAddresses(lastServed?.servers, ensemble) !== undefined;

@@ -6,7 +6,7 @@
 import { formatColumns, formatSize } from '../../../base/format.ts';
 import { quoteForShell, shell } from '../../../base/shell.ts';
 import { escapeControls, formatJsonLine, formatPath, formatSession } from '../format.ts';
-import { type ReadonlyRowSet, type Row, RowSet } from './columns.ts';
+import { type ReadonlyRowSet, RowSet } from './columns.ts';
 import { formatRanges, type Incident, type IncidentGroup, type Selection, selectionOf } from './incidents.ts';
 import { logBytesPerIncrement } from './problems.ts';
 import type { Reconstruction } from './reconstruct.ts';

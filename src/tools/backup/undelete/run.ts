@@ -141,9 +141,7 @@ async function restoreTree(run: UndeleteRun): Promise<Pick<Outcome, 'plan' | 've
 async function surveyAndPlan(run: UndeleteRun): Promise<{ readonly survey: Survey; readonly plan: Plan }> {
   const { connection, reconstruction, tree, options, progress, doNotRecreate, maxRequestBytes } = run;
   const survey = await surveyTree(connection, reconstruction, run.undeleteTransactions, run.isForeign);
-  checkOriginalsAreGone(reconstruction, addressText(run.server), (row) =>
-    isOriginalPresent(survey, row),
-  );
+  checkOriginalsAreGone(reconstruction, addressText(run.server), (row) => isOriginalPresent(survey, row));
   // Surviving ancestors are not added: the server may delete an empty container, which must then be restored.
   for (const row of reconstruction.deleted) if (survey.get(row) !== 'missing') doNotRecreate.add(row);
   // A client may have removed a restored znode before this survey could see it.
