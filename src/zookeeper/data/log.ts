@@ -44,13 +44,18 @@ export type LogFault =
   /** Valid records follow an apparent end of the log. The server skips them silently. */
   | 'hole';
 
+interface SkippedRecord extends Pick<Transaction, 'zxid' | 'timeMs'> {
+  /** The number of bytes between the last readable record and this record. */
+  readonly distance: number;
+}
+
 export interface LogScan {
   readonly runs: readonly Run[];
   /** The offset after the last valid record. Preallocated zeros, a partial record or the fault follow. */
   readonly validBytes: number;
   readonly fault: LogFault | undefined;
   /** The valid records after a hole. */
-  readonly skipped: readonly Pick<Transaction, 'zxid' | 'timeMs'>[];
+  readonly skipped: readonly SkippedRecord[];
   /**
    * True if the records stop at a disk sector of zeros. Logs are preallocated with zeros, so a blank sector before a
    * `hole` suggests a write that never reached the disk. Repair uses this to tell a power failure from other damage.
@@ -303,13 +308,19 @@ class LogParser {
     if (!this.#needsSearch()) return undefined;
     if (startedSearch) yield* this.#input.pipe(Number.POSITIVE_INFINITY, [startedSearch]);
     this.#skipped = startedSearch ? startedSearch.end() : yield* findValidRecords(this.#input);
-    return this.#skipped.length === 0 ? undefined : 'hole';
+    const [first] = this.#skipped;
+    if (!first) return undefined;
+    // A corrupt length field makes the partial record span valid records. Any zeros at its end are then the log's padding.
+    const hasCorruptLength = first.distance < recordSize(this.#sizes.partialRecordBytes);
+    if (hasCorruptLength) this.#endsAtBlankSector = false;
+    return 'hole';
   }
 }
 
 /** Searches byte by byte, for records that are small enough to buffer. */
 function* findValidRecords(input: Input): Parser<LogScan['skipped']> {
-  const found: LogScan['skipped'][number][] = [];
+  const found: SkippedRecord[] = [];
+  const startOffset = input.offset;
   while (input.has(prefixBytes) || (yield* input.fill(prefixBytes))) {
     // A record starts with a 32-bit checksum in a 64-bit field, so its first four bytes are zero.
     if (input.view.getInt32(input.at) !== 0) {
@@ -320,7 +331,7 @@ function* findValidRecords(input: Input): Parser<LogScan['skipped']> {
     const isSearchable = length >= txnHeader.bytes && length <= maxBufferedBytes;
     if (length === 0) input.at += distanceOverZeros(input);
     else if (isSearchable && (yield* isValidRecord(input, length))) {
-      found.push(peekZxidAndTime(input));
+      found.push({ ...peekZxidAndTime(input), distance: input.offset - startOffset });
       input.at += recordSize(length);
     } else input.at += 1;
   }

@@ -91,7 +91,7 @@ describe('a transaction log', () => {
     bytes.writeInt32BE(length, secondRecord + 8);
     return bytes;
   };
-  const hole = { fault: 'hole', skipped: [{ zxid: 3n }, { zxid: 4n }] };
+  const hole = { fault: 'hole', skipped: [{ zxid: 3n }, { zxid: 4n }], endsAtBlankSector: false };
   const zeroed = (bytes: number, whole = log): Buffer =>
     Buffer.concat([whole.subarray(0, -bytes), Buffer.alloc(5000)]);
   const padding = 'x'.repeat(512 - (log.length % 512));

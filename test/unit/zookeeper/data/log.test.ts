@@ -1,5 +1,6 @@
 // Tests the streaming transaction log parser against generated logs. A log is a 16-byte header followed by records.
 import { describe, expect, it } from 'vitest';
+import { isUnflushedTail } from '../../../../src/zookeeper/data/hole.ts';
 import {
   type Depth,
   type LogFault,
@@ -78,6 +79,17 @@ it('stops at a record with a flipped bit, and reports a fault unless it looks li
     expect(runs, `byte ${at}`).toBe(before === 0 ? '' : `1-${before}`);
     if (before < 2) expect(fault, `byte ${at}`).toBeDefined();
   }
+});
+
+it.each([
+  ['with', padded(log)],
+  ['without', log],
+])('never mistakes a flipped bit for an interrupted flush, in a log %s padding', (_, bytes) => {
+  for (let at = 16; at < log.length; at += 1)
+    for (let bit = 0; bit < 8; bit += 1) {
+      const damaged = scan(logScanner('full'), flipped(bytes, at, bit), 65_536);
+      expect(isUnflushedTail(damaged), `byte ${at}, bit ${bit}`).toBe(false);
+    }
 });
 
 it('reports records after zeros as a hole', () => {
