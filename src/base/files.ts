@@ -149,7 +149,7 @@ export function writeFile(
       if (!stats || !['EBUSY', 'EACCES', 'EPERM', 'EROFS'].includes(errorCode(error))) throw error;
       const file = ignoreErrors(() => openSync(path, 'r+'));
       if (file === undefined) throw error;
-      overwriteAndClose(file, bytes, { isDurable });
+      overwriteAndClose(file, bytes, { mode, isSecret, isDurable });
       return 'written in place, because it cannot be replaced';
     }
   });
@@ -202,8 +202,13 @@ function isOwnerOnly(mode: number): boolean {
 }
 
 /** Writes an open file in place, which is not atomic. */
-function overwriteAndClose(file: number, bytes: Buffer, { isDurable }: WriteOptions): void {
+function overwriteAndClose(
+  file: number,
+  bytes: Buffer,
+  { mode, isSecret, isDurable }: WriteOptions & { readonly isSecret: boolean },
+): void {
   try {
+    if (mode !== undefined) setMode(file, mode, isSecret);
     ftruncateSync(file);
     writeAll(file, bytes);
     if (isDurable) fsyncSync(file);

@@ -1,5 +1,7 @@
 // Tests reading text files and replacing files atomically. Exit code 74 reports a file system error.
 import {
+  chmodSync,
+  chownSync,
   mkdirSync,
   readdirSync,
   readFileSync,
@@ -10,6 +12,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { actAs } from '../../../src/base/accounts.ts';
 import { readText, readTextIfExists, writeFile } from '../../../src/base/files.ts';
 import { temporaryDirectory } from '../../support/process/run.ts';
 import { catchOperationalError } from './operational-error.ts';
@@ -136,5 +139,33 @@ describe('writeFile', () => {
     const error = catchOperationalError(() => writeFile(path, 'a=1\n'));
     expect(error.status).toBe(74);
     expect(error.message).toContain(code);
+  });
+});
+
+describe.runIf(process.getuid?.() === 0)('writeFile with a secret, in a read-only directory', () => {
+  const user = { uid: 12_345, gid: 12_345 };
+
+  function createSharedFile(directory: string, uid: number): string {
+    const path = join(directory, 'zoo.cfg');
+    chmodSync(directory, 0o555);
+    writeFileSync(path, 'a=1\n');
+    chmodSync(path, 0o666);
+    chownSync(path, uid, uid);
+    return path;
+  }
+
+  it('makes the file private', () => {
+    using directory = temporaryDirectory();
+    const path = createSharedFile(directory.path, user.uid);
+    expect(actAs(user, () => writeFile(path, 'password=a\n', { mode: 0o600 }))).toMatch(/in place/);
+    expect([statSync(path).mode & 0o777, readText(path)]).toEqual([0o600, 'password=a\n']);
+  });
+
+  it("keeps the secret out of another user's file", () => {
+    using directory = temporaryDirectory();
+    const path = createSharedFile(directory.path, 0);
+    const write = () => actAs(user, () => writeFile(path, 'password=a\n', { mode: 0o600 }));
+    expect(catchOperationalError(write).status).toBe(74);
+    expect(readText(path)).toBe('a=1\n');
   });
 });
