@@ -105,6 +105,8 @@ function parseCalendarTime(text: string): ParseResult<number> {
   const { date, clock, offset, zoneName } = splitCalendarTime(text);
   const localTime = date && formatLocalTime(date, clock ?? {});
   if (localTime === undefined || !/^[A-Z/_]*$/.test(zoneName)) return { ok: false, expected: expectedTime };
+  // These zone names invert the sign of their offset: Etc/GMT+5 is five hours behind UTC.
+  if (offset && zoneName === 'ETC/GMT') return { ok: false, expected: expectedTime };
 
   const [zoneOffset, ...otherOffsets] = offset ? [formatOffset(offset)] : (zoneOffsets[zoneName] ?? []);
   if (zoneOffset === undefined) {

@@ -76,6 +76,7 @@ it.each([
   '2026-02-30T14:37:00Z',
   '2026-03-01T25:00:00Z',
   '2026-03-01T14:37:00+99:00',
+  '2026-03-01 09:37 Etc/GMT+5',
   '2026-03-01T14:37:00Z 2026-03-01T15:00:00Z',
 ])('rejects "%s" without a suggestion', (text) => {
   expect(parseTime(text, nowMs)).toEqual({ ok: false, expected: expectedTime });
