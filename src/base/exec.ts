@@ -97,10 +97,18 @@ function switchUserArgs(pid1Uid: number): readonly string[] {
 /** Checks that the file is executable and returns its argv. A script without a shebang runs in sh, as in a shell. */
 function buildArgv(file: string, args: readonly string[]): readonly [string, ...string[]] {
   const header = readHeader(file);
-  if (!isExecutable(file)) throw cannotExecute(file, `is not executable by user ${process.getuid?.()}`);
+  if (!isExecutable(file)) {
+    const fix = `chmod +x ${quoteForShell(file)}, or correct the path`;
+    throw cannotExecute(file, `is not executable by user ${process.getuid?.()}`, fix);
+  }
   const interpreter = /^#!\s*(\S+)/.exec(header)?.[1];
   if (interpreter && !isExecutable(interpreter)) {
-    throw cannotExecute(file, `needs the interpreter ${interpreter}, which does not exist`);
+    const fix = "install the interpreter, or correct the script's first line";
+    throw cannotExecute(
+      file,
+      `needs the interpreter ${interpreter}, which is missing or not executable`,
+      fix,
+    );
   }
   const isBinary = header.startsWith('\x7fELF') || /^[\xca-\xcf\xfe]/.test(header); // ELF or Mach-O
   return interpreter || isBinary ? [file, ...args] : ['/bin/sh', file, ...args];
@@ -128,17 +136,17 @@ function readHeader(file: string): string {
     }
     // Only a binary can run without being readable, so return an ELF header in place of the unreadable one.
     if (code === 'EACCES' && isExecutable(file)) return '\x7fELF';
-    throw cannotExecute(file, `cannot be read (${code})`);
+    throw cannotExecute(file, `cannot be read (${code})`, 'correct the path, or the permissions of the file');
   }
 }
 
-function cannotExecute(file: string, reason: string): OperationalError {
+function cannotExecute(file: string, reason: string, fix: string): OperationalError {
   return new OperationalError(exitCodes.cannotExecute, {
     id: 'program-not-executable',
     severity: 'error',
     subject: file,
     message: `${file} ${reason}`,
-    fix: `chmod +x ${quoteForShell(file)}, or correct the path`,
+    fix,
   });
 }
 

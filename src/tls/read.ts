@@ -201,8 +201,10 @@ function withoutDuplicates(certificates: readonly ParsedCertificate[]): readonly
 
 function noTrustedCa({ directory, purpose, settingName, clientAuthName }: Reader, reason: string): Problem {
   const subject = `${directory}/ca.crt`;
-  const alternative = purpose === 'client' ? `, or ${clientAuthName}=none` : '';
+  // A ca.crt that exists must be valid even without client authentication.
+  const alternative = purpose === 'client' && reason === 'ENOENT' ? `, or ${clientAuthName}=none` : '';
   const message = `${subject} provides no trusted CA for ${settingName} (${reason}); remote certificates cannot be verified`;
-  const fix = `add the CA certificates as ca.crt; ACME issuers do not provide it, so use a private CA${alternative}`;
+  const addFix = `add the CA certificates as ca.crt; ACME issuers do not provide it, so use a private CA${alternative}`;
+  const fix = reason === 'EACCES' ? grantAccessFix : addFix;
   return { id: 'authority-missing', severity: 'error', subject, message, fix };
 }

@@ -140,6 +140,7 @@ describe('command lookup in zk-entrypoint', () => {
       status === 127 ? 'program-not-found' : 'program-not-executable',
     ]);
     expect(result.stderr).toMatch(/\n {2}fix: \S/);
+    expect(result.stderr.includes('chmod +x')).toBe(command === './plain');
   });
 
   it.each([

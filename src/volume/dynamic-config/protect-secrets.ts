@@ -15,7 +15,7 @@ export function protectSecrets(dataDir: string): readonly Problem[] {
     .filter((name) => name.startsWith(dynamicConfigDirName))
     .map((name) => `${dataDir}/${name}`)
     .filter((directory) => containsSecret(`${directory}/zoo.cfg`) && !closeDirectory(directory))
-    .map(secretExposed);
+    .map((directory) => secretExposed(directory, statSync(directory).mode));
 }
 
 /** With dynamic membership, `superDigest` is not a secret: it is generated, and does not reveal its random password. */
@@ -28,19 +28,23 @@ function containsSecret(zooCfg: string): boolean {
 /** Removes the permissions of other users. Returns false if they still have access. */
 function closeDirectory(directory: string): boolean {
   const { mode } = statSync(directory);
-  // The group keeps its access if Kubernetes has made the volume writable for its fsGroup: a server with another UID needs it.
-  const isGroupWritable = (mode & 0o020) !== 0;
-  const forbidden = isGroupWritable ? 0o007 : 0o077;
+  const forbidden = groupNeedsAccess(mode) ? 0o007 : 0o077;
   ignoreErrors(() => chmodSync(directory, mode & 0o7777 & ~forbidden));
   return (statSync(directory).mode & forbidden) === 0;
 }
 
-export function secretExposed(directory: string): Problem {
+/** True if Kubernetes has made the volume writable for its fsGroup, which a server with another UID depends on. */
+function groupNeedsAccess(mode: number): boolean {
+  return (mode & 0o020) !== 0;
+}
+
+export function secretExposed(directory: string, mode: number): Problem {
+  const change = groupNeedsAccess(mode) ? 'o-rwx' : 'go-rwx';
   return {
     id: 'secret-on-volume',
     severity: 'warning',
     subject: directory,
     message: `${directory}/zoo.cfg contains a secret, and its directory cannot be made private by user ${process.getuid?.()}`,
-    fix: `as its owner or root, run: ${shell`chmod o-rwx ${directory}`}`,
+    fix: `as its owner or root, run: ${shell`chmod ${change} ${directory}`}`,
   };
 }

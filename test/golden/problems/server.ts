@@ -96,7 +96,7 @@ export const serverProblems: readonly ProblemCase[] = [
   },
   { id: 'lock-not-kept', problems: () => [lockReleasedOnExit('/var/lib/zookeeper/data/zk-bootstrap.lock')] },
   { id: 'volume-changed-while-waiting', problems: () => problemsThrown(changeVolumeWhileWaiting) },
-  { id: 'secret-on-volume', problems: () => [secretExposed('/data/membership')] },
+  { id: 'secret-on-volume', problems: () => [secretExposed('/data/membership', 0o2775)] },
 ];
 
 /** Simulates a volume that is empty when the wait for peers begins, and has data when it is read again. */

@@ -123,6 +123,10 @@ describe.runIf(process.getuid?.() === 0)('reading as the server user', () => {
       'certificate-file-unreadable',
       'authority-missing',
     ]);
+    const fixes = actAs({ uid: 12_345, gid: 12_345 }, () =>
+      readBundle(directory.path).problems.map(({ fix }) => fix),
+    );
+    expect(new Set(fixes).size).toBe(1);
     expect(read()).toEqual([]);
     // A directory that the user cannot enter looks empty.
     chmodSync(directory.path, 0o700);

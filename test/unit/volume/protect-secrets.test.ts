@@ -1,6 +1,8 @@
 // Tests which directories on the volume are closed to other users, and to whom.
 import { chmodSync, mkdirSync, statSync, writeFileSync } from 'node:fs';
+import { execaSync } from 'execa';
 import { expect, it } from 'vitest';
+import { actAs } from '../../../src/base/accounts.ts';
 import { protectSecrets } from '../../../src/volume/dynamic-config/protect-secrets.ts';
 import { temporaryDirectory } from '../../support/process/run.ts';
 
@@ -21,3 +23,18 @@ it.each([
   expect(protectSecrets(dataDir.path)).toEqual([]);
   expect(statSync(directory).mode & 0o7777).toBe(after);
 });
+
+it.runIf(process.getuid?.() === 0).each(['755', '775'])(
+  "prints a command that clears the warning about another user's directory with mode %s",
+  (mode) => {
+    using dataDir = temporaryDirectory();
+    const directory = `${dataDir.path}/membership`;
+    mkdirSync(directory);
+    for (const path of [dataDir.path, directory]) chmodSync(path, mode);
+    writeFileSync(`${directory}/zoo.cfg`, `${secret}\n`);
+    const check = () =>
+      actAs({ uid: 12_345, gid: statSync(directory).gid }, () => protectSecrets(dataDir.path));
+    execaSync('sh', ['-c', check()[0]?.fix.split('run: ')[1] ?? 'false']);
+    expect(check()).toEqual([]);
+  },
+);
