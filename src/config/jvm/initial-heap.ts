@@ -38,14 +38,11 @@ const generatedInitialFlag = /^(SERVER_JVMFLAGS="(?:-D\S+ )*-Xmx\S+) -Xms(\d+)m\
  */
 export function chooseInitialHeap(heap: ServerHeap, context: ConfigContext): ServerHeap {
   if (hasInitialFlag(heap)) return heap;
-  // The initial size is a copy of the operator's -Xmx, with the same source flag, unless `fitUnderCeiling` has lowered it.
-  const isAlreadyLowered = heap.max.sourceFlag !== undefined && heap.initial.sourceFlag === undefined;
-  if (isAlreadyLowered) return heap;
   return isUnconstrained(heap, context) ? startSmall(heap, context) : fitUnderJavaOptions(heap, context);
 }
 
 function startSmall(heap: ServerHeap, context: ConfigContext): ServerHeap {
-  // The JVM does not start with an initial size above an -Xmx from its variables.
+  // Stay within an -Xmx from the JVM's own variables, such as JAVA_TOOL_OPTIONS.
   const userMaxBytes = findFlagBytes(context.settings, context.allJvmFlags, 'max') ?? Infinity;
   const bytes = Math.min(chooseInitialBytes(heap, context), userMaxBytes);
   if (bytes >= heap.initial.bytes) return heap;

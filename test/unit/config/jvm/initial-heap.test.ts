@@ -44,6 +44,12 @@ it.each<[string, Readonly<Record<string, string>>, Machine, string]>([
     { jvmEnvironment: { _JAVA_OPTIONS: '-Xmx200m' } },
     '1g 200m',
   ],
+  [
+    'keeps a heap that a limit has lowered within -Xmx in _JAVA_OPTIONS',
+    { ZK_JVM_FLAGS: '-Xmx4g' },
+    { memoryCeilingBytes: 1024 * mebibyte, jvmEnvironment: { _JAVA_OPTIONS: '-Xmx200m' } },
+    '4g 200m',
+  ],
   ['keeps the size in a read-only java.env', {}, withReadOnly(javaEnv({})), '2G 32m'],
   [
     'keeps a fixed size in a read-only java.env',
