@@ -65,7 +65,7 @@ export function moveAside(path: string, stamp: string, directory = dirname(path)
 export function moveDurably(path: string, target: string): void {
   attemptWrite(path, () => {
     renameSync(path, target);
-    syncDirectory(dirname(path));
+    for (const directory of new Set([dirname(target), dirname(path)])) syncDirectory(directory);
   });
 }
 
