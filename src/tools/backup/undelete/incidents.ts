@@ -41,8 +41,8 @@ export interface IncidentGroup {
 const maxPauseMs = 10_000;
 /** Long enough for an operator to repeat a recursive delete that failed. */
 export const maxAccidentMs = 600_000;
-/** Linux limits a command-line argument, such as --incident, to 128 KiB. This many ranges fit at 37 bytes each. */
-const maxGroupSize = 3500;
+/** Linux limits a command-line argument, such as --incident, to 128 KiB. This many ranges fit at up to 38 bytes each. */
+const maxGroupSize = 3400;
 /** The number of groups that an incident is compared with, which keeps the grouping linear. */
 const maxCandidates = 100;
 
