@@ -102,8 +102,7 @@ function findZooCfg(image: ImageVariables, sources: SettingSources): CustomConfi
 
 /**
  * A layout is a data directory with its transaction log directory. If a volume is mounted at another image's layout, the server
- * adopts it as its default, provided that it is the only candidate and has no other image's data. Otherwise that layout
- * stays unused, and a fix can suggest it.
+ * either adopts it as its default, or leaves it unused so that a fix can suggest it. `findOtherLayout` has the rules.
  */
 function chooseLayout(
   settings: Settings,

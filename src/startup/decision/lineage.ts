@@ -36,7 +36,7 @@ export function isSameEnsemble(self: LocalState, peer: DataProvenance): boolean 
  * Like `belongsTo`, but also handles a peer with an unknown epoch. Among running peers, only the leader reports its epoch.
  *
  * Such a peer is assumed to belong if it has no identity, or may have kept running through a recovery. Otherwise, a healthy
- * member would block this server. If a leader replies, `findServingEnsemble` supplies its epoch, and nothing is assumed.
+ * member would block this server. If a leader reports its zxid, `findServingEnsemble` supplies the epoch instead.
  */
 function mayBelongTo(peer: DataProvenance, ensemble: EnsembleIdentity): boolean {
   if (peer.epoch !== undefined) return belongsTo(peer, ensemble);
@@ -51,7 +51,7 @@ export function isInSuccessor({ identity, epoch: peerEpoch = 0 }: DataProvenance
   // creation time and epochs. A bootstrapped ensemble never qualifies, because it starts at epoch 0.
   const startingEpoch = identity.epoch;
   const startedAboveLocalEpoch = startingEpoch > (self.epoch ?? 0);
-  // Until it has elected a leader, the restored ensemble has not served, and so has replaced nothing.
+  // Only an election raises the epoch. A backup that is still waiting, or that runs standalone, does not qualify.
   const hasElectedLeader = peerEpoch > startingEpoch;
   return isLater(identity, self.identity) && startedAboveLocalEpoch && hasElectedLeader;
 }

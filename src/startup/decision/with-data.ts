@@ -62,8 +62,8 @@ function countsTowardOldQuorum(self: WaitingPeer, state: PeerState | undefined):
   }
   if (!runsZooKeeper(state)) return false;
   const voters = reportedVoterIds(state);
-  // A peer from another image or an earlier release may report no voters, so its list cannot be verified. As an accepted risk,
-  // such a peer counts if it is serving.
+  // The voters are unknown if the peer comes from another image or an earlier release, or if its client port is blocked.
+  // Such a peer is assumed to use the old list if it is serving.
   return voters ? isOldOrNew(voters) : state.kind === 'serving';
 }
 

@@ -113,7 +113,7 @@ async function addMemberList(
   peer: Omit<ServingPeer, 'reportedVoters'>,
 ): Promise<Attempt> {
   const reply = await send('conf');
-  // The peer was serving a moment ago, so no failure from here on may report it as absent.
+  // The peer was serving a moment ago, so after any failure, query it again before concluding that it is absent.
   if (reply.kind !== 'answer') return incomplete;
   const conf = reply.text;
   const reportedId = readServerId(conf) ?? id;

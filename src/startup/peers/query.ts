@@ -152,7 +152,7 @@ function hasFoundPeer(result: PortResult): result is Exclude<PeerState, { kind: 
 
 /**
  * Describes a running peer whose client port is unusable. Only the leader listens on its quorum port, so a serving follower is
- * reported as having no quorum. That errs on the safe side: the peer may still have data, but is no proof of a serving ensemble.
+ * reported as having no quorum. Such a peer may have data, but is no proof of a serving ensemble.
  */
 async function inferRoleFromQuorumPort({ isListening }: Query, { serverPort }: Fallback): Promise<PeerState> {
   const isLeader = await isListening(serverPort, quorumProbeMs);

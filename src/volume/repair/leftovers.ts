@@ -26,8 +26,7 @@ export function isTemporarySnapshot({ kind, name }: DataFile): boolean {
 /**
  * Returns the next step of the cleanup, and changes nothing. The caller applies the step, and calls again while `file` exists.
  *
- * Repeated interruptions must not fill the volume. So a snapshot that was set aside is kept only until the next interrupted
- * sync, and only a complete snapshot takes its place.
+ * Repeated interruptions must not fill the volume. At most one snapshot therefore stays set aside, and it is complete.
  */
 export function cleanUpTemporarySnapshot(file: DataFile, dirs: DataDirs): Cleanup {
   const earlier = listSetAsideSnapshots(dirs);
@@ -55,7 +54,7 @@ function hasServerContinuedFrom({ zxid }: DataFile, { dataDir, dataLogDir }: Dat
 
 /** Lists the temporary snapshots that earlier startups have moved from version-2 up into the data directory. */
 export function listSetAsideSnapshots({ dataDir }: DataDirs): readonly string[] {
-  // Without version-2, the volume is new or empty, and the data directory itself may not exist.
+  // On a new volume, the data directory itself may not exist.
   if (!existsSync(`${dataDir}/version-2`)) return [];
   return readdirSync(dataDir)
     .filter((name) => /^snapshot\..+\.tmp\.aside-\d+T\d+Z$/.test(name))

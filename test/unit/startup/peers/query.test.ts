@@ -220,7 +220,12 @@ describe('queryPeer for a peer whose client port is not listed', () => {
   const frozen: FakePort = () => ({ kind: 'timeout', isConnected: true, text: '' });
 
   // 2181 is the assumed client port. Only a leader listens on the quorum port 2888; any voter on the election port 3888.
-  it.each<{ peer: string; ports: Readonly<Record<number, FakePort>>; mayReachOtherMember?: boolean; kind: string }>([
+  it.each<{
+    peer: string;
+    ports: Readonly<Record<number, FakePort>>;
+    mayReachOtherMember?: boolean;
+    kind: string;
+  }>([
     { peer: 'replies on its quorum port', ports: { 2888: waiting(2) }, kind: 'waiting' },
     {
       peer: "shares this server's host",
