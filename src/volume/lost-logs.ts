@@ -14,15 +14,17 @@ export function describeLostLog(history: History, volume: Volume): string | unde
   // The remaining evidence concerns logs that were created during the last run, and holds only without peers. In that run, a
   // leader may have removed such a log by truncation, or sent a snapshot of writes that this server never logged.
   if (members.servers.size > 1) return undefined;
-  // The evidence also needs a previous startup. A null volume ID, as after a restore, means that there was none.
-  if (history.volumeId === null) return undefined;
+  // A restore also writes a history, before any server has run. Only a startup assigns the volume ID.
+  const hasRunOnThisVolume = history.volumeId !== null;
+  if (!hasRunOnThisVolume) return undefined;
   const record = findCurrentRecord(history, volume);
   if (record && wasLogCommitted(record) && isLogLost(record.newestLog, fingerprint))
     return `the server last wrote to ${logName(record.newestLog)}`;
-  // In a separate log directory, `logDirModifiedMs` reveals a deleted log (rules/history.ts). It is null if the logs share
-  // their directory with the snapshots, so that case needs other signs.
-  const lacksLogInSharedDir = fingerprint.newestLog === null && fingerprint.logDirModifiedMs === null;
-  return lacksLogInSharedDir ? describeLostFirstLog(history, volume) : undefined;
+  // rules/history.ts detects deleted logs in a separate log directory, from its modification time.
+  const hasSeparateLogDir = fingerprint.logDirModifiedMs !== null;
+  if (hasSeparateLogDir) return undefined;
+  const hasNoLog = fingerprint.newestLog === null;
+  return hasNoLog ? describeLostFirstLog(history, volume) : undefined;
 }
 
 /** A power failure can lose a new log until its first commit, so only a log with a commit is certain to have existed. */
@@ -41,7 +43,7 @@ export function findLastLoggedZxid(history: History, volume: Volume): bigint | u
   // Startup copies the zxid into the history after it has found that transaction in the logs.
   const wasConfirmedAtStartup = zxid === history.started.before.loggedZxid;
   if (!wasConfirmedAtStartup && !findCurrentRecord(history, volume)) return undefined;
-  // The leader of a later epoch may have truncated the log while the server ran without the guard. The zxid is then too high.
+  // The guard may have been turned off since it wrote the record, and a later epoch's leader may then have truncated the log.
   const hasEnteredLaterEpoch = (volume.fingerprint.epoch?.value ?? 0) > epochOf(zxid);
   return hasEnteredLaterEpoch ? undefined : zxid;
 }

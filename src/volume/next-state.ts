@@ -100,6 +100,7 @@ interface ServerOnVolume {
 
 interface Startup {
   readonly prerequisite: Prerequisite;
+  /** Undefined if the server starts without a wait. */
   readonly progress: WaitProgress | undefined;
   readonly server: ServerOnVolume;
   readonly currentStart: CurrentStart;
@@ -121,9 +122,11 @@ export function planVolumeFiles(
   currentStart: CurrentStart,
 ): readonly PlannedFile[] {
   const startup = { prerequisite, progress, server, currentStart };
-  const isUndecided = prerequisite === 'consult-peers' && progress === undefined;
-  if (isUndecided) return refreshRecoveryRequestIfAny(server);
-  switch (progress?.kind) {
+  if (progress === undefined) {
+    const mustWait = prerequisite === 'consult-peers';
+    return mustWait ? refreshRecoveryRequestIfAny(server) : planServerStart(startup);
+  }
+  switch (progress.kind) {
     case 'requested':
       return refreshRecoveryRequestIfAny(server, progress);
     case 'identity-updated':
@@ -141,10 +144,16 @@ export function planVolumeFiles(
       return planLostVolume(startup);
     case 'prepared':
       return planElectionFiles(startup);
-    default:
-      // The server is about to start: the wait has ended with a `StartupOutcome`, or no wait was needed.
-      return [...planElectionFiles(startup), ...planStartupRecord(startup)];
+    case 'bootstrapped':
+    case 'joined':
+    case 'voting-for-peer':
+    case 'recovered':
+      return planServerStart(startup);
   }
+}
+
+function planServerStart(startup: Startup): readonly PlannedFile[] {
+  return [...planElectionFiles(startup), ...planStartupRecord(startup)];
 }
 
 function planLostVolume({ server, currentStart: { toolkit, time } }: Startup): readonly PlannedFile[] {
@@ -176,7 +185,10 @@ function refreshRecoveryRequestIfAny(
   return [{ path: markerPath(server.settings.values.dataLogDir), text }];
 }
 
-/** Plans the marker and the epoch files, which determine whether the server votes, and in which epoch. */
+/**
+ * Plans the marker and the epoch files, which determine whether the server votes, and in which epoch. They are written when
+ * the server agrees to a bootstrap (`prepared`), and when it is about to start.
+ */
 function planElectionFiles(startup: Startup): readonly PlannedFile[] {
   const { volume, volumeState, settings } = startup.server;
   if (volumeState.content === 'data') return planEpochJump(startup);
@@ -194,8 +206,7 @@ function renderMarker({ prerequisite, progress, server }: Startup): string {
   const { preparedVoters = [], proposedIdentity } = server.volumeState;
   const agreedSoFar = { voters: listVoters(server.ensemble), preparedVoters, proposedIdentity };
   if (progress?.kind === 'prepared') return renderBootstrapMarker({ ...agreedSoFar, ...progress });
-  // A server without peers also ends with `bootstrapped`, but has no agreement to record. After a joint bootstrap, the marker
-  // keeps the agreement, because this server may still crash before ZooKeeper starts.
+  // After a bootstrap with peers, the marker keeps the agreement, because this server may still crash before ZooKeeper starts.
   const isJointBootstrap = progress?.kind === 'bootstrapped' && prerequisite !== 'bootstrap-alone';
   return isJointBootstrap ? renderBootstrapMarker(agreedSoFar) : newVolumeMarker;
 }
@@ -283,16 +294,16 @@ function toRecordedStart(currentStart: CurrentStart, ensemble: Ensemble): Record
   return { members, id: ensemble.myId, ...details };
 }
 
-/** On a volume without a history, this startup is both the first (`first`) and the most recent (`started`). */
 function buildFirstHistory(startup: Startup, thisStart: RecordedStart): History {
   const { volume, volumeState } = startup.server;
-  const { lastServed } = volumeState;
+  const { lastServed: servedUnderOtherImage } = volumeState;
   return {
     volumeId: startup.currentStart.newVolumeId,
     origin: chooseOrigin(startup),
     first: thisStart,
-    // If another image has served from the volume, its data reveals only the members and the ID. This startup fills in the rest.
-    served: lastServed ? { ...thisStart, ...lastServed } : null,
+    // The other image left no record of its startup. Only its members and server ID are known, so this startup supplies the rest.
+    served: servedUnderOtherImage ? { ...thisStart, ...servedUnderOtherImage } : null,
+    // The most recent startup, with the state of the volume just before it.
     started: { ...thisStart, before: volume.fingerprint },
   };
 }

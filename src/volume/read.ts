@@ -63,9 +63,9 @@ export function readVolume(
   // A history records the members. Without one, as on another image's volume, only the data has them.
   const membersInData =
     parsesFiles && history === undefined ? readMembers(reader, data, snapshots) : undefined;
-  // If there are snapshots but no logs, a deletion is a sign that the logs were deleted.
+  // If only snapshots remain and the last change to version-2 removed a file, that file was probably a log.
   const hasOnlySnapshots = data.logs.length === 0 && data.snapshots.length > 0;
-  const hasSignOfDeletion = hasOnlySnapshots && wasFileDeleted(dataDir);
+  const wasFileDeleted = hasOnlySnapshots && wasLastChangeDeletion(dataDir);
   // A replay is slow, so it is tried only if the logs must make up for a corrupt or missing snapshot.
   const mustReplayLogs = newestValid ? torn.length > 0 : data.logs.length > 0;
   const replayFacts = parsesFiles && mustReplayLogs ? inspectReplay(data, snapshots) : notReplayed;
@@ -80,7 +80,7 @@ export function readVolume(
     tornSnapshots: torn.map(({ name }) => name),
     membersInData,
     guardRecord,
-    wasFileDeleted: hasSignOfDeletion ? true : undefined,
+    wasFileDeleted: wasFileDeleted || undefined,
     hasTransactionLogs: data.logs.length > 0,
     ...replayFacts,
     epochFilesAtMinusOne: findEpochFilesAtMinusOne(reader, dataDir),
@@ -200,7 +200,7 @@ const clockToleranceMs = 50;
  * Startup sometimes moves a file from version-2 to the parent directory. A move also updates the parent, so version-2 must be
  * newer than `..` as well.
  */
-export function wasFileDeleted(dataDir: string): boolean | undefined {
+export function wasLastChangeDeletion(dataDir: string): boolean | undefined {
   const directory = `${dataDir}/version-2`;
   return ignoreErrors(() => {
     const changedMs = statSync(directory).mtimeMs - clockToleranceMs;
@@ -224,7 +224,7 @@ function inspectReplay(data: DataSet, { newestValid }: Snapshots): ReplayFacts {
   const losses = damage.filter(({ losesData }) => losesData);
   if (losses.length === 0) return { isReplayComplete: true };
   const logsHaveNoGap = completeZxid === last.zxid;
-  // If the logs have no gap, the replay blames a loss on a snapshot only if its zxid is beyond the end of the logs.
+  // With no gap in the logs, a snapshot counts as a loss only if that snapshot is newer than the last logged transaction.
   const isSnapshotAheadOfLogs = logsHaveNoGap && losses.every(({ file }) => file.kind === 'snapshot');
   return { isReplayComplete: false, ...(isSnapshotAheadOfLogs && { isSnapshotAheadOfLogs: true }) };
 }

@@ -28,8 +28,8 @@ export interface VolumeReplay extends DataState {
 export function findUnusedLogs(data: DataSet): readonly DataFile[] {
   const [snapshot] = validSnapshots(data);
   const lastNonEmptyIndex = data.logs.findLastIndex((file) => hasTransactions(data.readLog(file)));
-  // ZooKeeper never opens the logs before the start of its replay, so they are harmless even if they are empty.
-  const startIndex = findReplayStart(data, snapshot);
+  // The log at this index has transactions, and ZooKeeper never opens the logs before it, so only later logs matter.
+  const startIndex = findReplayStartAfterRepair(data, snapshot);
   return data.logs.filter(
     (file, index) =>
       index > startIndex && isUnused(data.readLog(file), { isAtEnd: index > lastNonEmptyIndex }),
@@ -37,10 +37,10 @@ export function findUnusedLogs(data: DataSet): readonly DataFile[] {
 }
 
 /**
- * Returns the index of the log at which the replay should start: the first log that ZooKeeper opens or, if that log is empty, the
- * nearest earlier log with transactions. Returns -1 if there is none.
+ * Returns the index of the log at which ZooKeeper starts its replay once the empty logs are set aside. If the log that it opens
+ * first is empty, the start moves back to the nearest earlier log with transactions. Returns -1 if there is no such log.
  */
-function findReplayStart(data: DataSet, snapshot: Snapshot | undefined): number {
+function findReplayStartAfterRepair(data: DataSet, snapshot: Snapshot | undefined): number {
   const [firstOpened] = logsFrom(data.logs, snapshot?.zxid ?? 0n);
   const firstOpenedZxid = firstOpened?.zxid ?? 0n;
   return data.logs.findLastIndex(

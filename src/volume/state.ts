@@ -198,8 +198,9 @@ function findApplicableRequest(parsed: ParsedVolume): RecoveryRequest | undefine
   const hasSyncedSince =
     request.lastSync !== undefined && request.lastSync !== lastSyncToken(volume.fingerprint);
   if (hasSyncedSince) return undefined;
+  if (areConfiguredVoters(request.voters, parsed)) return request;
+  // From here on, the voters may have changed: they differ from the request's, or the request lists none.
   const appliesToAnyVoters = request.voters === undefined;
-  if (!appliesToAnyVoters && areConfiguredVoters(request.voters, parsed)) return request;
   // Without its request, a restored backup would look like a standalone server's data, and would not wait for the peers.
   const isRestoredBackup = history !== undefined && isJustRestored(history);
   const survivesVoterChange = appliesToAnyVoters || isRestoredBackup;

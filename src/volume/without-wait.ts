@@ -18,14 +18,15 @@ export function planFilesWithoutWait(
   { values }: Settings,
 ): readonly PlannedFile[] {
   if (prerequisite === 'bootstrap-alone') return planMarker(newVolumeMarker, volume, values);
+  // A full startup can write the same marker, but it also writes a history.
   const hasStandaloneMarker = volume.marker === newVolumeMarker && volume.history === undefined;
   return prerequisite === 'consult-peers' && hasStandaloneMarker ? planMarkerRemoval(volume, values) : [];
 }
 
 /**
- * A server may use (adopt) an empty volume that is mounted at another image's data directory. This plans a file that marks the
- * volume as this server's. Without it, the next startup would take the data for the other image's, which may be stale and which
- * `findOtherLayout` therefore never adopts. A startup that locks the volume needs no such file, because the lock file marks it.
+ * Startup adopts a volume at another image's data directory only if it is empty (`findOtherLayout`). Once this server has written
+ * there, the next startup must know that the data is its own. This plans an empty file that records that claim. A startup that
+ * locks the volume needs no such file, because the lock file serves the same purpose.
  */
 export function planClaim({ isLayoutAdopted, values }: Settings): readonly PlannedFile[] {
   return isLayoutAdopted ? [{ path: `${values.dataDir}/zk-bootstrap.adopted`, text: '' }] : [];

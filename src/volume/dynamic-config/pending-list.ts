@@ -5,6 +5,7 @@
 // so the toolkit keeps a copy (`pendingListCopy`). A list's version is the zxid of its reconfiguration.
 
 import { type DataSet, openDataSet, readLog, validSnapshots } from '../../zookeeper/data/files.ts';
+import { maxZxid } from '../../zookeeper/data/zxid.ts';
 import type { MemberList } from '../../zookeeper/member-list.ts';
 import type { DataDirs } from '../volume.ts';
 import type { DynamicConfigState } from './directory.ts';
@@ -49,19 +50,18 @@ function versionOf(listText = ''): bigint {
 /**
  * Returns the highest version that the stored list or the pending list accounts for.
  *
- * A server that joins at version 9 stores version 8, so that it still accepts the leader's version 9 (start-list.ts). The files
- * do not show whether that happened, so a stored version 8 always accounts for version 9 too. The cost is that startup
- * overlooks a logged reconfiguration that is the very next transaction after the committed one.
+ * ZooKeeper adopts a leader's list only if its version is higher than the stored one. A server that joins at version 9 therefore
+ * stores version 8 (start-list.ts). The files do not show whether that happened, so version 8 always accounts for version 9 too.
+ * The cost is that startup overlooks a logged reconfiguration that is the very next transaction after the committed one.
  */
 function newestKnownVersion(storedList: MemberList, pendingVersion: bigint): bigint {
-  const possibleJoinVersion = storedList.version + 1n;
-  return pendingVersion > storedList.version ? pendingVersion : possibleJoinVersion;
+  return maxZxid(pendingVersion, storedList.version + 1n);
 }
 
 interface LogTail {
   /** The zxid of the last transaction. */
   readonly lastZxid: bigint;
-  /** The configuration text of the last reconfiguration: its server lines and its version. */
+  /** The newest list, as server lines and a version. It comes from the last logged reconfiguration, or else the snapshot. */
   readonly listText: string | undefined;
 }
 

@@ -1,5 +1,6 @@
-// Checks whether ZooKeeper can load a volume's snapshots, logs and epoch files. A quick scan can clear a volume, but only a
-// full scan reports a problem. Files that a running server is writing can look corrupt, so the caller must hold the volume lock.
+// Checks whether ZooKeeper can load a volume's snapshots, logs and epoch files. A quick scan can show that a volume is intact,
+// but only a full scan reports a problem. Files that a running server is writing can look corrupt, so the caller must hold the
+// volume lock.
 //
 // A hole is an incomplete record inside a log, with valid records after it. A gap is a range of zxids that no log has. An
 // unused log has no transaction, as after a crash during a rollover.
@@ -58,7 +59,9 @@ function findProblems(
     checkRecordSizes(replay),
     isStandalone ? undefined : checkEpochs(dataDir, lastZxid, redundancy),
   ].filter((problem) => problem !== undefined);
-  const loss = findSilentLoss(server, replay, findLogAtLastStartup(state.history, unusedLogs));
+  // The name of the newest log at the last startup proves that the server had logged this transaction.
+  const zxidExpectedInLogs = findLogAtLastStartup(state.history, unusedLogs);
+  const loss = findSilentLoss(server, replay, zxidExpectedInLogs);
   return loss ? [...loadFailures, loss] : loadFailures;
 }
 
@@ -66,21 +69,21 @@ function findProblems(
 function findSilentLoss(
   server: DiagnosedServer,
   replay: VolumeReplay,
-  firstZxidOfLogAtLastStartup: bigint,
+  zxidExpectedInLogs: bigint,
 ): Problem | undefined {
   const { dataLogDir, redundancy } = server;
   const fix = lostWritesFixes[redundancy];
   const lossWithKnownCause =
-    checkFirstLog(replay, firstZxidOfLogAtLastStartup, fix) ??
+    checkFirstLog(replay, zxidExpectedInLogs, fix) ??
     checkLogsForHole(replay, dataLogDir, redundancy);
   if (lossWithKnownCause) return lossWithKnownCause;
   // The remaining checks find only that transactions are missing. That adds nothing if a lost snapshot is already reported, or
-  // if ZooKeeper would fail at a corrupt log, and so would not start without them.
+  // if ZooKeeper stops at a corrupt log, because the loss is then not silent.
   if (isSnapshotLossReported(server)) return undefined;
   if (replay.damage.some(({ stopsServer }) => stopsServer)) return undefined;
   return (
     checkLogsForGap(replay, fix) ??
-    checkLoggedTransactions(replay, server, firstZxidOfLogAtLastStartup) ??
+    checkLoggedTransactions(replay, server, zxidExpectedInLogs) ??
     checkSignsOfLoss(replay, server)
   );
 }

@@ -18,16 +18,16 @@ import { lostWritesFixes } from './redundancy.ts';
  *
  * Otherwise they are a warning, because the peers probably have them. A warning also lets an ensemble start from volumes that
  * were copied while it was running.
- * @param firstZxidOfLogAtLastStartup refers to the log that was the newest then; 0 if there was none
+ * @param zxidExpectedInLogs the first transaction of the log that was the newest at the last startup; 0 if there is none
  */
 export function checkLoggedTransactions(
   replay: VolumeReplay,
   { volume, state: { history, content }, dataLogDir, redundancy }: DiagnosedServer,
-  firstZxidOfLogAtLastStartup: bigint,
+  zxidExpectedInLogs: bigint,
 ): Problem | undefined {
   // The startup decision handles a volume that has lost all of its data.
   if (!history || content !== 'data') return undefined;
-  const ranges = listMissingRanges(replay, history, volume, firstZxidOfLogAtLastStartup);
+  const ranges = listMissingRanges(replay, history, volume, zxidExpectedInLogs);
   const gap = ranges.findLast((range) => isCertainGap(range, replay));
   const range = gap ?? ranges.at(-1);
   if (!range) return undefined;
@@ -62,9 +62,9 @@ export function listMissingRanges(
   replay: VolumeReplay,
   history: History,
   volume: Volume,
-  firstZxidOfLogAtLastStartup: bigint,
+  zxidExpectedInLogs: bigint,
 ): readonly MissingRange[] {
-  const zxidsFromHistory = listFromLastStartup(history, replay, firstZxidOfLogAtLastStartup);
+  const zxidsFromHistory = listFromLastStartup(history, replay, zxidExpectedInLogs);
   const zxidFromGuard = findLastLoggedZxid(history, volume) ?? 0n;
   return [...zxidsFromHistory, zxidFromGuard]
     .toSorted(compareZxids)
@@ -72,20 +72,19 @@ export function listMissingRanges(
     .filter(({ reached, lastLogged }) => reached < lastLogged);
 }
 
-/** Lists transactions that the logs had at the last startup, and that no leader has truncated since. */
+/** Lists transactions that the logs had at the last startup, except where a leader's truncation is a likely cause of a loss. */
 function listFromLastStartup(
   { started: { before: volumeAtLastStartup, members, time } }: History,
   { snapshot, last: endOfReplay }: VolumeReplay,
-  firstZxidOfLogAtLastStartup: bigint,
+  zxidExpectedInLogs: bigint,
 ): readonly bigint[] {
-  const zxids = [firstZxidOfLogAtLastStartup, volumeAtLastStartup.loggedZxid ?? 0n];
+  const zxids = [zxidExpectedInLogs, volumeAtLastStartup.loggedZxid ?? 0n];
   if (members.servers.size <= 1) return zxids;
-  // In an ensemble, a leader may have truncated the log since then. Suppose that the log had zxid 7, and now lacks it:
-  // - If the replay ends before 7, a truncation can explain that.
-  // - If it continues after 7, a truncation would normally have left a new snapshot, which a member takes before it logs
-  //   again. `isCertainGap` handles the exception.
+  // A member normally takes a snapshot after a truncation, so a new snapshot may mean that these transactions were truncated.
   const hasNewSnapshot = snapshot !== undefined && statSync(snapshot.path).mtimeMs > Date.parse(time);
-  return hasNewSnapshot ? [] : zxids.filter((zxid) => zxid < endOfReplay.zxid);
+  if (hasNewSnapshot) return [];
+  // A truncation removes the end of the log, so it can also explain a transaction beyond the end of the replay.
+  return zxids.filter((zxid) => zxid < endOfReplay.zxid);
 }
 
 /** True if transactions follow the range, and the range was lost rather than truncated by a leader. */

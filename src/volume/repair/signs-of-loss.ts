@@ -4,7 +4,7 @@ import type { Problem } from '../../base/problem.ts';
 import type { Log } from '../../zookeeper/data/files.ts';
 import { maxZxid, zxidText } from '../../zookeeper/data/zxid.ts';
 import { isJustRestored } from '../history.ts';
-import { wasFileDeleted } from '../read.ts';
+import { wasLastChangeDeletion } from '../read.ts';
 import type { VolumeReplay } from '../replay.ts';
 import type { DiagnosedServer } from './diagnosed-server.ts';
 import { formatTransactions } from './lost-transactions.ts';
@@ -110,5 +110,5 @@ function seemsClosedForSnapshot(log: Log, snapshotZxid: bigint, lastZxid: bigint
 
 function wasFileDeletedSince(time: string, dataLogDir: string): boolean {
   const hasChanged = statSync(`${dataLogDir}/version-2`).mtimeMs > Date.parse(time);
-  return hasChanged && wasFileDeleted(dataLogDir) === true;
+  return hasChanged && wasLastChangeDeletion(dataLogDir) === true;
 }

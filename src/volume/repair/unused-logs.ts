@@ -23,11 +23,10 @@ export function listUnusedLogs({ dataDir, dataLogDir }: DataDirs, volume: Volume
 }
 
 /**
- * True if the log has lost its transactions since the last startup:
- * 1. It was the newest log at that startup.
- * 2. The server has served since, so that startup completed its repairs. They would have set the log aside if it had been
- *    empty, so it had transactions then.
- * 3. It now has at most a header.
+ * True if the log had transactions at the last startup, and now has at most a header.
+ *
+ * Startup sets empty logs aside before the server serves. So if this log was the newest at the last startup, and the server has
+ * served since, the log was not empty then.
  */
 function wasEmptied(log: DataFile, volume: Volume): boolean {
   const { history } = resolveVolumeState(volume);
@@ -36,9 +35,9 @@ function wasEmptied(log: DataFile, volume: Volume): boolean {
 }
 
 /**
- * Returns the zxid in the name of the log that was the newest at the last startup, or 0 if there was none. Callers report a loss
- * if that transaction is missing. An older toolkit release may have recorded an unused log, which never had that transaction, so
- * such a log also yields 0.
+ * A log is named after its first transaction, so the name proves that the server logged that zxid. Returns the zxid of the log
+ * that was the newest at the last startup, or 0 if there is no such proof: either there was no log, or an older toolkit release
+ * recorded an unused one.
  */
 export function findLogAtLastStartup(history: History | undefined, unusedLogs: readonly DataFile[]): bigint {
   const recorded = history?.started.before.newestLog ?? 0n;

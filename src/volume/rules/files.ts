@@ -109,20 +109,17 @@ export function checkTornSnapshot(input: VolumeRuleInput): Problem | undefined {
  */
 function lacksOnlyUnacknowledgedWrites(input: VolumeRuleInput): boolean {
   const { volume, state } = input;
-  // The last transaction that the guard saw reach the disk.
-  const guardZxid = state.history && findLastLoggedZxid(state.history, volume);
-  if (!volume.isSnapshotAheadOfLogs || guardZxid === undefined) return false;
-  const isOnlyVoter = findRedundancy(input) === 'none';
-  if (isOnlyVoter) return false;
-  if (!logsHaveGuardZxid(volume, guardZxid)) return false;
+  const zxidSeenByGuard = state.history && findLastLoggedZxid(state.history, volume);
+  if (!volume.isSnapshotAheadOfLogs || zxidSeenByGuard === undefined) return false;
+  // The only voter has no leader that could send the writes again.
+  if (findRedundancy(input) === 'none') return false;
+  // If the logs lack a transaction that the guard saw reach the disk, they have lost writes that may have been acknowledged.
+  const { loggedZxid: zxidConfirmedByLogs } = volume.fingerprint;
+  if (zxidConfirmedByLogs !== zxidSeenByGuard) return false;
   // A follower acknowledges a snapshot when it enters an epoch, so a snapshot from a later epoch may have been acknowledged.
-  const mayBeAcknowledged = tornSnapshotZxids(volume).some((torn) => epochOf(torn) > epochOf(guardZxid));
+  const lastLoggedEpoch = epochOf(zxidSeenByGuard);
+  const mayBeAcknowledged = tornSnapshotZxids(volume).some((torn) => epochOf(torn) > lastLoggedEpoch);
   return !mayBeAcknowledged;
-}
-
-/** Reading the volume copies the guard record's zxid into the fingerprint only if the logs have that transaction. */
-function logsHaveGuardZxid({ fingerprint }: Volume, guardZxid: bigint): boolean {
-  return fingerprint.loggedZxid === guardZxid;
 }
 
 /**

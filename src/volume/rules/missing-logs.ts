@@ -9,10 +9,12 @@ import type { VolumeRuleInput } from './rule.ts';
 
 export function checkLogDirectory(input: VolumeRuleInput): Problem | undefined {
   const { volume, settings } = input;
-  if (!volume.lacksLogDirectory || volume.misplaced) return undefined;
+  if (!volume.lacksLogDirectory) return undefined;
+  // `checkMisplaced` reports logs that are in the wrong directory.
+  if (volume.misplaced) return undefined;
   const { dataDir, dataLogDir } = settings.values;
   const subject = `${dataLogDir}/version-2`;
-  const ifLost = areLogsLostWithContainer(input)
+  const fixIfLogsAreLost = areLogsLostWithContainer(input)
     ? suggestKeepingLogsOnVolume(input)
     : suggestReplacingLogs(input);
   return {
@@ -20,7 +22,7 @@ export function checkLogDirectory(input: VolumeRuleInput): Problem | undefined {
     severity: 'error',
     subject,
     message: `${subject} does not exist, but ${dataDir}/version-2 has snapshots; the server would silently lose the writes that it has acknowledged since its last snapshot`,
-    fix: `attach the volume that has the transaction logs, or set ${variableFor(settings, 'dataLogDir')} to their directory; ${ifLost}`,
+    fix: `attach the volume that has the transaction logs, or set ${variableFor(settings, 'dataLogDir')} to their directory; ${fixIfLogsAreLost}`,
   };
 }
 
@@ -37,17 +39,15 @@ function areLogsLostWithContainer({ containerMounts = [], settings: { values } }
 function suggestKeepingLogsOnVolume(input: VolumeRuleInput): string {
   const { settings, volume } = input;
   const logDirSetting = suggestSetting(settings, 'dataLogDir', settings.values.dataDir);
-  const advice = `if they were lost with the previous container, set ${logDirSetting}`;
   const hasHistory = volume.history !== undefined;
   if (findRedundancy(input) === 'none')
     return hasHistory
-      ? `${advice}, and ${lostWritesFixes.none}`
-      : `${advice}, which gives up every write since the last snapshot`;
-  const precaution =
-    'on one member at a time and only while the others serve as a majority, and wait until that member serves; two such members could form a quorum with stale data';
-  return hasHistory
-    ? `${advice} and ${suggestSetting(settings, 'autoResync', 'true')}, ${precaution}`
-    : `${advice}, ${precaution}`;
+      ? `if they were lost with the previous container, set ${logDirSetting}, and ${lostWritesFixes.none}`
+      : `if they were lost with the previous container, set ${logDirSetting}, which gives up every write since the last snapshot`;
+  const newSettings = hasHistory
+    ? `${logDirSetting} and ${suggestSetting(settings, 'autoResync', 'true')}`
+    : logDirSetting;
+  return `if they were lost with the previous container, set ${newSettings}, on one member at a time and only while the others serve as a majority, and wait until that member serves; two such members could form a quorum with stale data`;
 }
 
 /**
@@ -59,6 +59,8 @@ function suggestReplacingLogs(input: VolumeRuleInput): string {
   const redundancy = findRedundancy(input);
   if (volume.history !== undefined) return `if they are lost, ${lostWritesFixes[redundancy]}`;
   const logDirectory = `${settings.values.dataLogDir}/version-2`;
-  const lastResortCondition = redundancy === 'none' ? 'without a backup' : 'only if no member has its logs';
-  return `if they are lost, ${replaceDataFixes[redundancy]}; ${lastResortCondition}, give up every write since the last snapshot: ${shell`mkdir -p ${logDirectory}`}`;
+  const createLogDirectory = shell`mkdir -p ${logDirectory}`;
+  return redundancy === 'none'
+    ? `if they are lost, ${replaceDataFixes.none}; without a backup, give up every write since the last snapshot: ${createLogDirectory}`
+    : `if they are lost, ${replaceDataFixes[redundancy]}; only if no member has its logs, give up every write since the last snapshot: ${createLogDirectory}`;
 }
