@@ -1,4 +1,6 @@
 // Implements `zk-backup deletes`, which finds an accidental delete, and `zk-backup undelete`, which undoes it.
+//
+// ZooKeeper cannot set a sequence counter or a data version, so an undelete raises them by repeated writes, called increments.
 
 import { ignoreErrors } from '../../../base/files.ts';
 import { logInfo, logProblems } from '../../../base/log.ts';
@@ -161,7 +163,7 @@ function printInChunks(pieces: Iterable<string>, print: Context['print']): void 
 function findWarnings(
   subject: string,
   { paths, repeated, firstRepeatedZxid }: Reconstruction,
-  { plan, versions, versionIncrements: versionIncrementsOfRun, isCommitConfirmed }: Outcome,
+  { plan, versions, versionIncrements, isCommitConfirmed }: Outcome,
   isApplied: boolean,
 ): readonly Problem[] {
   const sample = (rows: Iterable<Row>): readonly string[] => samplePaths(paths, rows);
@@ -174,10 +176,8 @@ function findWarnings(
     warnings.push(znodesWithheld({ znodeCount: withheld.size, counterPaths: sample(countersWithheld) }));
   if (reusedNames.size > 0) warnings.push(namesReused(sample(reusedNames), reusedNames.size));
   if (plan.countersLowered.size > 0) warnings.push(countersLowered(sample(plan.countersLowered)));
-  // After a concurrent change, a run makes a new plan, and `versions` describes only the last plan. The suggested
-  // --max-version-increments must also cover the increments of the earlier plans.
-  const incrementsOfEarlierPlans = versionIncrementsOfRun - versions.plannedIncrements;
-  const neededIncrements = versions.neededIncrements + incrementsOfEarlierPlans;
+  // The value to suggest for --max-version-increments.
+  const neededIncrements = versionIncrements + versions.overBudgetIncrements;
   for (const [cause, rows] of versions.loweredByCause)
     warnings.push(versionsLowered(cause, sample(rows), { neededIncrements, isApplied }));
   return warnings;

@@ -22,22 +22,24 @@ export function keepHeapSmall(): void {
   process.getBuiltinModule('node:v8').setFlagsFromString(flags);
 }
 
-/** Skips the other cgroups that /proc/self/cgroup leads to, because the guard reads only the mounted cgroup's usage. */
+/** Returns the limit of the cgroup that is mounted at `cgroups`. `MemoryGuard` reads the usage of that same cgroup. */
 function readMountedCgroupLimit(cgroups: string): number | undefined {
-  const emptyProcSelfCgroup = '';
-  return readMemoryCeiling(cgroups, emptyProcSelfCgroup);
+  // The second argument names this process's cgroup beneath the mount. If it is empty, only the mount's root is read.
+  return readMemoryCeiling(cgroups, '');
 }
 
 export class MemoryGuard {
   readonly #cgroups: string;
   readonly #limit: number | undefined;
-  readonly #freeAtStart: number;
+  /** A budget is the total memory that this process may occupy. */
+  readonly #budgetAtStart: number;
   #nextPollMs = 0;
 
   constructor(cgroups = '/sys/fs/cgroup') {
     this.#cgroups = cgroups;
     this.#limit = readMountedCgroupLimit(cgroups);
-    this.#freeAtStart = this.#readFree();
+    // This process has allocated little so far, so the free memory is its whole budget.
+    this.#budgetAtStart = this.#readFree();
   }
 
   /** @throws {OperationalError} unless this process can grow by `bytes` */
@@ -53,14 +55,13 @@ export class MemoryGuard {
   #findShortage(bytes: number): Problem | undefined {
     if (this.#limit === undefined) return undefined;
     const resident = process.memoryUsage.rss();
-    const freePlusResident = this.#readFree() + resident;
-    // Both values estimate the total memory that this process may occupy. Each can be too high, so the lower one is used:
-    // - `#freeAtStart` serves as a total because this process had allocated little at startup. It ignores the memory that
-    //   the server, or files in a memory-backed TMPDIR, have taken since.
-    // - `freePlusResident` counts Node's code twice: as resident memory, and as page cache, which counts as free.
-    const available = Math.min(this.#freeAtStart, freePlusResident);
+    const budgetNow = this.#readFree() + resident;
+    // Each estimate can be too high, so the lower one is used:
+    // - `#budgetAtStart` ignores the memory that the server, or files in a memory-backed TMPDIR, have taken since.
+    // - `budgetNow` counts Node's code twice: as resident memory, and as page cache, which counts as free.
+    const budget = Math.min(this.#budgetAtStart, budgetNow);
     const needed = resident + bytes + marginBytes;
-    return needed > available ? notEnoughMemory(needed, Math.max(0, available), this.#limit) : undefined;
+    return needed > budget ? notEnoughMemory(needed, Math.max(0, budget), this.#limit) : undefined;
   }
 
   /** Checks the current usage, unless that has just been done. It is cheap enough to call for every record. */

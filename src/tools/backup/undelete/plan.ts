@@ -61,7 +61,8 @@ export interface Survey {
 export interface PlanOptions {
   readonly beneathRecreated: boolean;
   readonly allowLowerCounters: boolean;
-  readonly maxIncrements: number;
+  /** With `allowLowerCounters`, counters are lowered if the plan would otherwise need more increments than this. */
+  readonly incrementsBeforeLowering: number;
   readonly maxRequestBytes: number;
   /** The znodes that have existed during this run. If one is missing, a client has deleted it on purpose. */
   readonly doNotRecreate: ReadonlyRowSet;
@@ -212,7 +213,8 @@ function planCounters(draft: Draft, tree: Tree, survey: Survey, options: PlanOpt
       required.set(row, Math.max(0, toPassChildren));
     } else draft.countersWithheld.add(row);
   }
-  if (options.allowLowerCounters) lowerCounters(advances, options.maxIncrements, draft.countersLowered);
+  if (options.allowLowerCounters)
+    lowerCounters(advances, options.incrementsBeforeLowering, draft.countersLowered);
   return {
     counterRows: rows.filter((row) => planned.get(row) > 0).sort((a, b) => planned.get(b) - planned.get(a)),
     incrementsByRow: planned,

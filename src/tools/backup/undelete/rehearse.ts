@@ -4,7 +4,7 @@
 // in a multi whose last operation always fails, which rolls the multi back. If the server reports an earlier operation, it
 // would reject the real write.
 //
-// A row is the number that identifies a znode in the sets and columns (columns.ts).
+// A row is a znode's number in the reconstruction.
 import {
   checkOperation,
   type MultiOperation,
@@ -82,10 +82,11 @@ async function rehearseWrite(
   const expectedVersion = 0;
   const setData = setsData ? setDataOperation(path, noData, expectedVersion) : undefined;
   if (setData) operations.push(setData);
+  // The znode's sequence counter, which numbers its sequential children, is advanced by creating and deleting a child.
   if (kind === 'advance-counter') operations.push(...incrementCounter(reconstruction, row));
-  // The last operation is a create (version 0), a setData (version 1), or the delete of the temporary child that increments a
-  // counter. A check for version 2 on the same path therefore always fails.
-  const abort = checkOperation(operations.at(-1)?.path ?? path, 2);
+  // The last operation leaves its path at version 0 (create), at version 1 (setData), or deleted.
+  const impossibleVersion = 2;
+  const abort = checkOperation(operations.at(-1)?.path ?? path, impossibleVersion);
   const failure = await runMulti(connection, [...operations, abort]);
   if (!failure || failure.operation === abort) return undefined;
   return { ...toWriteFailure(failure), isSetData: failure.operation === setData };

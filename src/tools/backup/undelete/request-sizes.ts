@@ -14,13 +14,15 @@ const maxUncollectedRequests = 100;
 const maxUncollectedBytes = 64 * 1024 ** 2;
 /** The memory needed per byte of version increments. The request's objects and the reply are much larger than its encoding. */
 const memoryPerVersionByte = 16;
-/** The estimate for all high versions is capped at `maxUncollectedBytes`, so a single transaction must not need more. */
-const highVersionCeilingBytes = maxUncollectedBytes / memoryPerVersionByte;
+/** The memory budget for restoring high versions. */
+const maxHighVersionMemoryBytes = maxUncollectedBytes;
+/** The size of the largest transaction of version increments that fits in that budget. */
+const highVersionCeilingBytes = maxHighVersionMemoryBytes / memoryPerVersionByte;
 
 export interface RequestSizes {
   /** A server with this request limit accepts everything that the undelete may send. */
   readonly desiredLimit: number;
-  /** The most bytes of version increments that one znode may need. A znode that needs more restarts at version 0. */
+  /** The most request bytes that one znode's version increments may take. A znode that needs more restarts at version 0. */
   readonly maxVersionIncrementBytes: number;
 }
 
@@ -46,7 +48,7 @@ function measureHighVersionMemory(tree: Tree): number {
     const isHighVersion = bytes > normalTransactionBytes;
     if (isHighVersion && bytes <= highVersionCeilingBytes) totalBytes += bytes;
   }
-  return Math.min(memoryPerVersionByte * totalBytes, maxUncollectedBytes);
+  return Math.min(memoryPerVersionByte * totalBytes, maxHighVersionMemoryBytes);
 }
 
 function measureRequiredMemory(tree: Tree): number {
@@ -70,7 +72,7 @@ function measureRequiredMemory(tree: Tree): number {
 }
 
 function findDesiredLimit(tree: Tree, maxVersionIncrementBytes: number): number {
-  // A transaction may fill only half of the server's request limit.
+  // A batch of writes may fill only half of the server's request limit. A single create may fill all of it.
   let limit = 2 * normalTransactionBytes;
   for (const row of tree.rows) {
     const original = tree.original(row);

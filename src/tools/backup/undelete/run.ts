@@ -70,7 +70,7 @@ const maxAttempts = 20;
 interface UndeleteRun extends Request, Writer {
   /** The deleted znodes that have existed during this run. If one goes missing again, a client has removed it on purpose. */
   readonly doNotRecreate: RowSet;
-  /** The most bytes of version increments that one znode may need. */
+  /** The most request bytes that one znode's version increments may take. */
   readonly maxVersionIncrementBytes: number;
 }
 
@@ -139,18 +139,18 @@ async function restoreTree(run: UndeleteRun): Promise<Pick<Outcome, 'plan' | 've
 }
 
 async function surveyAndPlan(run: UndeleteRun): Promise<{ readonly survey: Survey; readonly plan: Plan }> {
-  const { connection, reconstruction, tree, options, progress, doNotRecreate, maxRequestBytes } = run;
-  const survey = await surveyTree(connection, reconstruction, run.undeleteTransactions, run.isForeign);
+  const { reconstruction, tree, options, progress, doNotRecreate, maxRequestBytes } = run;
+  const survey = await surveyTree(run);
   checkOriginalsAreGone(reconstruction, addressText(run.server), (row) => isOriginalPresent(survey, row));
-  // Surviving ancestors are not added: the server may delete an empty container, which must then be restored.
+  // Never recreate a deleted znode that has reappeared. This does not apply to the ancestors that survived the delete: the
+  // server may remove one as an empty container, and it must then be restored.
   for (const row of reconstruction.deleted) if (survey.get(row) !== 'missing') doNotRecreate.add(row);
   // A client may have removed a restored znode before this survey could see it.
   for (const row of progress.restored) doNotRecreate.add(row);
   const plan = planUndelete(tree, survey, {
     beneathRecreated: options['beneath-recreated'],
     allowLowerCounters: options['allow-lower-counters'],
-    // The remaining budget only decides how many counters --allow-lower-counters lowers. `findObstacles` enforces the limit.
-    maxIncrements: options['max-counter-increments'] - progress.counterIncrements,
+    incrementsBeforeLowering: options['max-counter-increments'] - progress.counterIncrements,
     maxRequestBytes,
     doNotRecreate,
   });
@@ -175,7 +175,7 @@ function findObstacles(run: UndeleteRun, plan: Plan): readonly Problem[] {
     );
     obstacles.push(valueTooLarge(sample(plan.oversized), neededBytes, maxRequestBytes));
   }
-  // Use the whole limit, not the remaining budget, because rejecting a later plan would leave half a subtree.
+  // The increments already made in this run do not count here, because rejecting a later plan would leave half a subtree.
   const limit = options['max-counter-increments'];
   if (plan.totalIncrements > limit) obstacles.push(counterTooFar(sample(plan.counterRows), plan, limit));
   return obstacles;

@@ -1,4 +1,6 @@
-// Reads which znodes of the tree exist in the serving ensemble, and who created them.
+// Reads which of the deleted znodes and their ancestors exist in the serving ensemble, and who created them.
+//
+// A row is a znode's number in the reconstruction. Rows are consecutive, and a parent's row is lower than its children's.
 import type { Connection } from '../../../zookeeper/connection.ts';
 import { readData, readStat } from '../../../zookeeper/requests.ts';
 import type { UndeleteTransactions } from './authorship.ts';
@@ -12,52 +14,27 @@ export const maxPipelinedRequests = 200;
 /** Bounds the replies that the server and this process hold. */
 const maxPipelinedBytes = 1024 ** 2;
 
-/**
- * Reads the znodes in pipelined batches, parents first. Skips the znodes whose parent is known to be missing.
- * @param isForeign true if the tree is from another ensemble, so that an equal czxid is a coincidence
- */
-export async function surveyTree(
-  connection: Connection,
-  { paths, originals }: Reconstruction,
-  undeleteTransactions: UndeleteTransactions,
-  isForeign: boolean,
-): Promise<Survey> {
-  const { values, versions, czxids } = originals;
+interface SurveyContext {
+  readonly connection: Connection;
+  readonly reconstruction: Reconstruction;
+  readonly undeleteTransactions: UndeleteTransactions;
+  /** True if the znodes were reconstructed from another ensemble's data, so that an equal czxid is a coincidence. */
+  readonly isForeign: boolean;
+}
+
+/** Reads the znodes in pipelined batches, parents first. Skips the znodes whose parent is known to be missing. */
+export async function surveyTree(context: SurveyContext): Promise<Survey> {
+  const { paths, originals } = context.reconstruction;
   const survey = new SharedColumn<Surveyed>('missing');
-  const hasSameData = async (row: Row, dataLength: number): Promise<boolean> => {
-    if (dataLength !== values.length(row)) return false;
-    if (dataLength === 0) return true;
-    const data = await readData(connection, paths.path(row));
-    return Buffer.isBuffer(data) && values.read(row)?.equals(data) === true;
-  };
-  const read = async (row: Row): Promise<void> => {
-    const stat = await readStat(connection, paths.path(row));
-    if (stat === 'missing' || stat === 'unreadable') return survey.set(row, stat);
-    const { czxid, version, dataLength, sequenceCounter } = stat;
-    const laterCreator = undeleteTransactions.created(stat) ? 'undelete' : 'application';
-    const isOriginal = row === rootRow || (!isForeign && czxid === czxids.get(row));
-    const creator: Existing['creator'] = isOriginal ? 'original' : laterCreator;
-    const isRecreatedWithSameData = creator === 'application' && (await hasSameData(row, dataLength));
-    survey.set(row, {
-      creator,
-      isRecreatedWithSameData,
-      isBlank: version === 0 && dataLength === 0,
-      hasLowerVersion: version < versions.get(row),
-      sequenceCounter,
-    });
-  };
+  const read = async (row: Row): Promise<void> => survey.set(row, await surveyZnode(context, row));
   let batch: Row[] = [];
   let batchBytes = 0;
-  const isParentKnownMissing = (row: Row): boolean => {
-    if (row === rootRow) return false;
-    const parent = paths.parent(row);
-    // A parent in the current batch has not been read yet, so its 'missing' is only the column's initial value.
-    const firstUnreadRow = batch[0] ?? row;
-    return parent < firstUnreadRow && survey.get(parent) === 'missing';
-  };
   for (let row = rootRow; row < paths.size; row += 1) {
-    if (isParentKnownMissing(row)) continue;
-    batchBytes += values.length(row);
+    const parent = paths.parent(row);
+    // Every row starts as 'missing'. That value is a result only for the rows before the pending batch.
+    const isParentSurveyed = batch[0] === undefined || parent < batch[0];
+    if (row !== rootRow && isParentSurveyed && survey.get(parent) === 'missing') continue;
+    batchBytes += originals.values.length(row);
     batch.push(row);
     const isBatchFull = batch.length >= maxPipelinedRequests || batchBytes >= maxPipelinedBytes;
     if (isBatchFull) {
@@ -68,4 +45,30 @@ export async function surveyTree(
   }
   await Promise.all(batch.map(read));
   return survey;
+}
+
+async function surveyZnode(context: SurveyContext, row: Row): Promise<Surveyed> {
+  const { connection, reconstruction, undeleteTransactions, isForeign } = context;
+  const { paths, originals } = reconstruction;
+  const stat = await readStat(connection, paths.path(row));
+  if (stat === 'missing' || stat === 'unreadable') return stat;
+  const { czxid, version, dataLength, sequenceCounter } = stat;
+  const laterCreator = undeleteTransactions.created(stat) ? 'undelete' : 'application';
+  const isOriginal = row === rootRow || (!isForeign && czxid === originals.czxids.get(row));
+  const creator: Existing['creator'] = isOriginal ? 'original' : laterCreator;
+  return {
+    creator,
+    isRecreatedWithSameData: creator === 'application' && (await hasSameData(context, row, dataLength)),
+    isBlank: version === 0 && dataLength === 0,
+    hasLowerVersion: version < originals.versions.get(row),
+    sequenceCounter,
+  };
+}
+
+async function hasSameData(context: SurveyContext, row: Row, dataLength: number): Promise<boolean> {
+  const { paths, originals } = context.reconstruction;
+  if (dataLength !== originals.values.length(row)) return false;
+  if (dataLength === 0) return true;
+  const data = await readData(context.connection, paths.path(row));
+  return Buffer.isBuffer(data) && originals.values.read(row)?.equals(data) === true;
 }

@@ -1,5 +1,6 @@
 // Follows deleted znodes and their ancestors through a snapshot and the transaction logs, to find the data, version and ACL
 // that each had just before its delete. A row is the number of a tracked path, and a column holds one attribute for every row.
+// The "selected" deletes are those that the user has chosen to undo, with --incident and --path.
 //
 // A snapshot is fuzzy: it can already include changes that follow the zxid in its name. Replaying them again is harmless,
 // because each operation has the complete new data and version, or ACL.
@@ -95,7 +96,8 @@ export class ZnodeTracker implements Originals {
     for (const log of logsFrom(logs, this.#snapshotZxid)) {
       const scan = this.#scanLog(log, ({ zxid, operations }) => {
         if (zxid <= reachedZxid) return;
-        // Only a gap after the last delete stops the replay. For an earlier gap, `reconstruct` rejects the whole result.
+        // A gap after the last selected delete only ends the tracking of ancestors. An earlier gap makes the result unusable:
+        // `reconstruct` finds it in the returned scans, and fails.
         isPastGap ||= hasGap(reachedZxid, zxid) && zxid > this.#deletes.lastDeleteZxid;
         if (isPastGap) return;
         reachedZxid = zxid;
@@ -125,7 +127,7 @@ export class ZnodeTracker implements Originals {
 
   #apply(operation: Operation, zxid: bigint, log: DataFile): void {
     const { name, path, data = null, dataOffset = 0, version = 0, acl, parentCounter } = operation;
-    const { paths, cutoffZxids, firstDeleteZxid } = this.#deletes;
+    const { paths, firstDeleteZxid } = this.#deletes;
     if (path === undefined) return;
     // A create logs its parent's new sequence counter, which matters even if the child is not tracked.
     if (parentCounter !== undefined) this.#raiseSequenceCounter(parentOf(path), parentCounter);
@@ -140,11 +142,16 @@ export class ZnodeTracker implements Originals {
       this.versions.set(row, version);
     }
     if (isCreate || name === 'setACL') this.#setAcl(row, acl);
-    if (!name.startsWith('delete')) return;
-    // A path can be created and deleted many times. Its cutoff is the zxid of its last selected delete or, for an ancestor,
-    // the lowest cutoff beneath it. The first delete from then on removes the original. After an earlier delete, the path is
-    // unknown again until its next create.
-    const deletesOriginal = zxid >= cutoffZxids.get(row);
+    if (name.startsWith('delete')) this.#applyDelete(row, zxid);
+  }
+
+  /**
+   * A path can be created and deleted many times. The znode to restore is the first one that is deleted at or after the path's
+   * cutoff zxid. Suppose that /a is created at zxid 1, deleted at 2, created at 3 and deleted at 4, and that its cutoff is 4.
+   * The delete at 2 discards the first znode, and the delete at 4 makes the second one final.
+   */
+  #applyDelete(row: Row, zxid: bigint): void {
+    const deletesOriginal = zxid >= this.#deletes.cutoffZxids.get(row);
     if (deletesOriginal) this.#final.add(row);
     else this.#known.delete(row);
   }

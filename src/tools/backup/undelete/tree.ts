@@ -12,7 +12,8 @@ export function buildTree(reconstruction: Reconstruction): Tree {
   const { acls, modes, values, versions, sequenceCounters } = originals;
   const minParentCounters = uint32Column();
   const createBytes = uint32Column();
-  // Data that is too large for a create is written in two steps: an empty create, then a setData. This is the larger request.
+  // Data that is too large for a create is written in two steps: an empty create, then a setData.
+  // `twoStepBytes` is the size of the larger of those two requests.
   const twoStepBytes = uint32Column();
   const bytesPerIncrement = uint32Column();
   for (let row = rootRow + 1; row < paths.size; row += 1) {
@@ -64,7 +65,7 @@ function orderDepthFirst(
     const parent = paths.parent(row);
     descendants.set(parent, descendants.get(parent) + descendants.get(row) + 1);
   }
-  // List all rows but the root, grouped by parent. A parent therefore gets its position before its children do.
+  // List all rows but the root, sorted by parent row. Rows ascend from parent to child, so a parent is positioned first.
   // Siblings from the same transaction share a czxid, so the sequence numbers in `minParentCounters` decide.
   const byParent = new Uint32Array(paths.size - 1)
     .map((_, index) => index + 1)

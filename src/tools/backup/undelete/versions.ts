@@ -16,7 +16,10 @@ export interface VersionLimits {
   mayRestoreVersion(row: Row): boolean;
 }
 
-/** Why a znode ends up with a lower version than its original. `created-earlier` refers to an earlier run or plan. */
+/**
+ * Why a znode ends up with a lower version than its original. `created-earlier` means that the znode already exists, because
+ * an undelete has created it without its version.
+ */
 export type LowerVersionCause = 'too-large' | 'not-writable' | 'over-budget' | 'created-earlier';
 
 export interface VersionPlan {
@@ -24,8 +27,8 @@ export interface VersionPlan {
   readonly restored: ReadonlyRowSet;
   readonly loweredByCause: ReadonlyMap<LowerVersionCause, ReadonlyRowSet>;
   readonly plannedIncrements: number;
-  /** The budget with which no znode would be `over-budget`. */
-  readonly neededIncrements: number;
+  /** The additional increments that would restore the versions of the `over-budget` znodes. */
+  readonly overBudgetIncrements: number;
   /** About how much the planned increments add to each server's transaction log. */
   readonly logBytes: number;
 }
@@ -57,8 +60,9 @@ export function planVersions(tree: Tree, survey: Survey, plan: Plan, limits: Ver
     lower(row, 'over-budget');
   }
   const plannedIncrements = sum(tree, restored, 'version');
+  const overBudgetIncrements = neededIncrements - plannedIncrements;
   const logBytes = sum(tree, restored, 'versionIncrementBytes');
-  return { restored, loweredByCause, plannedIncrements, neededIncrements, logBytes };
+  return { restored, loweredByCause, plannedIncrements, overBudgetIncrements, logBytes };
 }
 
 /** Considers one znode, without regard to the budget. */

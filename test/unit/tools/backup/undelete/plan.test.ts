@@ -55,7 +55,7 @@ function plan(
   const defaults = {
     beneathRecreated: false,
     allowLowerCounters: false,
-    maxIncrements: 1000,
+    incrementsBeforeLowering: 1000,
     maxRequestBytes: 100,
   };
   const result = planUndelete(
@@ -238,8 +238,11 @@ describe('sequence counters', () => {
       [true, 0, ['/small', '/q', '/lock'], [38, 38, '/needed', '/q']],
     ])(
       'lowers as few as possible if the flag is %s and the limit %i',
-      (allowLowerCounters, maxIncrements, ...expected) => {
-        const { countersLowered, cost, isIncomplete } = plan(znodes, { allowLowerCounters, maxIncrements });
+      (allowLowerCounters, incrementsBeforeLowering, ...expected) => {
+        const { countersLowered, cost, isIncomplete } = plan(znodes, {
+          allowLowerCounters,
+          incrementsBeforeLowering,
+        });
         expect([countersLowered, cost, isIncomplete]).toEqual([...expected, undefined]);
       },
     );
