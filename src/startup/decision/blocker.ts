@@ -44,17 +44,9 @@ export type BlockCause =
   | 'different-ensemble'
   | 'also-waiting';
 
-/** Names the advice behind a cause, for the situations that need that advice although the cause does not describe them. */
-const advice = {
-  startMissingServers: 'down',
-  followFixInPeerLog: 'on-hold',
-  awaitServingOrRecover: 'different-last-config',
-  awaitElectionOrRecover: 'may-have-data',
-} as const satisfies Record<string, BlockCause>;
-
 /** Describes a peer for which no rule has a more specific explanation. */
 export function describeBlocker(self: WaitingPeer, id: number, state: PeerState | undefined): Blocker {
-  if (state === undefined) return { id, reason: 'no answer yet', cause: advice.startMissingServers };
+  if (state === undefined) return { id, reason: 'no answer yet', cause: 'down' };
   if (state.kind === 'running-without-quorum' && state.queryFailure !== undefined)
     return { id, reason: `is running, but cannot be queried: ${state.queryFailure}`, cause: 'unidentified' };
   switch (state.kind) {
@@ -79,9 +71,8 @@ function describeServingPeer(self: WaitingPeer, id: number, peer: ServingPeer): 
       reason: `${reason}, but its member list excludes this server`,
       cause: 'different-member-list',
     };
-  // This peer is healthy, so the wait is probably for members that are down. This advice is near the end of the table, so
-  // more specific advice about another peer normally wins.
-  return { id, reason, cause: advice.startMissingServers };
+  // This peer is healthy, so the advice is to start the other members, which are probably down.
+  return { id, reason, cause: 'down' };
 }
 
 function describeWaitingPeer(self: WaitingPeer, id: number, peer: WaitingPeer): Blocker {
@@ -92,16 +83,17 @@ function describeWaitingPeer(self: WaitingPeer, id: number, peer: WaitingPeer): 
   }
   if (self.isRecoverySource && isNewer(peer.lastWrite, self.lastWrite))
     return { id, reason: 'is waiting with newer data', cause: 'has-newer-data' };
-  // The usual advice is to run `zk-member recover`, but that could undo the recovery that the peer has begun.
+  // The 'on-hold' advice refers to the peer's log. Advising `zk-member recover` could undo the recovery that the peer has begun.
   if (peer.isRecoverySource && !self.isRecoverySource)
-    return { id, reason: 'is waiting to restore or recover the ensemble', cause: advice.followFixInPeerLog };
+    return { id, reason: 'is waiting to restore or recover the ensemble', cause: 'on-hold' };
   return { id, reason: 'has data and waits for other servers', cause: adviseOnPeerWithData(self, id) };
 }
 
 function adviseOnPeerWithData(self: WaitingPeer, id: number): BlockCause {
-  // With a stored list, the peer may be a removed member that has the last copy of the data, so never suggest a resync.
-  if (self.hasStoredList) return advice.awaitServingOrRecover;
-  if (self.content !== 'data') return advice.awaitElectionOrRecover;
+  // 'added-with-data' advises a resync, whereas the first two keys advise waiting or a recovery. With a stored list, the peer
+  // may be a removed member that has the last copy of the data, so a resync is never advised.
+  if (self.hasStoredList) return 'different-last-config';
+  if (self.content !== 'data') return 'may-have-data';
   const isAddedPeer = self.lastServedList?.voters.includes(id) === false;
   return isAddedPeer ? 'added-with-data' : 'also-waiting';
 }

@@ -14,8 +14,11 @@ import { type WaitingPeer, wasStandalone } from './state.ts';
 const firstEnsembleEpoch = 1;
 
 /**
- * Call this only if the two servers' data conflicts: one of them ran standalone, or they belong to different ensembles. A peer
- * that shares this server's history must then have continued it without this server. A healthy member would match too.
+ * True if a peer with conflicting data has made this volume obsolete. The caller must have established the conflict, because
+ * a healthy member shares this server's history too.
+ *
+ * A conflicting peer that shares the history has continued it without this server. That happens if one of the two servers
+ * ran standalone, or if the peer's ensemble descends from this one.
  */
 export function supersedes(peer: ReportedData, self: WaitingPeer): boolean {
   return sharesHistory(peer, self) || hasReplaced(peer, self);
@@ -32,9 +35,9 @@ export function isUnrelated(peer: ReportedData, self: WaitingPeer): boolean {
 /** True if the peer's data comes from this server's ensemble, or from an ensemble that descends from it. */
 function sharesHistory({ identity, zxid = 0n }: ReportedData, self: WaitingPeer): boolean {
   if (identity) return identity.id === self.identity?.id || descendsFrom(identity, self.identity);
-  // Without an identity, compare the epochs of the last writes: a server that continues standalone stays in that epoch.
-  // `self.epoch` is only a fallback, because an election raises it even if no write follows.
+  // Without an identity, compare the epochs of the last writes. `self.epoch` is a fallback, because idle elections raise it too.
   const localEpoch = self.lastWrite ? epochOf(self.lastWrite.zxid) : (self.epoch ?? 0);
+  // A former member that runs standalone keeps its last write's epoch: `localEpoch`, or higher if this server missed elections.
   return epochOf(zxid) >= Math.max(localEpoch, firstEnsembleEpoch);
 }
 

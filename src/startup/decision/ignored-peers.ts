@@ -16,13 +16,13 @@ import {
   type ServingPeer,
 } from './peer-state.ts';
 import { type LocalState, type WaitingPeer, wasStandalone } from './state.ts';
-import { mustIgnoreSource } from './without-vote.ts';
+import { mustIgnoreOldDeployment } from './without-vote.ts';
 
 export function hideIgnoredPeers(self: LocalState, peers: PeerStates): PeerStates {
   const hide = (id: number, state: PeerState): PeerState => {
     // After a move has transferred the votes to this deployment, the old deployment's servers are no longer members.
     const isInOldDeployment = self.foreignIds?.includes(id);
-    if (isInOldDeployment && mustIgnoreSource(self, peers))
+    if (isInOldDeployment && mustIgnoreOldDeployment(self, peers))
       return { kind: 'absent', cause: 'source-retired', reason: 'was retired by a cut-over' };
     if (state.kind === 'serving' && isOtherDeployment(self, state))
       return {
@@ -65,21 +65,25 @@ function mustSeeAllData(self: LocalState): boolean {
   return self.content !== 'data' || wasStandalone(self);
 }
 
-/** True if the peer has an unrelated standalone server's data, and there is evidence that it has not replaced this ensemble. */
+/** True if the peer has an unrelated standalone server's data, and is no reason to keep this ensemble down. */
 function isStranger(self: LocalState, state: PeerState, peers: PeerStates): boolean {
   // A recovery must compare its data with every volume.
   if (mustSeeAllData(self) || self.isRecoverySource) return false;
   const standalone = findUnrelatedStandaloneData(self, state);
   if (!standalone) return false;
+  if (isEnsembleStillInUse(self, standalone, peers)) return true;
+  // Unused data is ignored only while the peer is waiting, because a running peer can receive client data at any moment.
+  return state.kind === 'waiting' && standalone.isUnused === true;
+}
+
+/**
+ * Any running member normally shows that this ensemble is in use. If the standalone server looks like its replacement, only a
+ * serving member does, because this server and the members without a quorum could all be left over from the old installation.
+ */
+function isEnsembleStillInUse(self: LocalState, standalone: ReportedData, peers: PeerStates): boolean {
   const states = [...peers.values()];
-  // If the peer is a later installation with client data, a member without a quorum could be a leftover like this server.
-  // Only a serving member then shows that this ensemble is still in use.
-  const looksLikeReplacement = supersedes(standalone, self);
-  if (looksLikeReplacement) return states.some(({ kind }) => kind === 'serving');
-  const isEnsembleStillInUse = states.some(runsZooKeeper);
-  // The peer must be waiting, because a running peer can receive client data at any moment.
-  const hasNoClientData = state.kind === 'waiting' && standalone.isUnused === true;
-  return isEnsembleStillInUse || hasNoClientData;
+  if (supersedes(standalone, self)) return states.some(({ kind }) => kind === 'serving');
+  return states.some(runsZooKeeper);
 }
 
 function findUnrelatedStandaloneData(self: LocalState, state: PeerState): ReportedData | undefined {
@@ -92,7 +96,7 @@ function findUnrelatedStandaloneData(self: LocalState, state: PeerState): Report
 /** The first check that applies decides. */
 function shouldHideWaitingPeer(self: LocalState, peer: WaitingPeer): boolean {
   if (peer.content !== 'data' || mustSeeAllData(self)) return false;
-  // The rules in restore.ts handle a peer with a backup, and still see it.
+  // Hide a peer with a backup from the ordinary rules. restore.ts handles it, using the unfiltered peers.
   if (peer.holdsRestoredBackup) return true;
   if (startedEmptyToVoteFor(self, peer)) return true;
   // A recovery must compare its data with every volume.

@@ -18,8 +18,6 @@ import { configuredPeerIds, otherVoterIds, type WaitingPeer, wasStandalone } fro
 export function rejectIncompatiblePeers(self: WaitingPeer, peers: PeerStates): Decision | undefined {
   const rejection = rejectOncePeersAreSuperseded(self, peers);
   if (rejection) return rejection;
-  const checkData = wasStandalone(self) ? checkAsFormerStandalone : checkAsFormerMember;
-  const checkPeer = self.content === 'data' ? checkData : rejectBootstrapMismatch;
   const members = [...peers].filter(
     ([id, state]) => configuredPeerIds(self).includes(id) && !isSuperseded(state),
   );
@@ -27,6 +25,12 @@ export function rejectIncompatiblePeers(self: WaitingPeer, peers: PeerStates): D
     members.map(([id, state]) => checkPeer(self, id, state)).find((decision) => decision !== undefined) ??
     waitForUnknownStandalone(self, new Map(members))
   );
+}
+
+function checkPeer(self: WaitingPeer, id: number, state: PeerState): Decision | undefined {
+  if (self.content !== 'data') return checkBootstrapList(self, id, state);
+  if (wasStandalone(self)) return checkAsFormerStandalone(self, id, state);
+  return checkAsFormerMember(self, id, state);
 }
 
 export function isSuperseded(state: PeerState): boolean {
@@ -70,8 +74,8 @@ function checkAsFormerStandalone(self: WaitingPeer, id: number, state: PeerState
 }
 
 /**
- * Waits for the peers whose standalone data is not proven to supersede this volume. Such a peer may still have the newest
- * writes, so the server must not start. Without proof, it must not mark its volume as superseded either.
+ * Waits for every peer with standalone data. `checkAsFormerMember` has already found no proof that such data supersedes this
+ * volume, so the volume is not marked. The peer may still have the newest writes, so the server must not start either.
  */
 function waitForUnknownStandalone(self: WaitingPeer, peers: PeerStates): Decision | undefined {
   if (self.content !== 'data' || wasStandalone(self)) return undefined;
@@ -90,7 +94,7 @@ export function rememberStandalone(self: WaitingPeer, previous: PeerStates, curr
 }
 
 /** Invariant: all servers bootstrap with the same member list. Different lists could elect two leaders. */
-function rejectBootstrapMismatch(self: WaitingPeer, id: number, state: PeerState): Decision | undefined {
+function checkBootstrapList(self: WaitingPeer, id: number, state: PeerState): Decision | undefined {
   if (self.content !== 'empty' || state.kind !== 'waiting' || state.peer.content !== 'empty')
     return undefined;
   // A pod beyond the bootstrap size lists itself as an observer, and takes no part in the bootstrap.

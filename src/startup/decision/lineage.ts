@@ -21,39 +21,47 @@ export interface ServingEnsemble extends DataProvenance {
   readonly serverId: number;
 }
 
-/** True if either server's data belongs to the other's ensemble (or is assumed to: `mayBelongTo`), or neither has an identity. */
+/** True if both servers have the same identity or none, or if either server's data belongs to the other's ensemble. */
 export function isSameEnsemble(self: LocalState, peer: DataProvenance): boolean {
-  if (!self.identity && !peer.identity) return true;
+  if (self.identity?.id === peer.identity?.id) return true;
   // Before a bootstrap or a recovery, this server proposes the new ensemble's identity. A peer may have adopted it already.
   const hasAdoptedProposedIdentity = peer.identity && peer.identity.id === self.proposedIdentity?.id;
   if (hasAdoptedProposedIdentity) return true;
-  // Either server may be the one with the outdated identity, so both directions are tried.
-  if (peer.identity && belongsTo(self, peer.identity)) return true;
-  return self.identity !== undefined && mayBelongTo(peer, self.identity);
+  const hasJoinedPeerEnsemble = peer.identity && belongsTo(self, peer.identity);
+  if (hasJoinedPeerEnsemble) return true;
+  // The remaining case is the reverse: the peer has joined this server's ensemble.
+  if (self.identity === undefined) return false;
+  if (peer.epoch === undefined) return isAssumedToHaveJoined(peer, self.identity);
+  return belongsTo(peer, self.identity);
 }
 
 /**
- * Like `belongsTo`, but also handles a peer with an unknown epoch. Among running peers, only the leader reports its epoch.
- *
- * Such a peer is assumed to belong if it has no identity, or may have kept running through a recovery. Otherwise, a healthy
- * member would block this server. If a leader reports its zxid, `findServingEnsemble` supplies the epoch instead.
+ * Replaces `belongsTo` for a peer with an unknown epoch, such as a follower. The peer is assumed to have joined if it has no
+ * identity, or may have kept running through a recovery. Otherwise, a healthy member would block this server.
  */
-function mayBelongTo(peer: DataProvenance, ensemble: EnsembleIdentity): boolean {
-  if (peer.epoch !== undefined) return belongsTo(peer, ensemble);
+function isAssumedToHaveJoined(peer: DataProvenance, ensemble: EnsembleIdentity): boolean {
   return peer.identity === undefined || wasRecoveredFrom(ensemble, peer.identity);
 }
 
 /** True if the peer's ensemble replaced this server's ensemble. */
-export function isInSuccessor({ identity, epoch: peerEpoch = 0 }: DataProvenance, self: LocalState): boolean {
-  if (identity === undefined) return false;
-  if (descendsFrom(identity, self.identity)) return true;
-  // An ensemble that was restored onto empty volumes does not name the ensemble that it replaced, so it is recognized by its
-  // creation time and epochs. A bootstrapped ensemble never qualifies, because it starts at epoch 0.
-  const startingEpoch = identity.epoch;
+export function isInSuccessor(peer: DataProvenance, self: LocalState): boolean {
+  return descendsFrom(peer.identity, self.identity) || wasRestoredOverLocalEnsemble(peer, self);
+}
+
+/**
+ * An ensemble that was restored onto empty volumes names no ancestor. It counts as the successor if it was created later,
+ * started above this volume's epoch, and has elected a leader. For example, this volume is in epoch 7, the restored ensemble
+ * started at epoch 70,000, and its first election has taken the peer to epoch 70,001.
+ *
+ * A bootstrapped ensemble never qualifies, because it starts at epoch 0. Nor does a server that has restored a backup and is
+ * still waiting or runs standalone, because only an election raises the epoch.
+ */
+function wasRestoredOverLocalEnsemble(peer: DataProvenance, self: LocalState): boolean {
+  if (peer.identity === undefined) return false;
+  const startingEpoch = peer.identity.epoch;
   const startedAboveLocalEpoch = startingEpoch > (self.epoch ?? 0);
-  // Only an election raises the epoch. A backup that is still waiting, or that runs standalone, does not qualify.
-  const hasElectedLeader = peerEpoch > startingEpoch;
-  return isLater(identity, self.identity) && startedAboveLocalEpoch && hasElectedLeader;
+  const hasElectedLeader = (peer.epoch ?? 0) > startingEpoch;
+  return isLater(peer.identity, self.identity) && startedAboveLocalEpoch && hasElectedLeader;
 }
 
 /** True if `ensemble` was recovered from the server's ensemble, at or after the server's last write. */

@@ -1,5 +1,5 @@
-// Switches this server between static and dynamic membership to match its peers, as far as its settings allow. A static
-// ensemble has an unversioned member list, and a dynamic ensemble has a versioned list that ZooKeeper maintains.
+// Switches this server's membership mode to match the format of its peers' member list. The list is unversioned in `static`
+// mode, and versioned in the modes `dynamic` and `kept`. `self.modes` has the mode that the settings allow for each format.
 //
 // Invariant: a server starts with the same kind of list as its peers. A server with an unversioned list restarts its
 // election forever when its peers have a versioned list, and a dynamic server cannot be added to a static ensemble.
@@ -35,6 +35,9 @@ function chooseMode(self: LocalState, states: readonly PeerState[]): MembershipM
 
 /** Returns the list format that a peer requires of this server, or undefined if the peer's state is inconclusive. */
 function detectListFormat(self: LocalState, state: PeerState): ListFormat | undefined {
+  // A peer with a versioned list may need this server's vote in order to serve, so a server with data adopts that format early.
+  // An empty server cannot help to elect a peer with a stored list (without-data.ts), and waits for a serving peer.
+  const adoptsVersionedEarly = self.content === 'data';
   switch (state.kind) {
     case 'serving':
       return state.configuration?.version ? 'versioned' : 'unversioned';
@@ -43,14 +46,11 @@ function detectListFormat(self: LocalState, state: PeerState): ListFormat | unde
     case 'running-without-quorum':
       if (state.membershipMode === undefined) return undefined;
       if (state.membershipMode === 'static') return 'unversioned';
-      // The modes `dynamic` and `kept` have a versioned list. If this server has data, it must adopt that format now, because
-      // the peer may need its vote in order to serve.
-      return self.content === 'data' ? 'versioned' : undefined;
+      return adoptsVersionedEarly ? 'versioned' : undefined;
     case 'waiting':
       if (state.peer.content !== 'data') return undefined;
       if (state.peer.membershipMode === 'static') return 'unversioned';
-      // The two servers may be waiting for each other, so this server adopts the format of the peer's stored list now.
-      return state.peer.hasStoredList && self.content === 'data' ? 'versioned' : undefined;
+      return state.peer.hasStoredList && adoptsVersionedEarly ? 'versioned' : undefined;
     case 'absent':
       return undefined;
   }

@@ -29,7 +29,7 @@ export function avoidNeedlessRecovery(self: LocalState, peers: PeerStates): Deci
   const serving = findServingEnsemble(peers);
   if (serving) return isCloneOfServingEnsemble(self, serving) ? undefined : joinOrWait(self, peers);
 
-  if (hasCompletedAddressChange(self, peers)) return { kind: 'start' };
+  if (hasAlreadyRecoveredToNewAddresses(self, peers)) return { kind: 'start' };
   // An accepted recovery goes ahead even if an election is possible, because peers may already have acted on it.
   if (hasAcceptedRecovery(self)) return undefined;
   return canElectLeader(self, peers) ? { kind: 'start' } : undefined;
@@ -54,14 +54,13 @@ function joinOrWait(self: LocalState, peers: PeerStates): Decision {
 }
 
 /**
- * True if the request is left over from an address change, which runs as a recovery. `hasNewAddresses` compares the settings with
- * the list that this server last served with, so it is still true after these events:
+ * True if an earlier startup already ran the recovery for an address change, so that this server only has to start:
  *
- * 1. An earlier startup ran the recovery, and gave this volume the new ensemble's identity.
- * 2. Peers started with that identity, in order to vote for this server.
- * 3. ZooKeeper failed on this server before it served or deleted the request.
+ * 1. That startup gave this volume the new ensemble's identity.
+ * 2. Peers started with that identity, and are still waiting to elect this server.
+ * 3. ZooKeeper failed on this server before it served, which left the request in place and `hasNewAddresses` true.
  */
-function hasCompletedAddressChange(
+function hasAlreadyRecoveredToNewAddresses(
   { hasNewAddresses, hasStoredList, identity }: LocalState,
   peers: PeerStates,
 ): boolean {

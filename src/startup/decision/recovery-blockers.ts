@@ -87,8 +87,11 @@ function whyWaitForWaitingPeer(self: LocalState, peer: WaitingPeer): ReasonToWai
 }
 
 /**
- * A restore replaces a peer's data in two steps: this server accepts the restore, and then the peer sets its data aside.
- * Returns true if the peer is waiting for the first step. Waiting for that peer in turn would be a deadlock.
+ * A restore replaces a peer's data in two steps (restore.ts):
+ *
+ * 1. This server accepts the restore, which means that it durably commits to it. Until then, the peer waits for this server,
+ *    and this function returns true. Waiting for that peer in turn would be a deadlock.
+ * 2. The peer sets its data aside. Until it has done so, it blocks the restore as a peer with different data.
  */
 function awaitsRestoreAcceptance(peer: WaitingPeer, self: LocalState): boolean {
   if (!isReplacedBy(peer, self)) return false;
@@ -119,7 +122,7 @@ function whyWaitForAbsentPeer(self: LocalState, id: number, state: PeerState | u
   // The query also covers pods that may not exist. Only the servers in `requiredIds` must reply.
   if (!self.requiredIds.includes(id) || self.declaredLostIds?.includes(id)) return undefined;
   const { reason, cause } = describeBlocker(self, id, state);
-  // The cause selects the advice for the operator. A peer on hold normally needs a resync, but a restore has no leader to copy.
-  const blocksRestore = self.replacedEnsembleId !== undefined && cause === 'on-hold';
-  return { reason, cause: blocksRestore ? 'on-hold-during-restore' : 'not-declared-lost' };
+  // The advice is to start the peer or declare it lost. Only a restore has separate advice for a peer on hold.
+  const isOnHoldDuringRestore = self.replacedEnsembleId !== undefined && cause === 'on-hold';
+  return { reason, cause: isOnHoldDuringRestore ? 'on-hold-during-restore' : 'not-declared-lost' };
 }

@@ -79,15 +79,16 @@ function findPeerThatCannotVote(self: LocalState, peers: PeerStates): Rejection 
 }
 
 /**
- * True if a recovery from this volume has already started its JVMs, has authorized the empty peer to vote (recovery-election.ts),
- * and has not elected a leader yet.
+ * True if a recovery from this volume has authorized the empty peer to vote (recovery-election.ts), and has no leader yet.
  *
- * An empty peer receives the recovered ensemble's ID in two ways: with that authorization, or by joining the serving ensemble.
- * An ensemble that has never had a leader has never served, which leaves only the authorization.
+ * An empty peer receives the recovered ensemble's ID either with that authorization, or by joining the ensemble while it serves.
+ * Before the first election, only the authorization is possible.
  */
-function votesInStartedRecovery({ identity, epoch = 0 }: LocalState, emptyPeer: PeerState): boolean {
-  if (identity === undefined || identityOf(emptyPeer)?.id !== identity.id) return false;
-  // The volume keeps the old ensemble's epoch, which is lower, until the recovered ensemble elects a leader.
-  const startingEpoch = identity.epoch;
-  return epoch < startingEpoch;
+function votesInStartedRecovery(self: LocalState, emptyPeer: PeerState): boolean {
+  const { identity, epoch: volumeEpoch = 0 } = self;
+  if (identity === undefined) return false;
+  const hasSameIdentity = identityOf(emptyPeer)?.id === identity.id;
+  // A recovery gives the identity a starting epoch above the volume's epoch. The volume catches up only in the first election.
+  const isRecoveredButNeverElected = volumeEpoch < identity.epoch;
+  return hasSameIdentity && isRecoveredButNeverElected;
 }

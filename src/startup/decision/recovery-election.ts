@@ -3,7 +3,7 @@
 // Servers that have lost their data usually have to make up the number, but they vote only if the source authorizes them.
 //
 // Invariant: an empty server is not authorized if its vote could complete a quorum of servers with no data or older data.
-// They could elect a leader that overwrites the source. A server with newer data never votes for one with older data.
+// They could elect a leader that overwrites the source.
 //
 // Only the source decides which empty servers vote. It stores this authorization on its volume before it tells the peers,
 // and startup never revokes it. If each empty server decided for itself, two that cannot reach each other would both vote.
@@ -35,7 +35,7 @@ export function decideRecoveryElection(self: LocalState, peers: PeerStates): Dec
   return waitFor(self, peers, awaitedIds);
 }
 
-/** A serving peer needs no case here, because recovery-blockers.ts has already made the source wait for it. */
+/** No peer is serving at this point, because a serving peer blocks the recovery earlier (recovery-blockers.ts). */
 function isReadyToVote(self: LocalState, state: PeerState | undefined): boolean {
   if (state?.kind === 'running-without-quorum') return true;
   if (state?.kind !== 'waiting') return false;
@@ -52,7 +52,7 @@ function isReadyToVote(self: LocalState, state: PeerState | undefined): boolean 
 function chooseMoreEmptyVoters(self: LocalState, peers: PeerStates): readonly number[] {
   const isAuthorized = (id: number) => self.authorizedVoters?.includes(id);
   const riskyIds = otherVoterIds(self).filter(
-    (id) => isAuthorized(id) || couldElectOlderData(self, id, peers.get(id)),
+    (id) => isAuthorized(id) || isRiskyVoter(self, id, peers.get(id)),
   );
   // Of the risky votes, the source controls only those of the empty servers that it has not authorized yet.
   const candidateIds = riskyIds.filter((id) => !isAuthorized(id) && awaitsAuthorization(self, peers.get(id)));
@@ -64,12 +64,15 @@ function chooseMoreEmptyVoters(self: LocalState, peers: PeerStates): readonly nu
 }
 
 /**
- * True if the peer could vote for a server with older data than the source's. That includes an empty peer, and a peer whose data
- * is unknown. The exceptions are an absent peer that is declared lost, and a peer that is waiting with newer data.
+ * True if the peer's vote must be assumed to help elect older data than the source's. The test is conservative: it clears only
+ * lost peers and peers with newer data, so even a peer with the same data as the source counts as risky.
  */
-function couldElectOlderData(self: LocalState, id: number, state: PeerState | undefined): boolean {
-  if (state?.kind === 'absent') return !self.declaredLostIds?.includes(id);
-  return state?.kind !== 'waiting' || !isNewer(state.peer.lastWrite, self.lastWrite);
+function isRiskyVoter(self: LocalState, id: number, state: PeerState | undefined): boolean {
+  const isLost = state?.kind === 'absent' && self.declaredLostIds?.includes(id);
+  if (isLost) return false;
+  // A server never votes for a server with older data than its own.
+  const hasNewerData = state?.kind === 'waiting' && isNewer(state.peer.lastWrite, self.lastWrite);
+  return !hasNewerData;
 }
 
 function awaitsAuthorization(self: LocalState, state: PeerState | undefined): boolean {

@@ -23,21 +23,21 @@ export function decideWithData(self: WaitingPeer, peers: PeerStates): Decision {
     (id) => id === self.id || countsTowardOldQuorum(self, peers.get(id)),
   );
   if (!hasQuorum(oldList, presentIds))
-    return waitForVoters(self, peers, without(oldList.voters, presentIds), addedIdsThatMayHaveData);
+    return waitForVoters(self, peers, [...without(oldList.voters, presentIds), ...addedIdsThatMayHaveData]);
 
   // An empty voter starts only while it sees this server waiting with data. If this server started first, the empty voters
   // would never start, and the election could lack a quorum.
   const votingIds = newList.voters.filter((id) => id === self.id || willVote(peers.get(id)));
   if (!hasQuorum(newList, votingIds))
-    return waitForVoters(self, peers, without(newList.voters, votingIds), addedIdsThatMayHaveData);
+    return waitForVoters(self, peers, [...without(newList.voters, votingIds), ...addedIdsThatMayHaveData]);
 
   if (addedIdsThatMayHaveData.length > 0) return waitForVoters(self, peers, addedIdsThatMayHaveData);
   return { kind: 'start' };
 }
 
-/** Names the voters in `idLists` in the log, except those that the operator has removed from the settings. */
-function waitForVoters(self: WaitingPeer, peers: PeerStates, ...idLists: (readonly number[])[]): Decision {
-  const awaitedIds = configuredPeerIds(self).filter((id) => idLists.flat().includes(id));
+/** Returns a decision to wait. The IDs affect only the log, which omits the voters that are no longer configured. */
+function waitForVoters(self: WaitingPeer, peers: PeerStates, ids: readonly number[]): Decision {
+  const awaitedIds = configuredPeerIds(self).filter((id) => ids.includes(id));
   return waitFor(self, peers, awaitedIds);
 }
 

@@ -30,12 +30,11 @@ function findPeersThatNeedVotes(self: WaitingPeer, peers: PeerStates): readonly 
   return configuredPeerIds(self)
     .map((id) => peers.get(id))
     .flatMap((state) => (state?.kind === 'waiting' && state.peer.content === 'data' ? [state.peer] : []))
-    .filter((peer) => awaitsStaticElection(peer) && isSameList(peer.configuredList, self.configuredList));
+    .filter((peer) => willUseConfiguredList(peer) && isSameList(peer.configuredList, self.configuredList));
 }
 
-/** Dynamic membership needs no empty voters: it adds members after they have synced. */
-function awaitsStaticElection(peer: WaitingPeer): boolean {
-  // An ordinary member starts with its configured list, in any mode, unless it has a stored list.
+/** True if the peer will start with its configured list, and so may need empty voters. */
+function willUseConfiguredList(peer: WaitingPeer): boolean {
   if (!peer.isRecoverySource) return !peer.hasStoredList;
   // A recovery discards any stored list, so the source's mode decides. The earliest toolkit releases report no mode, and have
   // no step that accepts a recovery request.
@@ -70,13 +69,12 @@ function mayVoteAsAddedServer(self: WaitingPeer, peer: WaitingPeer, peers: PeerS
   });
   if (!hasQuorum(oldList, presentIds)) return false;
 
-  // `emptyVotersAllowed` admits empty servers in ID order while condition 2 holds. A peer that is waiting without data applies
-  // the same order. Any other peer may vote regardless, so its vote is counted first. If two empty servers cannot reach each
-  // other, each one therefore counts the other's vote, and together they still satisfy condition 2.
+  // A peer that is not known to be empty, such as an unreachable peer, is assumed to vote. `emptyVotersAllowed` then admits the
+  // empty servers in ID order while condition 2 holds. Every empty server applies this same rule.
   const isKnownToBeEmpty = (id: number): boolean =>
     peers.get(id)?.kind === 'waiting' && !isWaitingWithData(peers.get(id));
-  const votingAnywayIds = configuredPeerIds(self).filter((id) => !isKnownToBeEmpty(id));
-  return emptyVotersAllowed(oldList, self.configuredList, votingAnywayIds).includes(self.id);
+  const possibleVoterIds = configuredPeerIds(self).filter((id) => !isKnownToBeEmpty(id));
+  return emptyVotersAllowed(oldList, self.configuredList, possibleVoterIds).includes(self.id);
 }
 
 /**

@@ -30,10 +30,10 @@ export function decideWithoutVote(
   // An interrupted cut-over needs a quorum of both deployments, so it may need this server's vote.
   const isVoterInPendingList = self.pendingList?.voters.includes(self.id) === true;
   if (isVoterInPendingList) return { kind: 'start' };
-  // A running peer may have missed a cut-over, and need the newer list from this server, which sends it only while it runs.
-  // Starting is safe, because the stored list came from the ensemble and gives this server no vote.
-  const hasMemberList = self.memberStatus !== 'needs-list-from-peer';
-  if (hasMemberList && [...peers.values()].some(runsZooKeeper)) return { kind: 'start' };
+  // A running peer may have missed the cut-over, and can learn the newer list only from a running server. So this server starts
+  // if it has a list. That is safe, because the list came from the ensemble and gives this server no vote.
+  const lacksList = self.memberStatus === 'needs-list-from-peer';
+  if (!lacksList && [...peers.values()].some(runsZooKeeper)) return { kind: 'start' };
   return { kind: 'wait', waitingFor: foreignIds.map((id) => describeForeignServer(self, id, peers.get(id))) };
 }
 
@@ -61,16 +61,20 @@ function listJoinablePeers(
   });
 }
 
-/** Among equal versions the leader comes first, because startup discards a pending list that predates the leader's epoch. */
+/**
+ * Among equal versions, prefers the leader, whose `leaderEpoch` is the only one above 0. Startup needs that epoch to recognize
+ * an abandoned pending list (`withoutAbandonedList`).
+ */
 function byNewestList({ configuration: a }: JoinablePeer, { configuration: b }: JoinablePeer): number {
   return Number(b.version - a.version) || b.leaderEpoch - a.leaderEpoch;
 }
 
 /**
- * True if a server without data must ignore the source's addresses. A voter in this deployment shows that the cut-over has
- * happened, after which another ensemble may use those addresses.
+ * True if a server without data must ignore the old deployment's addresses. A voter in this deployment shows that the
+ * cut-over has happened, after which another ensemble may use those addresses.
  */
-export function mustIgnoreSource({ content, foreignIds = [] }: LocalState, peers: PeerStates): boolean {
+export function mustIgnoreOldDeployment(self: LocalState, peers: PeerStates): boolean {
+  const { content, foreignIds = [] } = self;
   if (content === 'data') return false;
   return [...peers].some(([id, state]) => !foreignIds.includes(id) && reportsItselfAsVoter(id, state));
 }
