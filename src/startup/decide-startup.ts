@@ -4,6 +4,7 @@ import type { StartupOutcome } from '../zookeeper/startup-outcome.ts';
 import type { Configured } from './configure.ts';
 import type { RerunPipelineDecision } from './decision/decision.ts';
 import type { PeerStates } from './decision/peer-state.ts';
+import { isIntactMember } from './decision/state.ts';
 import type { VolumeErrorHold } from './hold.ts';
 import { chooseNextStep } from './next-step.ts';
 import { dropExpiredRecoveryFlags } from './progress.ts';
@@ -41,7 +42,12 @@ export async function decideStartup(
         peers = await queryPeers(server, surveyInput);
         break;
       case 'wait-for-peers':
-        return waitForPeers(startup.program, server, { ...step, self, peers, freeClientPort });
+        return waitForPeers(startup.program, server, {
+          ...step,
+          isIntactMember: isIntactMember(self),
+          peers,
+          freeClientPort,
+        });
       case 'accept-recovery':
       case 'forbid-bootstrap':
       case 'restore-backup':

@@ -79,6 +79,7 @@ export class VolumeErrorHold {
     if (isSameReason && performance.now() < this.#nextLogMs) return;
     this.#nextLogMs = deadlineAfter(logIntervalMs);
     logProblems(program, problems);
+    // "A value" is a Helm value. If no pod is ready, `helm upgrade` replaces only the last pod (docs/kubernetes.md).
     logInfo(
       program,
       'startup is on hold: run the fix in this container, and startup continues automatically; if the fix changes a value and no pod is ready, delete the pods after the upgrade',

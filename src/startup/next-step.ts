@@ -24,10 +24,7 @@ export type NextStep =
   /** Keep querying the peers, and answer their queries, until the decision rules reach a result. */
   | {
       readonly kind: 'wait-for-peers';
-      /**
-       * True to write the current voters into the recovery request first, so that a later change of the voters cancels it.
-       * Every request is rewritten, although only a request that an operator created by hand lacks the voters.
-       */
+      /** True to write the current voters into the recovery request first, so that a later change of voters cancels it. */
       readonly addsVotersToRequest: boolean;
     };
 
@@ -42,15 +39,12 @@ export interface StartupProgress {
 
 /** @param rules the decision rules; tests pass deliberately broken rules to verify that the simulation finds the data loss */
 export function chooseNextStep(progress: StartupProgress, rules = { decide, buildOutcome }): NextStep {
-  const { server, prerequisite, self, peers } = progress;
-  // An ensemble that is or was dynamic may have grown beyond the configured list.
-  const mayHaveUnlistedPeers = server.mode !== 'static';
-  const needsPeers = mayHaveUnlistedPeers || prerequisite === 'consult-peers';
-  if (!needsPeers && !waitsOnlyForServedRecord(self)) return decideWithoutPeers(progress);
+  const { self, peers } = progress;
+  if (!needsPeersOrServedRecord(progress)) return decideWithoutPeers(progress);
 
-  // Record on the volume that the ensemble exists. Otherwise, removing ZK_JOIN_SERVERS later could cause a bootstrap.
-  const hasOnlyForeignVoters = self.foreignIds !== undefined;
-  if (hasOnlyForeignVoters && self.content === 'empty') return { kind: 'forbid-bootstrap' };
+  // `foreignIds` is set if another deployment, such as the one in ZK_JOIN_SERVERS, holds all the votes. An empty volume must
+  // record that this ensemble exists. Otherwise, removing the setting later could cause a bootstrap.
+  if (self.foreignIds !== undefined && self.content === 'empty') return { kind: 'forbid-bootstrap' };
 
   const waitForPeers: NextStep = { kind: 'wait-for-peers', addsVotersToRequest: self.isRecoverySource };
   const isRestart = self.content === 'data' && !self.isRecoverySource;
@@ -65,12 +59,14 @@ export function chooseNextStep(progress: StartupProgress, rules = { decide, buil
   return { kind: 'start', outcome: rules.buildOutcome(decision, self, peers) };
 }
 
-/**
- * True for an empty server without peers that has yet to read the served record. It must do so before it bootstraps, and only
- * `wait-for-peers` reads the record. An empty server with peers takes that step anyway, except before ZooKeeper 3.6.
- */
-function waitsOnlyForServedRecord({ mayHaveServed = false, content, queriedIds }: LocalState): boolean {
-  return mayHaveServed && content === 'empty' && queriedIds.length === 0;
+function needsPeersOrServedRecord({ server, prerequisite, self }: StartupProgress): boolean {
+  // An ensemble that is or was dynamic may have grown beyond the configured list.
+  const mayHaveUnlistedPeers = server.mode !== 'static';
+  if (mayHaveUnlistedPeers || prerequisite === 'consult-peers') return true;
+  // Even a server without peers must read the served record before it bootstraps, and only `wait-for-peers` reads it.
+  const { mayHaveServed: hasUnreadRecord = false, content, queriedIds } = self;
+  const hasNoPeers = queriedIds.length === 0;
+  return hasUnreadRecord && content === 'empty' && hasNoPeers;
 }
 
 /**

@@ -100,8 +100,7 @@ function collectMemberFacts(
   const { ensemble, settings, volumeState } = server;
   const { lastServed, storedList, pending } = lists;
   const isCopiedOrRenamed = detectCopyOrRename(server, lists);
-  // A stored list decides whether ZK_JOIN_SERVERS still applies. On a copy, that list describes the original ensemble, so the
-  // setting is ignored.
+  // A copy's stored list may still name the original's source ensemble, which would make ZK_JOIN_SERVERS apply to the copy.
   const ignoresJoinServers = storedList !== undefined && isCopiedOrRenamed;
   return {
     stored: storedList && toMembers([...storedList.servers.values(), ...(pending?.servers.values() ?? [])]),
@@ -119,8 +118,10 @@ function detectCopyOrRename(
   { ensemble, volumeState }: MemberServer,
   { lastServed, storedList }: VolumeLists,
 ): boolean {
-  // A move is the exception: the stored list may name only the other deployment, while this server keeps its host name.
-  if (storedList !== undefined && isUnlistedInPlace(storedList.servers, volumeState, ensemble)) return false;
+  // A move is the exception: the stored list may name only the other deployment, but this server keeps its host name.
+  const isUnlistedButKeepsHostName =
+    storedList !== undefined && isUnlistedInPlace(storedList.servers, volumeState, ensemble);
+  if (isUnlistedButKeepsHostName) return false;
   return findDisjointAddresses(lastServed?.servers, ensemble) !== undefined;
 }
 
@@ -142,6 +143,7 @@ function describeVolume(server: MemberServer) {
   const { volumeState: state } = server;
   const { history, request, preparedVoters } = state;
   const hasAgreedToBootstrap = preparedVoters !== undefined;
+  const usesServedRecord = server.settings.values.servedRecord !== undefined;
   return {
     id: server.ensemble.myId,
     isPrepared: hasAgreedToBootstrap,
@@ -159,8 +161,8 @@ function describeVolume(server: MemberServer) {
     isRecoverySource: state.isRecoverySource,
     holdsRestoredBackup: holdsRestoredBackup(server),
     isRestoreFromSet: server.settings.values.restoreFrom !== undefined,
-    // Assumed until the served record has been read.
-    mayHaveServed: server.settings.values.servedRecord !== undefined && !acceptsDataLoss(server),
+    // peers/wait.ts clears this later, if it reads the record and finds that a bootstrap is allowed.
+    mayHaveServed: usesServedRecord && !acceptsDataLoss(server),
     isRestoreOverdue: isRestoreOverdue(server),
     discardsNewer: request?.discardsNewer,
     declaredLostIds: request?.lost,
@@ -177,7 +179,10 @@ function holdsRestoredBackup({ volumeState: { isRecoverySource, history } }: Ser
   return isRecoverySource && history !== undefined && isJustRestored(history);
 }
 
-/** ZK_ENSEMBLE_STATE can reclassify a volume without data as `empty` or `lost`, unless ZK_JOIN_SERVERS is set. */
+/**
+ * A volume without data is either `empty`, which allows a bootstrap, or `lost`, which forbids it. Unless ZK_JOIN_SERVERS is set,
+ * ZK_ENSEMBLE_STATE=existing turns `empty` into `lost`, and ZK_ENSEMBLE_STATE=new turns `lost` into `empty`.
+ */
 function classifyContent(server: MemberServer, desired: DesiredMembers | undefined): LocalState['content'] {
   const {
     volumeState: { content },
@@ -278,16 +283,18 @@ function explainWait(
 ): readonly Problem[] {
   // These notes concern this deployment's members. During a move, the server waits for the other deployment instead.
   if (self.foreignIds) return [];
+  // This note advises starting the other servers or, if there are none, restoring a backup.
+  const membersNote = waitingForMembers(desired, otherMembers);
+  // While the replica count is unknown, the note also reports why.
+  if (!self.knowsDesiredMembers) return [membersNote];
   // `classifyContent` reports an empty volume as lost if ZK_ENSEMBLE_STATE=existing takes precedence over ZK_RESTORE_FROM.
   const isRestoreWithheld =
     self.isRestoreFromSet && volumeState.content === 'empty' && self.content === 'lost';
-  if (isRestoreWithheld && self.knowsDesiredMembers) return [restoreFromWithheld(settings)];
+  if (isRestoreWithheld) return [restoreFromWithheld(settings)];
   const isSoleMember = self.requiredIds.every((id) => id === self.id);
   const hasLostOnlyCopy = isSoleMember && self.content === 'lost';
   const needsMemberList = self.memberStatus === 'needs-list-from-peer' && !self.isRecoverySource;
-  // The note advises starting the other servers or, if there are none, restoring a backup.
-  const needsServingPeerOrBackup = !self.knowsDesiredMembers || hasLostOnlyCopy || needsMemberList;
-  if (needsServingPeerOrBackup) return [waitingForMembers(desired, otherMembers)];
+  if (hasLostOnlyCopy || needsMemberList) return [membersNote];
   if (desired.kind !== 'members' || self.content !== 'empty') return [];
   // A bootstrap needs every configured member, so it cannot happen while the StatefulSet has fewer pods.
   const size = self.configuredList.voters.length + self.configuredList.observers.length;

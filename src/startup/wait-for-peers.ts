@@ -14,7 +14,6 @@ import { readResyncRequest } from '../volume/resync-request.ts';
 import { proposeIdentity } from './decision/outcome.ts';
 import type { PeerStates } from './decision/peer-state.ts';
 import { allowStartOver } from './decision/served-record.ts';
-import { isIntactMember, type LocalState } from './decision/state.ts';
 import type { QuorumPortFallback } from './peers/addresses.ts';
 import type { WaitResult } from './peers/finish.ts';
 import type { StartingServer } from './peers/wait.ts';
@@ -28,7 +27,8 @@ import { findLastWrite, verifyVolume } from './verify-volume.ts';
 const watchIntervalMs = 2_000;
 
 interface WaitOptions {
-  readonly self: LocalState;
+  /** True for an ordinary restart: the server has its data, is in the member list, and has no recovery request. */
+  readonly isIntactMember: boolean;
   /** True to write the configured voters into the recovery request first, so that a later change of voters cancels it. */
   readonly addsVotersToRequest: boolean;
   /** The replies to the single round of queries before the wait, if there was one. */
@@ -47,18 +47,18 @@ class InputChangedError extends Error {}
 export async function waitForPeers(
   program: string,
   server: MemberServer,
-  { self, addsVotersToRequest, peers, freeClientPort }: WaitOptions,
+  { isIntactMember, addsVotersToRequest, peers, freeClientPort }: WaitOptions,
 ): Promise<WaitResult | InputChanged> {
   const { waitToStart } = await import('./peers/wait.ts');
   const io = await createPeerIo(server);
   // An intact member must not depend on the API server, which may be down too after a power failure.
-  const watch = isIntactMember(self) ? noWatch : await watchDesiredMembers(server);
+  const watch = isIntactMember ? noWatch : await watchDesiredMembers(server);
   try {
     if (addsVotersToRequest) writeProgress(program, server, { kind: 'requested' });
     await freeClientPort();
     const checkServedRecord = createRecordCheck(program, server, io);
     return await waitToStart(
-      { ...buildStartingServer(program, server, watch), checkServedRecord },
+      { ...buildStartingServer(program, server, watch, isIntactMember), checkServedRecord },
       io,
       peers,
     );
@@ -100,6 +100,7 @@ function buildStartingServer(
   program: string,
   server: MemberServer,
   watch: DesiredMembersWatch,
+  isIntactMember: boolean,
 ): StartingServer {
   const input = buildSurveyInput(server, watch.initial);
   // `zk-member record --start-over` allows a bootstrap despite the served record.
@@ -121,7 +122,7 @@ function buildStartingServer(
     program,
     address: listenAddress(server),
     // The survey's fallback covers only peers whose client port is not listed.
-    quorumPortFallback: isIntactMember(input.self) ? fallbackForAllMembers(server) : input.quorumPortFallback,
+    quorumPortFallback: isIntactMember ? fallbackForAllMembers(server) : input.quorumPortFallback,
     readLastWrite: () => findLastWrite(server),
     recordSuperseded: (peerId, successor) => recordSuperseded(program, server, peerId, successor),
     prepareBootstrap(preparedVoters) {
@@ -130,7 +131,7 @@ function buildStartingServer(
       writeProgress(program, server, { kind: 'prepared', preparedVoters, proposedIdentity });
       return proposedIdentity;
     },
-    verifyVolume: checkInputs,
+    checkInputs,
   };
 }
 

@@ -139,7 +139,7 @@ class Ensemble {
         this.#mark(voter, seen);
         return originalIdentity;
       },
-      verifyVolume: () => {},
+      checkInputs: () => {},
     };
     waitToStart(start, this.#io(voter, waiting)).then(
       (end) => this.#leave(voter, end.kind),

@@ -25,8 +25,8 @@ export interface WaitingServer extends SurveyInput {
   readonly program: string;
   /** The address to listen on, or undefined for all addresses. */
   readonly address: string | undefined;
-  /** Reads the volume again, and throws if it has changed so that the state reported to the peers is outdated. */
-  verifyVolume(): void;
+  /** Throws if the volume or another input of the wait has changed, so that the state reported to the peers is outdated. */
+  checkInputs(): void;
   /** Returns why the server is waiting, for zk-ok to show. */
   listReasons?(): readonly Problem[];
 }
@@ -93,9 +93,9 @@ export class Exchange {
   async waitForNextReply(): Promise<void> {
     if (this.#server.otherMembers.length > 0)
       return Promise.race([this.#responder.failure, this.#poller.failure, this.#poller.nextReply]);
-    // Every query verifies the volume. Without peers there are no queries, so it is verified here.
+    // Every query checks the inputs. Without peers there are no queries, so they are checked here.
     await this.#io.pause(pollIntervalMs);
-    this.#server.verifyVolume();
+    this.#server.checkInputs();
   }
 
   /**
@@ -146,7 +146,7 @@ export class Exchange {
   #buildVerifiedHello(): Hello {
     // A volume that is marked as obsolete fails the verification, but the peers must still learn of that mark.
     const isMarkedObsolete = this.#self.supersededByPeer !== undefined;
-    if (!isMarkedObsolete) this.#server.verifyVolume();
+    if (!isMarkedObsolete) this.#server.checkInputs();
     return buildHello(this.#server, this.#self);
   }
 }

@@ -1,9 +1,14 @@
 // Queries one peer, to find out whether it is still waiting to start ZooKeeper, running without a quorum, serving or absent.
 //
-// The query normally needs only the peer's client port (query-client-port.ts). Two other ports help if that port fails:
-// - The election port shows whether ZooKeeper is running, if the client port accepts connections but does not answer.
-// - The quorum port is the fallback if the client port may be blocked by a firewall, or is a guess. If the member list omits a
-//   peer's client port, this server guesses that the port is the same as its own.
+// The first step normally suffices. If its result is inconclusive, the query continues in this order:
+// 1. Client port: ask the peer for its state (query-client-port.ts).
+// 2. Quorum port: send a hello, which a waiting peer answers there too.
+// 3. Election port: check whether ZooKeeper is running.
+// 4. Client port: ask again, now that ZooKeeper is known to be running.
+// 5. Quorum port: check whether the peer is the leader.
+//
+// Steps 2 and 5 apply only to a peer with a `fallback`: its client port may be blocked by a firewall, or is a guess. If the
+// member list omits a peer's client port, this server guesses that the port is the same as its own.
 
 import type { LookupAddress } from 'node:dns';
 import type { LookupFunction } from 'node:net';
@@ -74,7 +79,7 @@ export async function queryPeer(
 
   const result = await queryClientPort(query.sendTo(port), id, helloCommand);
   if (fallback && mayHaveMissedPeer(result, address)) {
-    const state = await findOnQuorumPort(query, fallback, result);
+    const state = await findOnPeerPorts(query, fallback, result);
     if (state) return state;
     // On a shared host, the reply on the client port may be from another member, so it is dropped.
     if (fallback.mayReachOtherMember) return absent('down', `no reply on quorum port ${fallback.serverPort}`);
@@ -95,9 +100,11 @@ function toPeerState(result: PortResult, { host, port }: PeerAddress): PeerState
 function mayHaveMissedPeer(result: PortResult, { electionPort, fallback }: PeerAddress): boolean {
   const mayReachOtherMember = fallback?.mayReachOtherMember === true;
   switch (result.kind) {
-    // Two servers on one host cannot share an election port. If the other server has the peer's port, the peer is not there.
-    case 'other-server':
-      return result.electionPort !== electionPort;
+    // Two servers on one host cannot share an election port. If the other server owns the peer's, the peer cannot be there.
+    case 'other-server': {
+      const ownsPeersElectionPort = result.electionPort === electionPort;
+      return !ownsPeersElectionPort;
+    }
     // The port accepted the connection, but sent no reply.
     case 'unanswered':
       return true;
@@ -115,22 +122,24 @@ function mayHaveMissedPeer(result: PortResult, { electionPort, fallback }: PeerA
   }
 }
 
-/** A waiting peer also answers hellos on its quorum port. */
-async function findOnQuorumPort(
+/** Steps 2 to 5. Returns undefined if they do not find the peer. */
+async function findOnPeerPorts(
   query: Query,
   { serverPort }: Fallback,
   clientPortResult: PortResult,
 ): Promise<PeerState | undefined> {
   const reply = await query.sendTo(serverPort)(query.helloCommand);
   const helloResult = parseHelloReply(reply, query.id);
-  if (helloResult) return helloResult.kind === 'waiting' ? helloResult : undefined;
+  if (helloResult?.kind === 'waiting') return helloResult;
+  const isOtherServer = helloResult !== undefined;
+  if (isOtherServer) return undefined;
   const isQuorumPortUnreachable = reply.kind === 'timeout' || reply.kind === 'unreachable';
   // An `unanswered` client port has accepted a connection, so the host may be up even if its quorum port is unreachable.
   const isHostDown = isQuorumPortUnreachable && clientPortResult.kind !== 'unanswered';
   return isHostDown ? undefined : findOnElectionPort(query);
 }
 
-/** Returns undefined if the peer is not running. Every running member listens on its election port. */
+/** Steps 3 to 5. Returns undefined if the peer is not running. Every running member listens on its election port. */
 async function findOnElectionPort(query: Query): Promise<PeerState | undefined> {
   const { id, port, electionPort, fallback, helloCommand } = query;
   const isRunning = () => query.isListening(electionPort, electionProbeMs);
@@ -151,8 +160,8 @@ function hasFoundPeer(result: PortResult): result is Exclude<PeerState, { kind: 
 }
 
 /**
- * Describes a running peer whose client port is unusable. Only the leader listens on its quorum port, so a serving follower is
- * reported as having no quorum. Such a peer may have data, but is no proof of a serving ensemble.
+ * Step 5, for a running peer whose client port is unusable. Only the leader listens on its quorum port, so a serving follower
+ * is reported as having no quorum. Such a peer may have data, but is no proof of a serving ensemble.
  */
 async function inferRoleFromQuorumPort({ isListening }: Query, { serverPort }: Fallback): Promise<PeerState> {
   const isLeader = await isListening(serverPort, quorumProbeMs);

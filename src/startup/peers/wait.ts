@@ -94,10 +94,11 @@ function findPeersMissedBySurvey(
 /**
  * Returns a function that reads the peers' latest replies. A peer's port is briefly closed while it reruns its startup or
  * launches its JVM. If that peer was the reason to wait, treating it as absent would let this server start with obsolete
- * data. The previous reply therefore stays in effect for a silent peer that:
- * - holds a backup that is to replace this ensemble's data (the restore source), for up to `silentSourceTimeoutMs`;
- * - ran standalone and has client data, for the same time; or
- * - belongs to a newer ensemble that lists this server as a voter, although this volume's stored list has a single voter.
+ * data. The previous reply therefore stays in effect for three kinds of silent peer:
+ * - The restore source, whose backup is to replace this ensemble's data: for up to `silentSourceTimeoutMs`.
+ * - A peer that ran standalone and has client data: for the same time.
+ * - A member of a later ensemble that has this server as a voter: without a time limit. This applies if this server is the sole
+ *   voter of its stored list, because it would otherwise start alone and serve the earlier ensemble's data.
  */
 function createPeerReader(exchange: Exchange, { nowMs }: PeerIo, survey: PeerStates = new Map()) {
   let previous = survey;
@@ -105,8 +106,7 @@ function createPeerReader(exchange: Exchange, { nowMs }: PeerIo, survey: PeerSta
   let standaloneSeenMs = nowMs();
   return (): PeerStates => {
     const { self, peers: replies } = exchange;
-    const hasRestoreSource = yieldToRestore(self, replies) !== undefined;
-    if (hasRestoreSource) restoreSourceSeenMs = nowMs();
+    if (hasRestoreSource(exchange)) restoreSourceSeenMs = nowMs();
     if ([...replies.values()].some(({ kind }) => kind === 'standalone')) standaloneSeenMs = nowMs();
     const isRecent = (seenMs: number) => nowMs() - seenMs < silentSourceTimeoutMs;
     let current = replies;
@@ -118,13 +118,17 @@ function createPeerReader(exchange: Exchange, { nowMs }: PeerIo, survey: PeerSta
   };
 }
 
+function hasRestoreSource({ self, peers }: Exchange): boolean {
+  return yieldToRestore(self, peers) !== undefined;
+}
+
 /** Agrees to create a new ensemble. That is recorded first, so that no peer relies on a state that a crash could undo. */
 function prepareBootstrap(
   server: StartingServer,
   exchange: Exchange,
   preparedVoters: readonly number[],
 ): void {
-  server.verifyVolume();
+  server.checkInputs();
   const proposedIdentity = server.prepareBootstrap(preparedVoters);
   exchange.announce({ isPrepared: true, preparedVoters, proposedIdentity });
 }
@@ -134,7 +138,7 @@ function prepareBootstrap(
  * source may already have seen this server waiting, and proceeded. Starting now would revive the ensemble that it replaces.
  */
 function withdrawStartForRestore(exchange: Exchange): boolean {
-  if (!exchange.self.isStarting || !yieldToRestore(exchange.self, exchange.peers)) return false;
+  if (!exchange.self.isStarting || !hasRestoreSource(exchange)) return false;
   exchange.announce({ isStarting: false });
   return true;
 }

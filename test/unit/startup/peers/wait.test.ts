@@ -106,7 +106,7 @@ async function startUp(
     readLastWrite: () => undefined,
     recordSuperseded: (by) => new Error(`superseded by ${by}`),
     prepareBootstrap: () => originalIdentity,
-    verifyVolume: () => {},
+    checkInputs: () => {},
     ...overrides,
   };
   const progress = {
@@ -314,7 +314,7 @@ describe('waitToStart when the volume changes', () => {
     const verify = () => {
       if (isChanged) throw volumeChanged;
     };
-    const run = await startWait({ verifyVolume: verify });
+    const run = await startWait({ checkInputs: verify });
     isChanged = true;
     await run.requestTo(2).answer(refused);
     await run.endPauses();
@@ -324,7 +324,7 @@ describe('waitToStart when the volume changes', () => {
   it('verifies the volume before each reply', async () => {
     let isChanged = false;
     const run = await startWait({
-      verifyVolume: () => {
+      checkInputs: () => {
         if (isChanged) throw volumeChanged;
       },
     });
