@@ -77,12 +77,31 @@ export function errorCode(error: unknown): string {
     : String(error);
 }
 
+/**
+ * Hides the secrets in a value or file. A secret can appear in three forms:
+ *
+ *   URL         https://user:pass@host/path?key=value  ->  https://[hidden]@host/path?[hidden]
+ *   JVM flag    -Dpassword=one -Xmx1g                  ->  -Dpassword=[hidden] -Xmx1g
+ *   Assignment  password=one two                       ->  password=[hidden]
+ *
+ * A flag's value ends at the next unquoted space, whereas an assignment's value extends to the end of the line.
+ */
+export function redact(text: string): string {
+  // A flag can also match `assignment`, so `jvmFlag` must come first.
+  const flagOrAssignment = new RegExp(`${jvmFlag}|${assignment}`, 'gi');
+  return redactUrls(text).replace(flagOrAssignment, (match, keyAndSeparator?: string) => {
+    // Only `assignment` has a capture group.
+    const isFlag = keyAndSeparator === undefined;
+    return isFlag ? redactFlag(match) : `${keyAndSeparator}[hidden]`;
+  });
+}
+
 /** Matches a key or variable whose name suggests a secret, such as ssl.keyStore.password. */
 const secretKey =
   '[\\w.-]{0,200}?(?:password|passwd|passphrase|(?:key|store)pass|secret|token|superdigest|credential|(?:api|access|license)[._-]?key)[\\w.-]{0,200}';
 
 /** A flag starts at the start of the text, or after a space, a quote, `=` or `(`. */
-const atFlagStart = String.raw`(?<![^\s"'=(])`;
+const atFlagStart = String.raw`(?<=^|[\s"'=(])`;
 /** Matches `="two words"` or `='two words'`. The opening double quote may be escaped. */
 const quotedValue = String.raw`=\\?"[^"\n]*"|='[^'\n]*'`;
 /** Matches a JVM flag up to the next space outside a quoted value, such as `-Dkey="two words"`. */
@@ -110,24 +129,13 @@ const urlCredentials = new RegExp(`(?<=://)(?:${userAndPassword}|${userOnly})(?=
 /** Matches a URL that has a query, and captures the part from `://` through `?`. */
 const urlWithQuery = /(:\/\/[^\s?]{0,2000}\?)[^\s"'=]*=[^\s"']*/g;
 
-/** Turns `https://user:password@host/path?key=value` into `https://[hidden]@host/path?[hidden]`. */
 function redactUrls(text: string): string {
   return text.replace(urlCredentials, '[hidden]').replace(urlWithQuery, '$1[hidden]');
 }
 
-/** Turns `-Dpassword=x` into `-Dpassword=[hidden]`, and keeps a closing quote. The key can also be a Java agent's option. */
+/** Keeps a closing quote. The secret's key can be the flag's name or a Java agent's option. */
 function redactFlag(flag: string): string {
   return flag.replace(new RegExp(`${atKeyStart}(${secretKey}=).+?("?)$`, 'i'), '$1[hidden]$2');
-}
-
-/** Replaces the passwords, secrets, tokens, digests and URL credentials in a value or file with `[hidden]`. */
-export function redact(text: string): string {
-  const flagOrAssignment = new RegExp(`${jvmFlag}|${assignment}`, 'gi');
-  return redactUrls(text).replace(flagOrAssignment, (match, keyAndSeparator?: string) => {
-    // Only `assignment` has a capture group.
-    const isFlag = keyAndSeparator === undefined;
-    return isFlag ? redactFlag(match) : `${keyAndSeparator}[hidden]`;
-  });
 }
 
 export function hasSecret(text: string): boolean {
@@ -151,8 +159,9 @@ export function redactProblem({ id, severity, subject, message, fix }: Problem):
 }
 
 /**
- * Prepares a part of an input for `quote`, which recognizes a secret only by its key. Returns `[hidden]` if the part is a
- * fragment of a secret's value without the key. Any other part is returned unchanged, for `quote` to redact.
+ * Returns the rejected `part` of `input` for `quote`, or `[hidden]` if it is a fragment of a secret's value. For example, a
+ * parser may reject `two` in `-Dpassword="one two"`. Without the key, `quote` could not tell that this word is secret.
+ * @param part omitted if the whole input was rejected
  */
 export function visiblePart(input: string, part = input): string {
   const mayBeFragment = !hasSecret(part) && hasSecret(input);

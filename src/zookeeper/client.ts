@@ -24,37 +24,40 @@ export async function withSession(
   { timeoutMs, retries }: { readonly timeoutMs: number; readonly retries: number },
   work: (client: zookeeper.Client) => Promise<void>,
 ): Promise<'done' | 'timeout'> {
-  // The client library does not support TLS, so it connects to a local pipe that forwards to the server over TLS. The
-  // pipe accepts only the library's own connection, which it recognizes by the source port. `client` needs the pipe's
-  // address, so it is created afterward, but before the event loop can deliver a connection to `isFromClient`.
-  const isFromClient = (socket: { readonly remotePort?: number | undefined }): boolean =>
-    socket.remotePort === localPortOf(client);
-  using pipe = tls && (await openTlsPipe({ ...tls, ...target }, isFromClient));
+  // The client library does not support TLS, so it connects to a local pipe that forwards to the server over TLS.
+  using pipe = tls && (await openTlsPipe({ ...tls, ...target }));
   const client = zookeeper.createClient(pipe?.address ?? addressText(target), {
     sessionTimeout: Math.max(timeoutMs, 1000),
     retries,
   });
-  const outcome = Promise.withResolvers<'done' | 'timeout'>();
-  const deadline = setTimeout(() => outcome.resolve('timeout'), timeoutMs);
-  const unknownCode = catchUnknownCode();
+  pipe?.acceptOnly(({ remotePort }) => remotePort === localPortOf(client));
+  const timeout = Promise.withResolvers<'timeout'>();
+  const timer = setTimeout(() => timeout.resolve('timeout'), timeoutMs);
+  const libraryCrash = catchLibraryCrash();
   let hasSession = false;
   client.once('connected', () => {
     hasSession = true;
-    // The promise turns a synchronous exception from `work` into a rejection. Thrown here, it would be uncaught.
-    Promise.resolve(client)
-      .then(work)
-      .then(() => outcome.resolve('done'), outcome.reject);
   });
+  const done = runWhenConnected(client, work);
   try {
     client.connect();
-    return await Promise.race([outcome.promise, unknownCode.thrown, ...(pipe ? [pipe.failed] : [])]);
+    return await Promise.race([done, timeout.promise, libraryCrash.thrown, ...(pipe ? [pipe.failed] : [])]);
   } finally {
-    clearTimeout(deadline);
-    unknownCode.stop();
+    clearTimeout(timer);
+    libraryCrash.stop();
     client.close();
     // The request to close the session is still in the pipe. Let it reach the server before the pipe is destroyed.
     if (pipe && hasSession) await Promise.race([pipe.closed, pause(closeTimeoutMs)]);
   }
+}
+
+async function runWhenConnected(
+  client: zookeeper.Client,
+  work: (client: zookeeper.Client) => Promise<void>,
+): Promise<'done'> {
+  await new Promise<void>((resolve) => client.once('connected', () => resolve()));
+  await work(client);
+  return 'done';
 }
 
 /** Turns a callback request into a promise. */
@@ -68,7 +71,7 @@ export function reply<T>(
 const authRequiredCode = '-124';
 
 /** Intercepts the uncaught exception that the library throws for an error code that it does not know. */
-function catchUnknownCode() {
+function catchLibraryCrash() {
   const thrown = Promise.withResolvers<never>();
   // The rejection can come after the caller has stopped waiting, which must not be an unhandled rejection.
   thrown.promise.catch(() => {});

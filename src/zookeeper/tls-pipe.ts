@@ -4,22 +4,23 @@ import { type AddressInfo, createServer, type Socket } from 'node:net';
 import type { ConnectionOptions } from 'node:tls';
 import type zookeeper from 'node-zookeeper-client';
 
+type ConnectionFilter = (connection: Socket) => boolean;
+
 export interface TlsPipe extends Disposable {
   readonly address: string;
   /** Rejects when the connection to the server fails. */
   readonly failed: Promise<never>;
   /** Resolves when the connection to the server is closed. */
   readonly closed: Promise<void>;
+  /**
+   * Sets which connection the pipe forwards. Until then, it rejects all of them, because other local processes must not be able
+   * to use the client certificate.
+   */
+  acceptOnly(isTrusted: ConnectionFilter): void;
 }
 
-/**
- * @param isTrusted recognizes the client library's connection. Other local processes must not be able to use the client
- * certificate through the pipe.
- */
-export async function openTlsPipe(
-  server: ConnectionOptions,
-  isTrusted: (connection: Socket) => boolean,
-): Promise<TlsPipe> {
+export async function openTlsPipe(server: ConnectionOptions): Promise<TlsPipe> {
+  let isTrusted: ConnectionFilter = () => false;
   const sockets: Socket[] = [];
   const failed = Promise.withResolvers<never>();
   const closed = Promise.withResolvers<void>();
@@ -48,6 +49,9 @@ export async function openTlsPipe(
     address: `127.0.0.1:${(listener.address() as AddressInfo).port}`,
     failed: failed.promise,
     closed: closed.promise,
+    acceptOnly(filter) {
+      isTrusted = filter;
+    },
     [Symbol.dispose]() {
       listener.close();
       for (const socket of sockets) socket.destroy();

@@ -21,6 +21,7 @@ export interface MemberEndpoint extends Endpoint {
 }
 
 interface DefaultEndpoint extends Endpoint {
+  /** True if the port is secureClientPort. `isTls` can still be false, if clientPort is the same port. */
   readonly isSecureClientPort: boolean;
 }
 
@@ -35,17 +36,19 @@ interface ClientSettings {
 export function chooseEndpoint(line: ServerLine, settings: ClientSettings): MemberEndpoint {
   const { isTlsRequested } = settings;
   const defaultEndpoint = readDefaultEndpoint(settings);
-  const isLocalOnly = isPlaintextLocalOnly(line, settings);
-  const lineAddress = isLocalOnly ? undefined : readBindAddress(line.client?.address);
-  // If the local server must be queried on secureClientPort, the same is assumed for every member.
-  const plaintextPort = isLocalOnly || defaultEndpoint.isSecureClientPort ? undefined : line.client?.port;
+  const tlsEntry = line.secureClient;
+  const plaintextEntry = isPlaintextLocalOnly(line, settings) ? undefined : line.client;
+  // The line's plaintext address also applies to any other port that has no address in the line.
+  const lineAddress = readBindAddress(plaintextEntry?.address);
+  // If the local server is queried on secureClientPort, with or without TLS, every line's plaintext port is skipped.
+  const canUsePlaintextEntry = plaintextEntry !== undefined && !defaultEndpoint.isSecureClientPort;
 
-  if (line.secureClient && (isTlsRequested || plaintextPort === undefined)) {
-    const address = readBindAddress(line.secureClient.address) ?? lineAddress;
-    return { address, port: line.secureClient.port, isTls: true, usesDefaultPort: false };
+  if (tlsEntry && (isTlsRequested || !canUsePlaintextEntry)) {
+    const address = readBindAddress(tlsEntry.address) ?? lineAddress;
+    return { address, port: tlsEntry.port, isTls: true, usesDefaultPort: false };
   }
-  if (plaintextPort !== undefined)
-    return { address: lineAddress, port: plaintextPort, isTls: isTlsRequested, usesDefaultPort: false };
+  if (canUsePlaintextEntry)
+    return { address: lineAddress, port: plaintextEntry.port, isTls: isTlsRequested, usesDefaultPort: false };
   // The default endpoint's address belongs to the local server, so it does not apply to this member.
   const { port, isTls } = defaultEndpoint;
   return { address: lineAddress, port, isTls, usesDefaultPort: true };

@@ -25,7 +25,8 @@ const portOf = (address: string) => Number(address.split(':')[1]);
 it('forwards data to a TLS server and back', async () => {
   const { server, clientOptions } = await startEchoServer();
   await using _ = server;
-  using pipe = await openTlsPipe(clientOptions, () => true);
+  using pipe = await openTlsPipe(clientOptions);
+  pipe.acceptOnly(() => true);
   const client = connect(portOf(pipe.address), '127.0.0.1');
   client.write('hello');
   expect(String((await once(client, 'data'))[0])).toBe('hello');
@@ -37,7 +38,8 @@ it('accepts only one connection, and only from the trusted client', async () => 
   const { server, clientOptions } = await startEchoServer();
   await using _ = server;
   const localPort = await closedPort();
-  using pipe = await openTlsPipe(clientOptions, ({ remotePort }) => remotePort === localPort);
+  using pipe = await openTlsPipe(clientOptions);
+  pipe.acceptOnly(({ remotePort }) => remotePort === localPort);
   const port = portOf(pipe.address);
   // The pipe trusts only the client that connects from `localPort`, and drops any other.
   const stranger = connect(port, '127.0.0.1').resume();
@@ -55,7 +57,8 @@ it('accepts only one connection, and only from the trusted client', async () => 
 
 it('reports why the connection to the server failed', async () => {
   await using plain = await fakeServer((socket) => void socket.end('no TLS'));
-  using pipe = await openTlsPipe({ host: '127.0.0.1', port: plain.port }, () => true);
+  using pipe = await openTlsPipe({ host: '127.0.0.1', port: plain.port });
+  pipe.acceptOnly(() => true);
   connect(portOf(pipe.address), '127.0.0.1').on('error', () => {});
   await expect(pipe.failed).rejects.toThrow(/wrong version number|packet length too long|ssl/i);
   await pipe.closed;
