@@ -109,7 +109,7 @@ export function flagWithFile(flag: '--cancel' | '--salvage', path: string): Prob
     fix:
       flag === '--cancel'
         ? 'run zk-restore --cancel, then restore the file with a second command'
-        : 'remove the file to salvage this volume, or the flag to restore the file',
+        : 'omit the file argument to salvage this volume, or omit --salvage to restore the file',
   };
 }
 
