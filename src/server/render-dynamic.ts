@@ -76,8 +76,8 @@ export function findKeptVersion(
 /** True if the volume has everything that the server needs to rejoin its ensemble. */
 function isRestart({ volumeState, dynamicConfig }: MemberServer): boolean {
   const lastRanWithStoredList = volumeState.hasStoredList;
-  const isListFilePresent = dynamicConfig.storedList !== undefined;
-  if (lastRanWithStoredList) return isListFilePresent;
+  if (lastRanWithStoredList) return dynamicConfig.storedList !== undefined;
+  // Data from static membership rejoins with the configured members. A recovery source starts a new ensemble instead.
   return volumeState.content === 'data' && !volumeState.isRecoverySource;
 }
 
@@ -118,11 +118,11 @@ function planRecovery(
   outcome: StartupOutcome,
 ): VolumePlan {
   const { settings, dynamicConfig } = server;
-  // The stored list supplies only its line format.
-  const list = chooseList(server, dynamicConfig.storedList, outcome);
-  const { servers } = list.configuration;
+  // For the outcome `recovered`, `chooseList` returns only this server, in the line format of the stored list.
+  const soleMemberList = chooseList(server, dynamicConfig.storedList, outcome);
+  const { servers } = soleMemberList.configuration;
   const { written, removed } = planReplacement(
-    list,
+    soleMemberList,
     dynamicConfig,
     settings.values.dataDir,
     completeZooCfg(server, servers, zooCfg),
@@ -156,7 +156,7 @@ function configuredWithKnownClientAddresses({ ensemble, settings, mode, volume }
   return withClientAddressesOf(configuredServers(ensemble, settings), configZnodeServers);
 }
 
-/** False if the list file is a leftover, or if the volume has never logged a write and the peers report a list. */
+/** False if the server last ran without a stored list, or if it has never logged a write and the peers report a list. */
 function mayUseStoredList({ volumeState }: MemberServer, { configuration }: StartupOutcome): boolean {
   const lastRanWithStoredList = volumeState.hasStoredList;
   const yieldsToPeers = volumeState.hasOnlyInitialSnapshot && configuration !== undefined;
@@ -185,9 +185,8 @@ function planHistory(
   outcome: StartupOutcome,
 ): readonly PlannedFile[] {
   const { ensemble, version, toolkit, time, newVolumeId } = server;
-  // With a stored list, even a single server is a member, and gets the files of a server that has consulted its peers.
-  const completedPrerequisite: Prerequisite = 'consult-peers';
-  return planVolumeFiles(completedPrerequisite, outcome, server, {
+  // Here, `consult-peers` only selects the files of an ensemble member. With a stored list, even a single server is a member.
+  return planVolumeFiles('consult-peers', outcome, server, {
     zookeeper: version ?? null,
     toolkit,
     time,

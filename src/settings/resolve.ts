@@ -115,17 +115,35 @@ function resolveLiteralDefault({ env, default: text, parser }: SettingDefinition
 }
 
 /** Suggests the intended value, in the form in which the operator specified the setting. */
-function suggestFix(definition: SettingDefinition, { source, displayName, text }: Origin): string {
+function suggestFix(definition: SettingDefinition, origin: Origin): string {
+  const { assign, correct, remove } = chooseFixPhrases(origin);
   const intended = definition.isSecret
     ? undefined
-    : findIntendedValue(text, definition.parser, definition.unit);
-  if (intended !== undefined)
-    return source === 'file' ? `write ${intended} to the file` : formatAssignment(displayName, intended);
-  const correct = `correct ${source === 'file' ? 'the file' : displayName}`;
+    : findIntendedValue(origin.text, definition.parser, definition.unit);
+  if (intended !== undefined) return assign(intended);
   if (definition === settingsTable.members) return `${correct}, in the form ${definition.example}`;
-  if (definition.default === undefined) return correct;
-  const removal = source === 'flag' ? 'omit it' : `unset ${source === 'file' ? displayName : 'it'}`;
-  return `${correct}, or ${removal} for the default`;
+  return definition.default === undefined ? correct : `${correct}, or ${remove} for the default`;
+}
+
+interface FixPhrases {
+  readonly assign: (value: string) => string;
+  readonly correct: string;
+  readonly remove: string;
+}
+
+function chooseFixPhrases({ source, displayName }: Origin): FixPhrases {
+  // The file is a zoo.cfg, or the file that a NAME_FILE variable points to.
+  if (source === 'file')
+    return {
+      assign: (value) => `write ${value} to the file`,
+      correct: 'correct the file',
+      remove: `unset ${displayName}`,
+    };
+  return {
+    assign: (value) => formatAssignment(displayName, value),
+    correct: `correct ${displayName}`,
+    remove: source === 'flag' ? 'omit it' : 'unset it',
+  };
 }
 
 /** Returns the name to use in messages: the flag or variable that the operator set, otherwise the variable to set. */
@@ -134,18 +152,17 @@ export function displayName(settings: Settings, name: SettingName): string {
 }
 
 /**
- * Returns the flag, variable or zoo.cfg key in which a new value takes effect. That is the translated name, such as
- * ZOO_TICK_TIME, unless the current value comes from a source with higher precedence.
+ * Returns the flag, variable or zoo.cfg key in which a new value takes effect. A flag or ZK_ variable that is already in use
+ * comes first, because it would override a translated name such as ZOO_TICK_TIME.
  */
 export function variableFor({ origins, translatedNames }: Settings, name: SettingName): string {
   const { env } = settingsTable[name];
   const origin = origins[name];
   const translatedName = translatedNames[name];
   if (origin?.source === 'flag') return origin.displayName;
-  // Both ZK_TICK_TIME and ZOO_TICK_TIME have the source `variable`, so only the name tells them apart.
-  if (origin?.source === 'variable' && origin.displayName !== translatedName) return env;
-  // Likewise, both ZK_TICK_TIME_FILE and a line in zoo.cfg have the source `file`.
-  if (origin?.displayName === `${env}_FILE`) return env;
+  const isFromNativeVariable = origin?.source === 'variable' && origin.displayName !== translatedName;
+  const isFromNativeFile = origin?.displayName === `${env}_FILE`;
+  if (isFromNativeVariable || isFromNativeFile) return env;
   return translatedName ?? env;
 }
 

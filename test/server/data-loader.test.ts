@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
-import { lastApplied } from '../../src/tools/backup/fuzzy-snapshot.ts';
+import { lastCertainZxid } from '../../src/tools/backup/fuzzy-snapshot.ts';
 import { openDataSet } from '../../src/zookeeper/data/files.ts';
 import { type DataState, loadState } from '../../src/zookeeper/data/state.ts';
 import { flipped } from '../support/data-files/data-set.ts';
@@ -84,7 +84,8 @@ function findDisagreement(state: DataState, loaded: Loaded, history: readonly bi
   if (`${snapshot.zxid} ${last.zxid}` !== `${loaded.snapshot} ${loaded.last}`)
     return 'the server loads another state';
   const losesData = damage.some((finding) => finding.losesData);
-  const warns = lastApplied(snapshot) > last.zxid || damage.some(({ kind }) => kind === 'digest-mismatch');
+  const warns =
+    lastCertainZxid(snapshot) > last.zxid || damage.some(({ kind }) => kind === 'digest-mismatch');
   if (!loaded.matchesLeader && !losesData && !warns) return 'a wrong tree is not reported';
   const replayed = new Set(loaded.replayed.map(BigInt));
   const isComplete = history.every((zxid) => zxid <= snapshot.zxid || replayed.has(zxid));

@@ -108,35 +108,45 @@ function chooseImage(
   detected: DetectedLayout | undefined,
   sources: SettingSources,
 ): ImageDetection {
+  return chooseByLayout(candidates, detected, sources) ?? chooseByVariables(candidates, sources);
+}
+
+function chooseByLayout(
+  candidates: readonly Candidate[],
+  detected: DetectedLayout | undefined,
+  sources: SettingSources,
+): Candidate | undefined {
   // A variable and the layout agree, as with ZOO_MY_ID and data in /data. Only another image's member list outweighs that.
   const confirmed = candidates.find(({ dialect }) => layouts[dialect.name] === detected?.layout);
-  if (confirmed && !losesMemberList(confirmed, candidates)) return confirmed;
+  if (confirmed && !hasCompetingMemberList(confirmed, candidates)) return confirmed;
 
   // The layout overrules variables that change nothing. With data in /bitnami, Bitnami is chosen despite the official
   // image's ZOO_MY_ID=1, because 1 is the default ID.
   const imageByLayout = findImageByLayout(detected);
-  if (imageByLayout && losesNothing(imageByLayout, candidates, sources)) return imageByLayout;
+  return imageByLayout && isSafeChoice(imageByLayout, candidates, sources) ? imageByLayout : undefined;
+}
 
+function chooseByVariables(candidates: readonly Candidate[], sources: SettingSources): ImageDetection {
   const [onlyCandidate, ...others] = candidates;
   if (onlyCandidate && others.length === 0) return onlyCandidate;
 
-  // Several candidates remain, as with ZOO_MY_ID=2 and a stray ALLOW_ANONYMOUS_LOGIN=yes. The official image starts despite
-  // stray variables, so a container with its directory variables gets any candidate that loses nothing.
-  // In other containers, the operator must choose.
-  const lossless = candidates.find((candidate) => losesNothing(candidate, candidates, sources));
-  if (lossless && hasOfficialDirectories(sources.environment)) return lossless;
+  // The official image starts despite a stray variable, such as Bitnami's ALLOW_ANONYMOUS_LOGIN=yes. Its replacement must
+  // start too, so any safe choice is better than an error.
+  const safeChoice = candidates.find((candidate) => isSafeChoice(candidate, candidates, sources));
+  const replacesOfficialImage = hasOfficialDirectories(sources.environment);
+  if (safeChoice && replacesOfficialImage) return safeChoice;
   return { ...noImage, problem: ambiguousVariables(candidates) };
 }
 
 /** Ignoring another image's member list would turn an ensemble into standalone servers. */
-function losesMemberList(chosen: Candidate, candidates: readonly Candidate[]): boolean {
+function hasCompetingMemberList(chosen: Candidate, candidates: readonly Candidate[]): boolean {
   return candidates.some(
     (other) => other !== chosen && other.evidence.includes(other.dialect.membersVariable),
   );
 }
 
 /** True if choosing this image discards no variable that would change the configuration. */
-function losesNothing(
+function isSafeChoice(
   { dialect: chosen }: Candidate,
   candidates: readonly Candidate[],
   sources: SettingSources,
@@ -163,8 +173,8 @@ function isSafeToIgnore(variable: ConfiguredVariable, other: Dialect, chosen: Di
 
 /** True if `chosen` can read the member list. The official and Bitnami images both read ZOO_SERVERS, but in different syntax. */
 function keepsMemberList({ name, text }: ConfiguredVariable, other: Dialect, chosen: Dialect): boolean {
-  const hasSyntaxOfOther = other.isIdentifiedBy(name, text);
-  return name === chosen.membersVariable && !hasSyntaxOfOther;
+  const isReadableOnlyByOther = other.isIdentifiedBy(name, text);
+  return name === chosen.membersVariable && !isReadableOnlyByOther;
 }
 
 function defaultOf(setting: SettingName): SettingDefinition['default'] {
@@ -184,7 +194,8 @@ function inferImage(
   const imageByLayout = findImageByLayout(detected);
   if (imageByLayout) return imageByLayout;
   const isOfficial =
-    hasOfficialDirectories(sources.environment) && canAssumeOfficialImage(detected, sources, host);
+    hasOfficialDirectories(sources.environment) &&
+    (canUseOfficialDirectories(detected, sources, host) || needsOnlyOfficialVariables(sources));
   return isOfficial ? { dialect: official, evidence: ['the image defaults'], isInferred: true } : noImage;
 }
 
@@ -200,28 +211,24 @@ function findOrdinal(host: Host): number | undefined {
   return digits === undefined ? undefined : Number(digits);
 }
 
-/**
- * True if it is safe to apply the official image's defaults without evidence for that image. A server that has run on
- * zk-bootstrap's defaults would switch from /var/lib/zookeeper to /data, and leave its data behind. Three cases are safe.
- */
-function canAssumeOfficialImage(
+/** False if the server may have run on zk-bootstrap's defaults. Switching to /data would then leave its data behind. */
+function canUseOfficialDirectories(
   detected: DetectedLayout | undefined,
   sources: SettingSources,
   host: Host,
 ): boolean {
-  const hasDataDir = isSetNatively('dataDir', sources);
-  const hasDataLogDir = isSetNatively('dataLogDir', sources);
-  // 1. There is no data, volume or configured directory to leave behind.
-  if (!detected && !hasDataDir && !hasDataLogDir) return true;
-  // 2. This pod has no StatefulSet ordinal, and ZK_REPLICAS is unset, or detection would not run. zk-bootstrap's defaults
-  //    reject such a pod, so it never ran on them.
-  if (host.isPod && findOrdinal(host) === undefined) return true;
-  // 3. ZK_ settings pin both directories, so the data cannot move. The image then matters only if a variable such as
-  //    ZOO_TICK_TIME needs translating.
+  const hasConfiguredDirectory = isSetNatively('dataDir', sources) || isSetNatively('dataLogDir', sources);
+  if (!detected && !hasConfiguredDirectory) return true;
+  // zk-bootstrap's defaults reject a pod without a StatefulSet ordinal, so such a pod never ran on them.
+  return host.isPod && findOrdinal(host) === undefined;
+}
+
+/** True if a variable such as ZOO_TICK_TIME needs translating, and the data cannot move because ZK_ settings pin it. */
+function needsOnlyOfficialVariables(sources: SettingSources): boolean {
   const hasZooCfgVariable = readConfiguredVariables(official, sources).some(
     ({ definition }) => definition.treatedAs === 'zoo.cfg value',
   );
-  return hasDataDir && hasDataLogDir && hasZooCfgVariable;
+  return hasZooCfgVariable && isSetNatively('dataDir', sources) && isSetNatively('dataLogDir', sources);
 }
 
 /** Returns the image that uses the layout. The default layout identifies none: zk-bootstrap shares it with Confluent. */

@@ -5,7 +5,7 @@ import type { Problem } from '../../base/problem.ts';
 import type { DataSet, Log } from '../../zookeeper/data/files.ts';
 import { type Damage, type DataState, loadState } from '../../zookeeper/data/state.ts';
 import { maxZxid } from '../../zookeeper/data/zxid.ts';
-import { lastApplied } from './fuzzy-snapshot.ts';
+import { lastCertainZxid } from './fuzzy-snapshot.ts';
 import {
   dataWarning,
   incompleteData,
@@ -26,10 +26,7 @@ const minExtraSize = 1024;
  */
 export function loadCompleteState(subject: string, data: DataSet): DataState {
   const state = loadState(data);
-  // Logs that begin after epoch 1 count as complete if the initial, empty snapshot exists, even if it is corrupt. A restore
-  // leaves out corrupt snapshots, and the same logs then show a gap. So if no snapshot is valid, also check only the logs.
-  const logsOnlyDamage = state.snapshot ? [] : loadState({ ...data, snapshots: [] }).damage;
-  const damage = [...state.damage, ...logsOnlyDamage];
+  const damage = state.snapshot ? state.damage : [...state.damage, ...findDamageInLogsOnly(data)];
   // `last` has a time only if it is a transaction from a log.
   const hasLoadedData = state.snapshot !== undefined || state.last.timeMs !== undefined;
   if (!hasLoadedData) {
@@ -39,6 +36,14 @@ export function loadCompleteState(subject: string, data: DataSet): DataState {
   const loss = damage.find(({ losesData }) => losesData);
   if (loss) throw rejection(incompleteData(subject, listCauses(loss, damage)));
   return state;
+}
+
+/**
+ * A restore omits corrupt snapshots, so if no snapshot is valid, the logs must be complete by themselves. The snapshots are
+ * hidden from `loadState`, because it takes even a corrupt snapshot.0 as evidence that no data precedes the first log.
+ */
+function findDamageInLogsOnly(data: DataSet): readonly Damage[] {
+  return loadState({ ...data, snapshots: [] }).damage;
 }
 
 /** Returns the fatal damage and the corrupt snapshots, which explain why older logs were needed. */
@@ -56,7 +61,7 @@ export function findDataWarnings(subject: string, state: DataState, maxBuffer: n
   // A run is a sequence of consecutive transactions in a log.
   const hasTransactions = logs.some(({ runs }) => runs.length > 0);
   if (!hasTransactions) warnings.push(snapshotOnly(subject));
-  else if (snapshot && lastApplied(snapshot) > last.zxid)
+  else if (snapshot && lastCertainZxid(snapshot) > last.zxid)
     warnings.push(dataWarning(subject, snapshotAhead(snapshot, last.zxid)));
   warnings.push(...findTruncatedLogs(logs, snapshot?.zxid).map((log) => logTruncated(subject, log)));
   if (largestRecordBytes > maxBuffer + minExtraSize) {

@@ -5,7 +5,7 @@
 import type { DataState } from '../../zookeeper/data/state.ts';
 import type { Transaction } from '../../zookeeper/data/transaction.ts';
 import { maxZxid } from '../../zookeeper/data/zxid.ts';
-import { lastApplied } from './fuzzy-snapshot.ts';
+import { lastCertainZxid } from './fuzzy-snapshot.ts';
 
 export interface Contents {
   readonly minZnodes: number;
@@ -51,7 +51,7 @@ export class ContentCounter {
   count(state: DataState): Contents {
     const { snapshot, last } = state;
     const snapshotStart = snapshot?.zxid ?? 0n;
-    const snapshotEnd = snapshot ? lastApplied(snapshot) : 0n;
+    const snapshotEnd = snapshot ? lastCertainZxid(snapshot) : 0n;
     const duringSnapshot = this.#sumChanges(snapshotStart, snapshotEnd);
     const afterSnapshot = this.#sumChanges(snapshotEnd, last.zxid);
     const znodes = (snapshot?.znodes ?? builtInZnodes) + afterSnapshot.created - afterSnapshot.deleted;

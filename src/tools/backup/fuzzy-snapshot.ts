@@ -1,8 +1,8 @@
 // Determines where a snapshot ends. A snapshot is fuzzy: it is written while transactions continue, so snapshot.10 may
 // already contain the effect of zxid 0x15. Replaying logs cannot undo that, so it cannot be restored to an earlier point.
 //
-// `lastApplied` is a lower bound for the end. A point-in-time restore needs an upper bound: `lastZxidByDigest` is cheap but
-// not always available, and `lastZxidByContent` compares the snapshot with the logs.
+// `lastCertainZxid` is a lower bound for the end. A point-in-time restore needs an upper bound: `lastPossibleZxidByDigest` is
+// cheap but not always available, and `lastZxidByContent` compares the snapshot with the logs.
 import { type Log, type Snapshot, scanFile } from '../../zookeeper/data/files.ts';
 import { logScanner, type VisitTransaction } from '../../zookeeper/data/log.ts';
 import { snapshotScanner, type ZnodeVisitor } from '../../zookeeper/data/snapshot.ts';
@@ -17,7 +17,7 @@ import { counterOf, maxZxid } from '../../zookeeper/data/zxid.ts';
  * - `digestZxid`: where the server computed the tree digest, which ZooKeeper 3.6 and later write to the snapshot's trailer.
  * - `processedZxid`: the server's last zxid, which 3.9 adds to the trailer.
  */
-export function lastApplied({ zxid, statZxid, digestZxid, processedZxid }: Snapshot): bigint {
+export function lastCertainZxid({ zxid, statZxid, digestZxid, processedZxid }: Snapshot): bigint {
   // A zxid with the counter 0 marks the start of an epoch and is not a transaction.
   return maxZxid(zxid, statZxid, digestZxid, counterOf(processedZxid) === 0 ? 0n : processedZxid);
 }
@@ -28,9 +28,9 @@ export function lastApplied({ zxid, statZxid, digestZxid, processedZxid }: Snaps
  * after `digestZxid`. Returns undefined if a snapshot with data has no digest: before 3.6, with digests disabled, and
  * usually when a follower has received the snapshot from the leader.
  */
-export function lastZxidByDigest(snapshot: Snapshot): bigint | undefined {
-  if (snapshot.digestZxid > 0n) return maxZxid(snapshot.digestZxid + 1n, lastApplied(snapshot));
-  return isEmptyTree(snapshot) ? lastApplied(snapshot) : undefined;
+export function lastPossibleZxidByDigest(snapshot: Snapshot): bigint | undefined {
+  if (snapshot.digestZxid > 0n) return maxZxid(snapshot.digestZxid + 1n, lastCertainZxid(snapshot));
+  return isEmptyTree(snapshot) ? lastCertainZxid(snapshot) : undefined;
 }
 
 /**
@@ -43,7 +43,7 @@ export function lastZxidByContent(snapshot: Snapshot, logs: readonly Log[]): big
   // The snapshot includes a delete if the znode is absent, so start with all deletes and drop those whose znode is found.
   // It includes a setACL if the znode has the ACL version that the operation set.
   const includedDeletes = new Map(deletes);
-  let lastIncludedZxid = lastApplied(snapshot);
+  let lastIncludedZxid = lastCertainZxid(snapshot);
   const visitor: ZnodeVisitor = {
     selects: (path) => includedDeletes.has(path) || aclChanges.has(path),
     visit({ path, aclVersion }) {

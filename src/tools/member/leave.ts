@@ -53,9 +53,10 @@ export const leave = defineSubcommand({
 function isOutsideEnsemble({ instance, myId }: LocalMember): boolean {
   const { storedList } = readDynamicConfig(instance.settings.values.dataDir);
   if (storedList === undefined || !hasOnlyForeignVoters(instance, storedList.servers)) return false;
-  // At version 0, the ensemble has never been reconfigured. This server has then added itself, and only to its own copy.
-  const isPrivateCopy = storedList.version === 0n;
-  return isPrivateCopy || !storedList.servers.has(myId);
+  // An attached server writes itself into its own stored list at startup. That entry does not show membership if the ensemble
+  // has never been reconfigured.
+  const wasNeverReconfigured = storedList.version === 0n;
+  return wasNeverReconfigured || !storedList.servers.has(myId);
 }
 
 async function leaveUnlessDesired(local: LocalMember, deadlineMs: number): Promise<number> {

@@ -47,7 +47,7 @@ interface Round {
   readonly epoch: number;
   /** True during the grace period, in which an addition may wait for other new servers. */
   readonly mayDelay: boolean;
-  /** The servers that earlier rounds removed. The planner waits for any of them that must return as a voter. */
+  /** The servers that earlier rounds removed. An observer that cannot be promoted is removed, and then added as a voter. */
   readonly removedIds: number[];
 }
 

@@ -14,7 +14,7 @@ import { type LogScan, logScanner, type VisitTransaction } from '../../../zookee
 import { type SnapshotScan, snapshotScanner, type ValidSnapshot } from '../../../zookeeper/data/snapshot.ts';
 import { maxZxid, zxidToHex } from '../../../zookeeper/data/zxid.ts';
 import { ContentCounter } from '../contents.ts';
-import { lastZxidByDigest } from '../fuzzy-snapshot.ts';
+import { lastPossibleZxidByDigest } from '../fuzzy-snapshot.ts';
 import { multipleDataSets } from '../problems.ts';
 import { discard, tap } from './byte-stream.ts';
 import { extractFile } from './extract.ts';
@@ -78,7 +78,7 @@ export class DataFileCollector {
     if (!scan.isValid) return;
     const snapshot = { ...file, ...scan };
     // A snapshot cannot be restored to a point before the last transaction that it may contain.
-    const earliestRestoreZxid = lastZxidByDigest(snapshot);
+    const earliestRestoreZxid = lastPossibleZxidByDigest(snapshot);
     if (earliestRestoreZxid) this.restorePointTimesMs.set(earliestRestoreZxid, undefined);
   }
 

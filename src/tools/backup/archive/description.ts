@@ -12,10 +12,10 @@ export interface Description {
 }
 
 /**
- * Returns the ID that all backups of one ensemble or standalone server share. It names their directory in object storage,
- * and --keep deletes an old backup only if the new backup has the same ID.
+ * Returns the ensemble ID or, for a server without one, a substitute that all its backups share. The ID names their directory in
+ * object storage, and --keep deletes an old backup only if the new backup has the same ID.
  */
-export function groupOf({ manifest, provenance }: Description): string {
+export function ensembleIdOf({ manifest, provenance }: Description): string {
   return provenance.ensemble ?? provenance.volume ?? `server-${Number(manifest.id) || 'unknown'}`;
 }
 

@@ -1,7 +1,7 @@
 // Decides which backups --keep deletes. A backup is deleted only if the new backup supersedes it, so that the backups of a
 // server that has lost its data never displace the backups that could restore it.
 import type { Problem } from '../../../base/problem.ts';
-import { type Description, groupOf, lastZxidOf, mayBelongToSuccessor } from '../archive/description.ts';
+import { type Description, ensembleIdOf, lastZxidOf, mayBelongToSuccessor } from '../archive/description.ts';
 import { type CatalogEntry, isReadable, newestFirst, type ReadableBackup } from '../store/entry.ts';
 import { notRotated } from './problems.ts';
 
@@ -40,8 +40,8 @@ function reasonToKeep(entry: CatalogEntry, latest: Description): string | undefi
   if (!isReadable(entry)) return 'its manifest cannot be read';
   const old = entry.description;
   if (old.provenance.ensemble !== latest.provenance.ensemble) return 'it is a backup of a different ensemble';
-  // The group is the ensemble ID or, without one, the volume's ID. The ensemble IDs are equal here.
-  if (groupOf(old) !== groupOf(latest)) return 'it is a backup of a different volume';
+  // If neither backup has an ensemble ID, this compares their volume IDs.
+  if (ensembleIdOf(old) !== ensembleIdOf(latest)) return 'it is a backup of a different volume';
   if (lastZxidOf(old) > lastZxidOf(latest)) return 'it has a higher zxid than the new backup';
   // A recovery can discard writes, and an earlier backup may have the only copy of them. Equal ensemble IDs do not rule out
   // a recovery, because a server that keeps running through it keeps the old ID. Only a jump in the epoch reveals it.

@@ -99,15 +99,17 @@ function splitLogs(
   return { lastBefore, firstAfter };
 }
 
+/**
+ * True if the cut lies within the range. For example, a new ensemble's range has the empty snapshot.0 (`snapshotEndZxid` is 0),
+ * and logs that run from 0x100000001 (`from`) to 0x100000020 (`toZxid`).
+ */
 function isInRange({ lastRestored, completeUpToZxid }: Cut, range: RestorableRange): boolean {
-  if (completeUpToZxid > range.toZxid) return false;
-  const { snapshot } = range.replay;
-  // If the target is the snapshot's own zxid, no log is needed. It is enough that the snapshot ends by the cut.
-  const targetsSnapshot = snapshot?.zxid === completeUpToZxid && !isEmptyTree(snapshot);
-  if (targetsSnapshot) return range.snapshotEndZxid <= lastRestored.zxid;
-  // Any other target is in the logs, and the cut must include the range's first logged transaction. Otherwise a typo, such as
-  // 0x9 for 0x100000009, would select a new server's empty snapshot.0, and the restore would succeed with no data.
-  return range.from.zxid <= lastRestored.zxid;
+  const { replay, snapshotEndZxid, from, toZxid } = range;
+  if (completeUpToZxid > toZxid) return false;
+  const needsOnlySnapshot = replay.snapshot?.zxid === completeUpToZxid && !isEmptyTree(replay.snapshot);
+  if (needsOnlySnapshot) return lastRestored.zxid >= snapshotEndZxid;
+  // Require a logged transaction. Otherwise a typo in the example, such as 0x9 for 0x100000009, would restore an empty tree.
+  return lastRestored.zxid >= from.zxid;
 }
 
 /** Returns the state as if the logs ended at `lastRestored`. The logs must have no gap before that point. */

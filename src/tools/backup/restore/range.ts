@@ -9,7 +9,7 @@ import { type DataState, loadState, replayFrom } from '../../../zookeeper/data/s
 import { maxZxid, zxidText } from '../../../zookeeper/data/zxid.ts';
 import type { Backup } from '../archive/read.ts';
 import { formatPoint, type Point } from '../format.ts';
-import { lastApplied, lastZxidByContent, lastZxidByDigest } from '../fuzzy-snapshot.ts';
+import { lastCertainZxid, lastPossibleZxidByDigest, lastZxidByContent } from '../fuzzy-snapshot.ts';
 
 /** The points that can be restored by replaying the logs onto one snapshot: `from` to `toZxid`, inclusive. */
 export interface RestorableRange {
@@ -44,7 +44,7 @@ export function estimateEarliestPoint(backup: Backup): Point | undefined {
   let earliest: Point | undefined;
   for (const replay of replayFromEachSnapshot(backup.data)) {
     if (losesTransactions(replay)) break;
-    const snapshotEndZxid = replay.snapshot ? lastZxidByDigest(replay.snapshot) : firstZxid;
+    const snapshotEndZxid = replay.snapshot ? lastPossibleZxidByDigest(replay.snapshot) : firstZxid;
     if (snapshotEndZxid !== undefined) earliest = firstLoggedPointFrom(snapshotEndZxid, replay, backup);
   }
   return earliest;
@@ -64,13 +64,13 @@ function losesTransactions({ damage }: DataState): boolean {
 function findSnapshotEnd(replay: DataState): bigint | undefined {
   const { snapshot, logs, last } = replay;
   if (!snapshot) return firstZxid;
-  const endByDigest = lastZxidByDigest(snapshot);
-  // Without a digest, search the snapshot for the effects of the logged transactions. That requires all of them.
+  const endByDigest = lastPossibleZxidByDigest(snapshot);
+  // The snapshot has data but no digest. Search it for the effects of the logged transactions, which requires all of them.
   if (endByDigest === undefined)
     return losesTransactions(replay) ? undefined : lastZxidByContent(snapshot, logs);
-  // If the snapshot is known to contain the backup's last transaction, it ends there. The extra transaction in `endByDigest`
-  // could lie beyond the backup, and leave the snapshot without a restorable point.
-  if (lastApplied(snapshot) === last.zxid) return last.zxid;
+  // `endByDigest` allows for one more transaction, which could lie beyond the backup and leave no restorable point. So a
+  // snapshot that certainly has the backup's last transaction ends there.
+  if (lastCertainZxid(snapshot) === last.zxid) return last.zxid;
   if (mayHaveOutdatedDigest(snapshot)) return maxZxid(endByDigest, lastZxidByContent(snapshot, logs));
   return endByDigest;
 }
@@ -80,8 +80,8 @@ function findSnapshotEnd(replay: DataState): bigint | undefined {
  * 0x12, which says nothing about its end.
  */
 function mayHaveOutdatedDigest({ digestZxid, zxid }: Snapshot): boolean {
-  // A new server's empty snapshot has no digest (0), but `lastZxidByDigest` still knows its end.
-  return digestZxid > 0n && digestZxid <= zxid;
+  const hasDigest = digestZxid > 0n;
+  return hasDigest && digestZxid <= zxid;
 }
 
 /** Returns the first logged transaction at or after the zxid or, if there is none, the end of the replay. */

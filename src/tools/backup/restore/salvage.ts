@@ -27,9 +27,9 @@ export function openSalvage(dirs: DataDirs): { readonly source: Source; readonly
   return attemptRead(subject, () => {
     const data = openDataSet(dirs.dataDir, dirs.dataLogDir);
     const replay = replayUsedLogs(data);
-    const paths = [replay.snapshot ?? [], replay.logs].flat().map(({ path }) => path);
+    const files = replay.snapshot ? [replay.snapshot, ...replay.logs] : replay.logs;
     const historyIfPresent = [historyPath(dirs.dataDir)].filter(existsSync);
-    const source = filesSource(subject, [...paths, ...historyIfPresent]);
+    const source = filesSource(subject, [...files.map(({ path }) => path), ...historyIfPresent]);
     return { source, target: { flag: '--salvage', lastIntactZxid: findLastIntactZxid(dirs, data, replay) } };
   });
 }
@@ -42,11 +42,9 @@ export function openSalvage(dirs: DataDirs): { readonly source: Source; readonly
 function findLastIntactZxid({ dataDir, dataLogDir }: DataDirs, data: DataSet, replay: VolumeReplay): bigint {
   const { volume } = readVolume(dataDir, dataLogDir);
   const history = parseHistory(volume.history);
-  // A log that existed at the last startup proves that the server had logged the zxid in its name. A log that never received a
-  // transaction proves nothing, so such logs are excluded.
-  const logsToExclude = findUnusedLogs(data);
-  const logAtLastStartup = findLogAtLastStartup(history, logsToExclude);
-  const missingRanges = history ? listMissingRanges(replay, history, volume, logAtLastStartup) : [];
+  // The history records the zxid in the name of the newest log. The server had logged that zxid, unless the log was never used.
+  const recordedLogZxid = findLogAtLastStartup(history, findUnusedLogs(data));
+  const missingRanges = history ? listMissingRanges(replay, history, volume, recordedLogZxid) : [];
   const mismatches = replay.damage.filter(({ kind }) => kind === 'digest-mismatch');
   const zxidsBeforeLoss = [
     ...missingRanges.map(({ reached: lastBeforeGap }) => lastBeforeGap),

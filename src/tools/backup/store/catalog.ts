@@ -1,9 +1,9 @@
 // Names, lists and describes the backups in a store.
 //
 // In object storage, a backup is PREFIX/ID/zookeeper-TIME.tar, where ID is the ensemble ID or, without one, the volume
-// ID. `groupOf` returns that ID. A directory holds its backups directly. Files with other names are ignored.
+// ID. `ensembleIdOf` returns that ID. A directory holds its backups directly. Files with other names are ignored.
 import { exitCodes, OperationalError } from '../../../base/problem.ts';
-import { type Description, groupOf } from '../archive/description.ts';
+import { type Description, ensembleIdOf } from '../archive/description.ts';
 import { readDescription } from '../archive/read-description.ts';
 import { mapInBatches } from '../batches.ts';
 import { corruptArchive } from '../problems.ts';
@@ -37,7 +37,7 @@ export async function addBackup(
   produce: Produce,
 ): Promise<StoredBackup> {
   const store = isStoreUrl(destination.location)
-    ? destination.subdirectory(groupOf(description))
+    ? destination.subdirectory(ensembleIdOf(description))
     : destination;
   const names = candidateNames(Date.parse(description.manifest.time), await listBackups(store));
   // The store asks for another name if a concurrent backup has taken the previous one.

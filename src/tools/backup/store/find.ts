@@ -3,7 +3,7 @@
 //
 // A destination is the prefix that zk-backup writes to. Each ensemble has its own prefix below it: DESTINATION/ID/NAME.tar.
 import { exitCodes, OperationalError } from '../../../base/problem.ts';
-import { groupOf } from '../archive/description.ts';
+import { ensembleIdOf } from '../archive/description.ts';
 import { logNote, logWarnings } from '../diagnostics.ts';
 import { hasProblemId, rejection } from '../problems.ts';
 import { backupAt, describeBackup, describeBackups, isObjectUrl, listDestination } from './catalog.ts';
@@ -31,7 +31,7 @@ async function findObject(url: string, request: Request): Promise<StoredBackup> 
   const object = await backupAt(url);
   const description = request.isForStartup ? await describeBackup(object) : undefined;
   if (!description) return object;
-  const ensembleId = groupOf(description);
+  const ensembleId = ensembleIdOf(description);
   const isUnderEnsemblePrefix = isFiledUnder(object, ensembleId);
   const destination = isUnderEnsemblePrefix ? object.store.parent() : object.store;
   const catalog = await describeBackups(await listDestination(destination));
@@ -59,7 +59,7 @@ async function readOtherPrefixes(
 ): Promise<readonly CatalogEntry[]> {
   const isEnsemblePrefix = entries
     .filter(isReadable)
-    .some(({ description }) => isFiledUnder({ store }, groupOf(description)));
+    .some(({ description }) => isFiledUnder({ store }, ensembleIdOf(description)));
   if (!isEnsemblePrefix) return [];
   try {
     const backups = await listDestination(store.parent());

@@ -3,12 +3,12 @@
 import { findJoinedSuccessor } from '../../../startup/decision/lineage.ts';
 import { epochOf } from '../../../zookeeper/data/zxid.ts';
 import type { EnsembleIdentity } from '../../../zookeeper/ensemble-id.ts';
-import { groupOf, lastZxidOf } from '../archive/description.ts';
+import { ensembleIdOf, lastZxidOf } from '../archive/description.ts';
 import type { Provenance } from '../archive/provenance.ts';
 import { type CatalogEntry, isReadable, newestFirst, type ReadableBackup } from './entry.ts';
 
 export interface BackedUpEnsemble {
-  /** The ensemble ID or, without one, the volume ID (`groupOf`). */
+  /** The ensemble ID or, without one, the volume ID (`ensembleIdOf`). */
   readonly id: string;
   /** The location that selects this ensemble. */
   readonly prefix: string;
@@ -51,7 +51,7 @@ function correctBackup(
 /** Returns the ensembles, the most recently created first. */
 export function groupByEnsemble(entries: readonly CatalogEntry[]): readonly BackedUpEnsemble[] {
   const readable = entries.filter(isReadable).sort(newestFirst);
-  const groups = Map.groupBy(readable, ({ description }) => groupOf(description));
+  const groups = Map.groupBy(readable, ({ description }) => ensembleIdOf(description));
   return [...groups]
     .flatMap(([id, [newest, ...older]]) => (newest ? summarize(id, newest, older) : []))
     .sort((a, b) => b.beganMs - a.beganMs);

@@ -1,7 +1,7 @@
 // Implements `zk-backup list`, which prints the backups in a directory or under an S3 prefix, oldest first.
 import { formatColumns, formatSize } from '../../../base/format.ts';
 import { exitCodes, OperationalError } from '../../../base/problem.ts';
-import { groupOf } from '../archive/description.ts';
+import { ensembleIdOf } from '../archive/description.ts';
 import { describeBackups, listDestination } from './catalog.ts';
 import { type CatalogEntry, isReadable, latestNameFirst } from './entry.ts';
 import { withCorrectedEnsembleIds } from './lineage.ts';
@@ -31,7 +31,7 @@ function toCells(entry: CatalogEntry): readonly string[] {
   const { description } = entry;
   const { manifest, provenance } = description;
   const [parent = '-'] = provenance.ancestors;
-  return [manifest.time, manifest.last.zxid, formatSize(bytes), groupOf(description), parent, location];
+  return [manifest.time, manifest.last.zxid, formatSize(bytes), ensembleIdOf(description), parent, location];
 }
 
 function toJsonLine(entry: CatalogEntry): string {

@@ -1,9 +1,12 @@
 // Decides which backup a URL selects. The catalog is the metadata of all backups in a destination. Each restore or recovery
 // creates a descendant of the earlier ensemble, so the backups normally form one line of descent, whose last ensemble wins.
 //
+// A server that keeps running through a recovery still records the old ensemble ID in its backups, and stores them under the old
+// prefix. `withCorrectedEnsembleIds` assigns such backups to the new ensemble.
+//
 // Invariant: the selected backup has every write that another backup of the same data has, up to the target time. If the
 // catalog does not prove that, nothing is selected, because a restore would silently lose acknowledged writes.
-import { groupOf, lastZxidOf } from '../archive/description.ts';
+import { ensembleIdOf, lastZxidOf } from '../archive/description.ts';
 import {
   type CatalogEntry,
   isUnreadable,
@@ -76,19 +79,23 @@ export function selectBackup(prefix: string, catalog: readonly CatalogEntry[], r
   if (reason) return { kind: 'ambiguous', reason, candidates };
 
   const backup = request.timeMs === undefined ? latest.newest : selectByTime(latest, request.timeMs);
-  // A fork matters to a point-in-time restore even if the newest backup is ahead of both branches, because the target time
-  // can fall into either branch. Such a restore therefore checks every backup.
+  const superseded = request.isForStartup ? checkDescendants(backup, ensembles) : undefined;
+  if (superseded) return superseded;
+
+  // A target time can fall into either branch of a fork, even if the newest backup is ahead of both. So check every backup.
   const backupsToCheck = request.timeMs === undefined ? [backup] : latest.backups;
   const fork = findFork(backupsToCheck, latest.backups);
-  // An operator's command considers only the backups under the prefix. A startup considers the whole destination.
-  const superseded = request.isForStartup ? checkDescendants(backup, ensembles) : undefined;
+  if (fork) return fork;
+
+  // A startup considers the whole destination. An operator's command considers only the backups under the prefix.
   const inScope = request.isForStartup ? catalog : catalog.filter((entry) => isUnder(prefix, entry));
-  const skipped = listUnreadable(inScope);
-  const objection = superseded ?? fork ?? checkUnreadable(backup, skipped);
-  if (objection) return objection;
+  const unreadable = listUnreadable(inScope);
+  const blocked = checkUnreadable(backup, unreadable);
+  if (blocked) return blocked;
+
   // `candidates` is newest first, and a line of descent starts with the oldest ensemble.
   const line = candidates.map(({ id }) => id).reverse();
-  return { kind: 'selected', backup, line, skipped };
+  return { kind: 'selected', backup, line, skipped: unreadable };
 }
 
 /** Returns the ensembles that the prefix can refer to, in their given order. */
@@ -99,8 +106,7 @@ function listCandidateEnsembles(
   const underPrefix = ensembles.filter(({ backups }) => backups.some((backup) => isUnder(prefix, backup)));
   const named = underPrefix.find(({ id }) => prefix.endsWith(`/${id}/`));
   if (!named) return underPrefix;
-  // The prefix names one ensemble, so ignore its descendants. Their backups can be under the same prefix, because a server that
-  // kept running through a recovery still records the old ID.
+  // The prefix names one ensemble, so ignore any descendants whose backups were stored under its ID.
   const descendants = findDescendants(named.id, underPrefix);
   return underPrefix.filter((ensemble) => !descendants.includes(ensemble));
 }
@@ -115,17 +121,15 @@ function isUnder(prefix: string, { location }: CatalogEntry): boolean {
  */
 export function checkObjectForStartup(backup: ReadableBackup, catalog: readonly CatalogEntry[]): Selection {
   const ensembles = groupByEnsemble(withCorrectedEnsembleIds([backup, ...catalog]));
-  // Descent follows the corrected ensemble ID, so look up the corrected copy of the backup.
-  const corrected = ensembles
+  const withCorrectedId = ensembles
     .flatMap(({ backups }) => backups)
     .find(({ location }) => location === backup.location);
-  const superseded = checkDescendants(corrected ?? backup, ensembles);
+  const superseded = checkDescendants(withCorrectedId ?? backup, ensembles);
   if (superseded) return superseded;
-  // The operator has chosen this backup over the others under its prefix, so only the other prefixes can block it. A prefix is
-  // named after the ID that the backup records, even if that ID is outdated.
-  const recordedId = groupOf(backup.description);
-  const skipped = listUnreadable(catalog.filter((entry) => !isFiledUnder(entry, recordedId)));
-  return checkUnreadable(backup, skipped) ?? { kind: 'selected', backup, line: [], skipped };
+  // The operator has chosen this backup over the others under its prefix, so only the other prefixes can block it.
+  const uncorrectedId = ensembleIdOf(backup.description);
+  const unreadable = listUnreadable(catalog.filter((entry) => !isFiledUnder(entry, uncorrectedId)));
+  return checkUnreadable(backup, unreadable) ?? { kind: 'selected', backup, line: [], skipped: unreadable };
 }
 
 /** The last ensemble of a line of descent is normally the one to restore. Returns a reason to doubt that, if there is one. */
@@ -140,26 +144,25 @@ function findDoubt(line: readonly BackedUpEnsemble[], { timeMs }: Request): stri
 }
 
 /**
- * Finds a backup with a later write than a candidate, but no higher zxid. That cannot happen within one history, but a
- * server whose disk was rolled back issues zxids again. Only the operator knows which history to keep.
+ * Finds a backup that has a later write than one of `backupsToCheck`, but no higher zxid. That cannot happen within one history,
+ * but a server whose disk was rolled back issues zxids again. Only the operator knows which history to keep.
  */
 function findFork(
-  candidates: readonly ReadableBackup[],
-  backups: readonly ReadableBackup[],
+  backupsToCheck: readonly ReadableBackup[],
+  allBackups: readonly ReadableBackup[],
 ): Fork | undefined {
-  const latestWriteFirst = backups
+  const latestWriteFirst = allBackups
     .flatMap((backup) => {
       const writeMs = lastWriteMs(backup);
       return writeMs === undefined ? [] : [{ backup, zxid: lastZxidOf(backup.description), writeMs }];
     })
     .sort((a, b) => b.writeMs - a.writeMs);
-  for (const candidate of candidates) {
-    const zxid = lastZxidOf(candidate.description);
-    const latestUpToZxid = latestWriteFirst.find((write) => write.zxid <= zxid);
-    // If the time of the candidate's last write is unknown, the time of the backup is an upper bound.
-    const writtenByMs = lastWriteMs(candidate) || takenAtMs(candidate);
-    if (latestUpToZxid && latestUpToZxid.writeMs > writtenByMs)
-      return { kind: 'forked', higherZxid: candidate, laterWrite: latestUpToZxid.backup };
+  for (const backup of backupsToCheck) {
+    const zxid = lastZxidOf(backup.description);
+    // If the time of the last write is unknown, the time of the backup is an upper bound.
+    const writeMs = lastWriteMs(backup) || takenAtMs(backup);
+    const conflict = latestWriteFirst.find((other) => other.zxid <= zxid && other.writeMs > writeMs);
+    if (conflict) return { kind: 'forked', higherZxid: backup, laterWrite: conflict.backup };
   }
   return undefined;
 }
@@ -205,7 +208,7 @@ function checkDescendants(
   backup: ReadableBackup,
   ensembles: readonly BackedUpEnsemble[],
 ): Selection | undefined {
-  const [descendant] = findDescendants(groupOf(backup.description), ensembles);
+  const [descendant] = findDescendants(ensembleIdOf(backup.description), ensembles);
   return descendant && { kind: 'superseded', backup, descendant };
 }
 

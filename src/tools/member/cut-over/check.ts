@@ -34,9 +34,8 @@ const silent: ServerReport = { mode: undefined, list: undefined, startup: undefi
 /** Returns one problem for each server that prevents the cut-over. */
 export function checkCutOver(cutOver: CutOver): readonly Problem[] {
   const { current, target, reports } = cutOver;
-  // Version 0 means that the source ensemble has reconfiguration disabled, which `checkVoter` reports. The future voters are
-  // then not checked, because all would fail for the same cause: a server attaches as an observer, and stays one until it adopts
-  // a list with a higher version.
+  // At version 0, reconfiguration is disabled, so every future voter is still an observer. Skip the future voters, so that only
+  // the cause is reported (by `findStaticEvidence`, for each current voter).
   const canReconfigure = current.version > 0n;
   return listServers(cutOver).flatMap((server) => {
     const report = reports.get(server.id) ?? silent;
@@ -84,9 +83,10 @@ function isFromToolkit(startup: ServerReport['startup']): startup is PublishedSt
 /** Rejects a toolkit release that removes foreign members, because that would undo the cut-over. */
 function checkToolkit({ startup }: ServerReport): Obstacle | undefined {
   if (!isFromToolkit(startup) || startup.keepsForeignMembers) return undefined;
-  // A static server never changes the members. `checkVoter` reports its mode instead.
-  if (startup.membershipMode === 'static' || startup.membershipMode === 'kept') return undefined;
-  // A static server does not always publish its mode, so the message allows for both causes.
+  const publishesStaticMode = startup.membershipMode === 'static' || startup.membershipMode === 'kept';
+  // `checkVoter` reports this case.
+  if (publishesStaticMode) return undefined;
+  // The server runs an earlier release, or it is static and publishes no mode.
   return [
     'runs an earlier toolkit release, which would take the membership back, or uses static membership',
     'upgrade the source to this release, with dynamic membership',
