@@ -10,7 +10,7 @@ import { displayName, type Settings } from '../settings/resolve.ts';
 import { parseDynamicConfig } from '../volume/dynamic-config/format.ts';
 import { isRestoreOverdue } from '../volume/expiry.ts';
 import { isJustRestored } from '../volume/history.ts';
-import { findDisjointAddresses, isUnlistedInPlace } from '../volume/rules/other-ensemble.ts';
+import { findDisjointAddresses, isUnlistedButKeepsHostName } from '../volume/rules/other-ensemble.ts';
 import { findSourceServers } from '../volume/rules/source.ts';
 import type { Member } from '../zookeeper/member.ts';
 import {
@@ -119,9 +119,7 @@ function detectCopyOrRename(
   { lastServed, storedList }: VolumeLists,
 ): boolean {
   // A move is the exception: the stored list may name only the other deployment, but this server keeps its host name.
-  const isUnlistedButKeepsHostName =
-    storedList !== undefined && isUnlistedInPlace(storedList.servers, volumeState, ensemble);
-  if (isUnlistedButKeepsHostName) return false;
+  if (storedList && isUnlistedButKeepsHostName(storedList.servers, volumeState, ensemble)) return false;
   return findDisjointAddresses(lastServed?.servers, ensemble) !== undefined;
 }
 

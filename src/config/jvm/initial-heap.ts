@@ -32,13 +32,10 @@ const collectorFlag = /^-XX:(?:[+-]Use\w+GC$|(?:MaxNewSize|NewRatio|MaxGCPauseMi
 /** Matches the generated -Xms flag in java.env, and captures the text before it and its size in MiB. */
 const generatedInitialFlag = /^(SERVER_JVMFLAGS="(?:-D\S+ )*-Xmx\S+) -Xms(\d+)m\b(?: -XX:MaxNewSize=\w+)?/m;
 
-/**
- * Lowers the initial size of a resolved heap, unless the operator has chosen it. `heap` reflects only the flags on the
- * command line. `allJvmFlags` also has those that the JVM reads from variables such as JAVA_TOOL_OPTIONS.
- */
+/** Lowers the initial size of a resolved heap. An -Xms on the command line is kept. */
 export function chooseInitialHeap(heap: ServerHeap, context: ConfigContext): ServerHeap {
   if (hasInitialFlag(heap)) return heap;
-  return isUnconstrained(heap, context) ? startSmall(heap, context) : fitUnderJavaOptions(heap, context);
+  return mayStartSmall(heap, context) ? startSmall(heap, context) : fitUnderJavaOptions(heap, context);
 }
 
 function startSmall(heap: ServerHeap, context: ConfigContext): ServerHeap {
@@ -90,15 +87,18 @@ function sizeFromBytes(bytes: number): HeapSize {
   return { text: `${Math.floor(bytes / mebibyte)}m`, bytes };
 }
 
-/** True if neither the operator nor a memory limit has determined the heap. */
-function isUnconstrained({ max }: ServerHeap, context: ConfigContext): boolean {
+/** True if the maximum is the default. Sizes in variables such as JAVA_TOOL_OPTIONS are left to `startSmall`. */
+function mayStartSmall({ max }: ServerHeap, context: ConfigContext): boolean {
   const { settings, allJvmFlags, memoryLimitBytes } = context;
   const isDefault = settings.origins.heapSize?.source === 'default' && max.sourceFlag === undefined;
   const hasLimit = memoryLimitBytes !== undefined || isReducedByParentLimit(max, settings);
   return isDefault && !hasLimit && !allJvmFlags.some(({ flag }) => fixedHeapFlag.test(flag));
 }
 
-/** A parent cgroup's limit can be the whole node's memory, so it counts as a limit only if it has reduced the maximum heap. */
+/**
+ * A parent cgroup's limit can be the whole node's memory, so it counts only if it has reduced the heap.
+ * @param max the maximum heap, already fitted under that limit
+ */
 function isReducedByParentLimit(max: HeapSize, { values }: Settings): boolean {
   const noMemoryLimit = undefined;
   return max.bytes !== heapSize(values.heapSize, noMemoryLimit)?.bytes;

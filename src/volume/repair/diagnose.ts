@@ -19,7 +19,7 @@ import { checkFirstLog, checkLogsForGap, checkLogsForHole } from './lost-transac
 import { buildLoadFailure, checkLogsForCorruption, checkRecordSizes } from './problems.ts';
 import { lostWritesFixes, replaceDataFixes } from './redundancy.ts';
 import { checkSignsOfLoss } from './signs-of-loss.ts';
-import { findLogAtLastStartup, listUnusedLogs } from './unused-logs.ts';
+import { findZxidExpectedInLogs, listUnusedLogs } from './unused-logs.ts';
 
 /**
  * Returns the problems that would stop ZooKeeper or make it serve incomplete data.
@@ -60,7 +60,7 @@ function findProblems(
     isStandalone ? undefined : checkEpochs(dataDir, lastZxid, redundancy),
   ].filter((problem) => problem !== undefined);
   // The name of the newest log at the last startup proves that the server had logged this transaction.
-  const zxidExpectedInLogs = findLogAtLastStartup(state.history, unusedLogs);
+  const zxidExpectedInLogs = findZxidExpectedInLogs(state.history, unusedLogs);
   const loss = findSilentLoss(server, replay, zxidExpectedInLogs);
   return loss ? [...loadFailures, loss] : loadFailures;
 }
@@ -74,8 +74,7 @@ function findSilentLoss(
   const { dataLogDir, redundancy } = server;
   const fix = lostWritesFixes[redundancy];
   const lossWithKnownCause =
-    checkFirstLog(replay, zxidExpectedInLogs, fix) ??
-    checkLogsForHole(replay, dataLogDir, redundancy);
+    checkFirstLog(replay, zxidExpectedInLogs, fix) ?? checkLogsForHole(replay, dataLogDir, redundancy);
   if (lossWithKnownCause) return lossWithKnownCause;
   // The remaining checks find only that transactions are missing. That adds nothing if a lost snapshot is already reported, or
   // if ZooKeeper stops at a corrupt log, because the loss is then not silent.

@@ -39,7 +39,10 @@ function wasEmptied(log: DataFile, volume: Volume): boolean {
  * that was the newest at the last startup, or 0 if there is no such proof: either there was no log, or an older toolkit release
  * recorded an unused one.
  */
-export function findLogAtLastStartup(history: History | undefined, unusedLogs: readonly DataFile[]): bigint {
+export function findZxidExpectedInLogs(
+  history: History | undefined,
+  unusedLogs: readonly DataFile[],
+): bigint {
   const recorded = history?.started.before.newestLog ?? 0n;
   return unusedLogs.some(({ zxid }) => zxid === recorded) ? 0n : recorded;
 }

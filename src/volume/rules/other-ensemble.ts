@@ -56,7 +56,7 @@ function followsSourceEnsemble({ settings, state, stored }: VolumeRuleInput): bo
 
 function findUnconfirmedChange({ state, ensemble, stored }: VolumeRuleInput): DisjointAddresses | undefined {
   if (stored) {
-    const isUnlistedOnSameHost = isUnlistedInPlace(stored, state, ensemble);
+    const isUnlistedOnSameHost = isUnlistedButKeepsHostName(stored, state, ensemble);
     if (isUnlistedOnSameHost) return undefined;
     // The server takes its ports from the stored list, so only the hosts are compared.
     return findDisjoint(listHosts, stored, ensemble);
@@ -76,7 +76,7 @@ function sharesAddress(servers: Servers | undefined, ensemble: Ensemble): boolea
  * True if the stored list omits this server, and the server's host name is the same as at its last startup. During a move, the
  * list may have only the other deployment's servers. The unchanged host name then shows that the volume is not a copy.
  */
-export function isUnlistedInPlace(stored: Servers, state: VolumeState, ensemble: Ensemble): boolean {
+export function isUnlistedButKeepsHostName(stored: Servers, state: VolumeState, ensemble: Ensemble): boolean {
   const lastHost = state.history?.started.host;
   // A recovery records the new host name before it replaces the stored list, so a matching name then proves nothing.
   const hasAcceptedRecovery = state.proposedIdentity !== undefined;

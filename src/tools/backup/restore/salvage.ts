@@ -7,7 +7,7 @@ import { parseHistory } from '../../../volume/history-json.ts';
 import { lockPath } from '../../../volume/lock.ts';
 import { readVolume } from '../../../volume/read.ts';
 import { listMissingRanges } from '../../../volume/repair/logged-transactions.ts';
-import { findLogAtLastStartup } from '../../../volume/repair/unused-logs.ts';
+import { findZxidExpectedInLogs } from '../../../volume/repair/unused-logs.ts';
 import { findUnusedLogs, replayUsedLogs, type VolumeReplay } from '../../../volume/replay.ts';
 import { type DataDirs, historyPath } from '../../../volume/volume.ts';
 import { type DataSet, openDataSet } from '../../../zookeeper/data/files.ts';
@@ -43,7 +43,7 @@ function findLastIntactZxid({ dataDir, dataLogDir }: DataDirs, data: DataSet, re
   const { volume } = readVolume(dataDir, dataLogDir);
   const history = parseHistory(volume.history);
   // The history records the zxid in the name of the newest log. The server had logged that zxid, unless the log was never used.
-  const recordedLogZxid = findLogAtLastStartup(history, findUnusedLogs(data));
+  const recordedLogZxid = findZxidExpectedInLogs(history, findUnusedLogs(data));
   const missingRanges = history ? listMissingRanges(replay, history, volume, recordedLogZxid) : [];
   const mismatches = replay.damage.filter(({ kind }) => kind === 'digest-mismatch');
   const zxidsBeforeLoss = [
