@@ -132,7 +132,7 @@ interface FixPhrases {
 }
 
 function chooseFixPhrases({ source, displayName }: Origin): FixPhrases {
-  // The file is a zoo.cfg, or the file that a NAME_FILE variable points to.
+  // The file is a zoo.cfg, a myid file, or the file that a NAME_FILE variable points to.
   if (source === 'file')
     return {
       assign: (value) => `write ${value} to the file`,

@@ -178,8 +178,9 @@ function holdsRestoredBackup({ volumeState: { isRecoverySource, history } }: Ser
 }
 
 /**
- * A volume without data is either `empty`, which allows a bootstrap, or `lost`, which forbids it. Unless ZK_JOIN_SERVERS is set,
- * ZK_ENSEMBLE_STATE=existing turns `empty` into `lost`, and ZK_ENSEMBLE_STATE=new turns `lost` into `empty`.
+ * A volume without data is either `empty`, which allows a bootstrap, or `lost`, which forbids it. Unless ZK_JOIN_SERVERS is set:
+ * - ZK_ENSEMBLE_STATE=existing turns `empty` into `lost`, except where ZK_RESTORE_FROM overrides it.
+ * - ZK_ENSEMBLE_STATE=new turns `lost` into `empty`, but only for a single server.
  */
 function classifyContent(server: MemberServer, desired: DesiredMembers | undefined): LocalState['content'] {
   const {

@@ -87,7 +87,7 @@ function sizeFromBytes(bytes: number): HeapSize {
   return { text: `${Math.floor(bytes / mebibyte)}m`, bytes };
 }
 
-/** True if the maximum is the default. Sizes in variables such as JAVA_TOOL_OPTIONS are left to `startSmall`. */
+/** True if no setting, memory limit or flag fixes the heap. `startSmall` handles sizes in variables such as JAVA_TOOL_OPTIONS. */
 function mayStartSmall({ max }: ServerHeap, context: ConfigContext): boolean {
   const { settings, allJvmFlags, memoryLimitBytes } = context;
   const isDefault = settings.origins.heapSize?.source === 'default' && max.sourceFlag === undefined;
