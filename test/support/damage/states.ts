@@ -131,6 +131,8 @@ function damageLog(log: DataFile): Forms {
   const boundary = (records[Math.floor(records.length / 3)] as LoggedRecord).endOffset;
   return {
     ...damageAt(bytes, boundary + 60),
+    // The length field follows the 8-byte checksum. This bit adds 16 KiB, so the record ends in the log's padding.
+    'with a flipped length': flipped(bytes, boundary + 10, 6),
     'cut at a boundary': bytes.subarray(0, boundary),
     'zeroed from a boundary': Buffer.from(bytes).fill(0, boundary),
   };
