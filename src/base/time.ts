@@ -11,6 +11,8 @@ export const expectedTime = 'a date and time with a zone, a Unix time, or an age
  * @param nowMs the time that an age such as `30m` counts back from. Without it, ages are rejected.
  */
 export function parseTime(text: string, nowMs?: number): ParseResult<number> {
+  // In Grafana, an uppercase M means months.
+  if (/^\s*now-\d+M\s*$/.test(text)) return { ok: false, expected: expectedTime };
   const normalized = text.trim().toUpperCase().replace(/\s+/g, ' ');
   const value = parseUnixTime(normalized) ?? (nowMs === undefined ? undefined : parseAge(normalized, nowMs));
   return value === undefined ? parseCalendarTime(normalized) : { ok: true, value };
@@ -144,6 +146,7 @@ function extract(pattern: RegExp, text: string): readonly [Groups | undefined, s
 function formatLocalTime({ year, month = '', day }: Groups, clock: Groups): string | undefined {
   const { hour = '0', minute, second, fraction, amOrPm } = clock;
   const monthNumber = months.includes(month) ? months.indexOf(month) + 1 : month;
+  if (amOrPm !== undefined && Number(hour) > 12) return undefined;
   const hourOfDay = amOrPm === undefined ? hour : (Number(hour) % 12) + (amOrPm === 'PM' ? 12 : 0);
   const text = `${year}-${pad(monthNumber)}-${pad(day)}T${pad(hourOfDay)}:${pad(minute)}:${pad(second)}`;
   // Date turns February 30 into a day in March, so only a valid time comes back unchanged.
