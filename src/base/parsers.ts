@@ -211,7 +211,8 @@ export const hostName = matching(
   ([name]) => name.toLowerCase().replace(/\.$/, ''),
 );
 
-const ipv6Pattern = /^\[?([0-9a-f:.]*:[0-9a-f:.]*)\]?$/i;
+/** Requires two colons, which distinguishes an IPv6 address from HOST:PORT. */
+const ipv6Pattern = /^\[?([0-9a-f]*:[0-9a-f]*:[0-9a-f:.]*)\]?$/i;
 
 /** Returns an IPv6 address without its brackets. An IPv4 address is accepted because it has the form of a host name. */
 export const address = matching('a host name or an IP address', anyText, ([text]) => {
@@ -246,20 +247,21 @@ export const heap = matching<Heap>(
   'a size such as 512m or 2G, or a percentage of the memory limit such as 60% or "60% or 2G"',
   new RegExp(`^(?:${sizePattern}|([1-9][0-9]{0,2})%(?: or ${sizePattern})?)$`, 'i'),
   ([, count, unit, percent, fallbackCount, fallbackUnit]) => {
-    if (count !== undefined) {
-      const fixedSize = heapSize(count, unit);
-      return fixedSize.bytes >= minHeapBytes ? fixedSize : undefined;
-    }
+    if (count !== undefined) return heapSize(count, unit);
     if (Number(percent) > 100) return undefined;
-    return {
-      percent: Number(percent),
-      ...(fallbackCount === undefined ? {} : { otherwise: heapSize(fallbackCount, fallbackUnit) }),
-    };
+    if (fallbackCount === undefined) return { percent: Number(percent) };
+    const otherwise = heapSize(fallbackCount, fallbackUnit);
+    return otherwise && { percent: Number(percent), otherwise };
   },
 );
 
-function heapSize(count: string, unit = ''): HeapSize {
-  return { text: `${count}${unit}`, bytes: Number(count) * (unitBytes[unit.toLowerCase()] ?? 1) };
+function heapSize(count: string, unit = ''): HeapSize | undefined {
+  const bytes = toBytes(count, unit);
+  return bytes >= minHeapBytes ? { text: `${count}${unit}`, bytes } : undefined;
+}
+
+function toBytes(count: string, unit = ''): number {
+  return Number(count) * (unitBytes[unit.toLowerCase()] ?? 1);
 }
 
 /**
@@ -270,7 +272,7 @@ export const bufferSize = matching(
   'a size from 64K to 512M, such as 4M, 4194304 or 0x400000',
   /^(?:([1-9][0-9]{0,14})(?:([km])i?)?|0x[0-9a-f]{1,8})$/i,
   ([text, decimalCount, unit]) => {
-    const bytes = decimalCount === undefined ? Number(text) : heapSize(decimalCount, unit).bytes;
+    const bytes = decimalCount === undefined ? Number(text) : toBytes(decimalCount, unit);
     return bytes >= 64 * 1024 && bytes <= 512 * 1024 ** 2 ? bytes : undefined;
   },
 );

@@ -249,8 +249,12 @@ describe('invalid input', () => {
     expect(results).toEqual(inputs.map((input) => ({ input, result: { expected: parser.expected } })));
   });
 
-  it('does not mistake HOST:PORT for an IPv6 address', () => {
-    expect(address.parse('zk:2181').ok).toBe(false);
+  it('rejects a fallback heap that is too small for the JVM', () => {
+    expect(heap.parse('60% or 512').ok).toBe(false);
+  });
+
+  it.each(['zk:2181', 'db:2181', '10.0.0.1:2181'])('does not mistake %s for an IPv6 address', (text) => {
+    expect(address.parse(text).ok).toBe(false);
   });
 });
 
