@@ -104,7 +104,8 @@ async function findCertificates(
     prefix: 'ssl.quorum',
     directory: environment.ZK_QUORUM_TLS_DIR,
     host: localLine?.host ?? '127.0.0.1',
-    port: configuration.has('sslQuorum') ? (localLine?.electionPort ?? 0) : 0,
+    port:
+      configuration.get('sslQuorum')?.trim().toLowerCase() === 'true' ? (localLine?.electionPort ?? 0) : 0,
   };
   const [clientStatuses, quorumStatuses] = await Promise.all([
     inspectListener(client, configuration, deadline),
@@ -157,8 +158,9 @@ function describeCertificate(
   const expiryMs = Date.parse(certificate.validTo);
   return {
     location,
-    // Node lists the subject's attributes one per line, in the reverse of the usual order (RFC 2253).
-    subject: certificate.subject.split('\n').reverse().join(','),
+    // Node lists the subject's attributes one per line, in the reverse of the usual order (RFC 2253). An empty subject
+    // is undefined.
+    subject: certificate.subject?.split('\n').reverse().join(','),
     expiresAt: new Date(expiryMs).toISOString(),
     daysLeft: Math.floor((expiryMs - Date.now()) / 86_400_000),
     note,

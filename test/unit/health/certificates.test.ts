@@ -1,9 +1,14 @@
+import { writeFileSync } from 'node:fs';
+import { execaSync } from 'execa';
 import { describe, expect, it } from 'vitest';
 import {
   type CertificateStatus,
   checkExpiry,
   formatCertificateTable,
+  showCertificates,
 } from '../../../src/health/certificates.ts';
+import { freePort } from '../../support/process/free-port.ts';
+import { temporaryDirectory } from '../../support/process/run.ts';
 
 /** Returns a certificate that expires in `days` days, or a port without a certificate if `days` is undefined. */
 const certificate = (days: number | undefined, note?: string): CertificateStatus => ({
@@ -54,5 +59,22 @@ describe('formatCertificateTable', () => {
     expect(formatCertificateTable([certificate(90, 'a different certificate is mounted')])).toMatch(
       /^where .*\nport 2281 +CN=zk +2026-06-01T00:00:00.000Z +90 +a different certificate is mounted\n$/,
     );
+  });
+});
+
+describe('showCertificates', () => {
+  it.each([
+    ['a certificate without a subject', '/', ''],
+    ['a mounted certificate while sslQuorum is false', '/CN=zk', 'sslQuorum=false'],
+  ])('passes %s', async (_, subject, entry) => {
+    using directory = temporaryDirectory();
+    const { path } = directory;
+    const request = ['req', '-x509', '-newkey', 'rsa:2048', '-nodes', '-days', '30', '-subj', subject];
+    const output = ['-addext', 'subjectAltName=critical,DNS:zk', '-keyout', 'tls.key', '-out', 'tls.crt'];
+    execaSync('openssl', [...request, ...output], { cwd: path });
+    writeFileSync(`${path}/myid`, '1\n');
+    writeFileSync(`${path}/zoo.cfg`, `dataDir=${path}\nserver.1=127.0.0.1:1:${await freePort()}\n${entry}\n`);
+    const environment = { ZK_CONF_DIR: path, ZK_QUORUM_TLS_DIR: path };
+    expect(await showCertificates({ environment, days: 7, output: 'quiet', timeoutMs: 5_000 })).toBe(0);
   });
 });
