@@ -247,21 +247,20 @@ export const heap = matching<Heap>(
   'a size such as 512m or 2G, or a percentage of the memory limit such as 60% or "60% or 2G"',
   new RegExp(`^(?:${sizePattern}|([1-9][0-9]{0,2})%(?: or ${sizePattern})?)$`, 'i'),
   ([, count, unit, percent, fallbackCount, fallbackUnit]) => {
-    if (count !== undefined) return heapSize(count, unit);
+    if (count !== undefined) {
+      const fixedSize = heapSize(count, unit);
+      return fixedSize.bytes >= minHeapBytes ? fixedSize : undefined;
+    }
     if (Number(percent) > 100) return undefined;
-    if (fallbackCount === undefined) return { percent: Number(percent) };
-    const otherwise = heapSize(fallbackCount, fallbackUnit);
-    return otherwise && { percent: Number(percent), otherwise };
+    return {
+      percent: Number(percent),
+      ...(fallbackCount === undefined ? {} : { otherwise: heapSize(fallbackCount, fallbackUnit) }),
+    };
   },
 );
 
-function heapSize(count: string, unit = ''): HeapSize | undefined {
-  const bytes = toBytes(count, unit);
-  return bytes >= minHeapBytes ? { text: `${count}${unit}`, bytes } : undefined;
-}
-
-function toBytes(count: string, unit = ''): number {
-  return Number(count) * (unitBytes[unit.toLowerCase()] ?? 1);
+function heapSize(count: string, unit = ''): HeapSize {
+  return { text: `${count}${unit}`, bytes: Number(count) * (unitBytes[unit.toLowerCase()] ?? 1) };
 }
 
 /**
@@ -272,7 +271,7 @@ export const bufferSize = matching(
   'a size from 64K to 512M, such as 4M, 4194304 or 0x400000',
   /^(?:([1-9][0-9]{0,14})(?:([km])i?)?|0x[0-9a-f]{1,8})$/i,
   ([text, decimalCount, unit]) => {
-    const bytes = decimalCount === undefined ? Number(text) : toBytes(decimalCount, unit);
+    const bytes = decimalCount === undefined ? Number(text) : heapSize(decimalCount, unit).bytes;
     return bytes >= 64 * 1024 && bytes <= 512 * 1024 ** 2 ? bytes : undefined;
   },
 );
