@@ -30,7 +30,7 @@ export function explainWriteFailure(directory: string, code: string): WriteFailu
   if (code === notPrivateCode)
     return {
       reason: ': it contains a secret that other users could read',
-      fix: `put ${directory} on a file system with private files, or mount the share with the options uid=${process.getuid?.()},file_mode=0600`,
+      fix: `put ${directory} on a file system with private files, or mount the share with the options uid=${process.getuid?.()},file_mode=0600; if only the file is mounted, make user ${process.getuid?.()} its owner`,
     };
   if (code === 'EROFS')
     return { reason: '', fix: `mount a volume at ${directory}: its file system is read-only` };
