@@ -65,7 +65,7 @@ function mustSeeAllData(self: LocalState): boolean {
   return self.content !== 'data' || wasStandalone(self);
 }
 
-/** True if the peer has an unrelated standalone server's data, and is no reason to keep this ensemble down. */
+/** True if the peer has an unrelated standalone server's data, and must not block this ensemble. */
 function isStranger(self: LocalState, state: PeerState, peers: PeerStates): boolean {
   // A recovery must compare its data with every volume.
   if (mustSeeAllData(self) || self.isRecoverySource) return false;

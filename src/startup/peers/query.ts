@@ -161,7 +161,7 @@ function hasFoundPeer(result: PortResult): result is Exclude<PeerState, { kind: 
 
 /**
  * Step 5, for a running peer whose client port is unusable. Only the leader listens on its quorum port, so a serving follower
- * is reported as having no quorum. Such a peer may have data, but is no proof of a serving ensemble.
+ * is reported as having no quorum. Such a peer may have data, but does not prove that an ensemble serves.
  */
 async function inferRoleFromQuorumPort({ isListening }: Query, { serverPort }: Fallback): Promise<PeerState> {
   const isLeader = await isListening(serverPort, quorumProbeMs);

@@ -90,10 +90,10 @@ export type VisitTransaction = (transaction: Transaction, endOffset: number) => 
 
 export const logHeaderBytes = 16;
 /** The magic number ZKLG and the format version 2, padded with zeros for the 8-byte database ID. */
-const fileHeader = Buffer.concat([Buffer.from('ZKLG\0\0\0\x02')], logHeaderBytes);
+export const fileHeader = Buffer.concat([Buffer.from('ZKLG\0\0\0\x02')], logHeaderBytes);
 /** A record is an 8-byte checksum and a 4-byte length (the prefix), the transaction, and the byte `endOfRecord`. */
-const prefixBytes = 12;
-const endOfRecord = 0x42;
+export const prefixBytes = 12;
+export const endOfRecord = 0x42;
 const sectorBytes = 512;
 /** The tail of a large record is buffered instead of streamed, because `isInBlankSector` needs the bytes before `endOfRecord`. */
 const tailBytes = sectorBytes;
@@ -111,25 +111,6 @@ export function logScanner(
   decodeOptions: DecodeOptions = { isSummary: !visit },
 ): Scanner<LogScan> {
   return scannerOf((input) => new LogParser(input, mode, visit, decodeOptions).parse());
-}
-
-/** Renders a log that closes the sessions. The records list no paths, so the server looks up each session's ephemeral znodes. */
-export function renderClosingLog(sessions: readonly bigint[], firstZxid: bigint, timeMs: number): Buffer {
-  const records = sessions.map((id, index) => renderCloseSession(id, firstZxid + BigInt(index), timeMs));
-  return Buffer.concat([fileHeader, ...records]);
-}
-
-function renderCloseSession(session: bigint, zxid: bigint, timeMs: number): Buffer {
-  const transaction = Buffer.alloc(txnHeader.bytes);
-  transaction.writeBigUInt64BE(session, txnHeader.session);
-  transaction.writeBigInt64BE(zxid, txnHeader.zxid);
-  transaction.writeBigInt64BE(BigInt(timeMs), txnHeader.time);
-  transaction.writeInt32BE(opCodes.closeSession, txnHeader.type);
-  const prefix = Buffer.alloc(prefixBytes);
-  // The 32-bit checksum fills the low half of its 8-byte field.
-  prefix.writeUInt32BE(adler32(transaction), 4);
-  prefix.writeInt32BE(transaction.length, 8);
-  return Buffer.concat([prefix, transaction, Buffer.of(endOfRecord)]);
 }
 
 /** A search for the valid records after a hole. */

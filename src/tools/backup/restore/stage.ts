@@ -18,8 +18,8 @@ import {
   removeStaged,
 } from '../../../volume/staged-restore.ts';
 import { type DataDirs, epochFiles, stagingPath } from '../../../volume/volume.ts';
+import { renderClosingLog } from '../../../zookeeper/data/closing-log.ts';
 import type { DataSet } from '../../../zookeeper/data/files.ts';
-import { renderClosingLog } from '../../../zookeeper/data/log.ts';
 import type { DataState } from '../../../zookeeper/data/state.ts';
 import { zxidOf, zxidToHex } from '../../../zookeeper/data/zxid.ts';
 import type { DirectoryByKind } from '../archive/data-files.ts';

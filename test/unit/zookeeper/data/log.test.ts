@@ -1,11 +1,11 @@
 // Tests the streaming transaction log parser against generated logs. A log is a 16-byte header followed by records.
 import { describe, expect, it } from 'vitest';
+import { renderClosingLog } from '../../../../src/zookeeper/data/closing-log.ts';
 import { isUnflushedTail } from '../../../../src/zookeeper/data/hole.ts';
 import {
   type Depth,
   type LogFault,
   logScanner,
-  renderClosingLog,
   type VisitTransaction,
 } from '../../../../src/zookeeper/data/log.ts';
 import { flipped, scan } from '../../../support/data-files/data-set.ts';
