@@ -20,13 +20,7 @@ interface IntentionalChange {
   readonly reason: string;
 }
 
-const intentionalChanges: readonly IntentionalChange[] = [
-  {
-    use: /./,
-    fact: /-Xms2G/,
-    reason: 'The default heap starts small. Its maximum is unchanged.',
-  },
-];
+const intentionalChanges: readonly IntentionalChange[] = [];
 
 const isIntentional = (name: string, text: string) =>
   intentionalChanges.some(({ use, fact }) => use.test(name) && fact.test(text));
