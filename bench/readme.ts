@@ -1,4 +1,4 @@
-// Rewrites the generated tables of README.md, each of which lies between `<!-- NAME -->` and `<!-- end -->`.
+// Rewrites the generated tables of README.md and DETAILS.md. Each lies between `<!-- NAME -->` and `<!-- end -->`.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { cpus } from 'node:os';
 import { setTimeout as pause } from 'node:timers/promises';
@@ -6,6 +6,7 @@ import { formatTable } from '../scripts/document.ts';
 import { describeMachine } from './machine.ts';
 
 const readmePath = new URL('README.md', import.meta.url);
+const pagePaths: readonly URL[] = [readmePath, new URL('DETAILS.md', import.meta.url)];
 
 /** Sampled before the benchmark starts. The load average would still include the previous one. */
 const busyNote =
@@ -35,9 +36,10 @@ export function writeSection(
   const section = `<!-- ${name} -->\n\n${formatTable(headers, rows)}\n\n${note}`;
   process.stdout.write(section);
   const sectionPattern = new RegExp(`<!-- ${name} -->.*?(?=<!-- end -->)`, 's');
-  if (!sectionPattern.test(readme)) throw new Error(`bench/README.md has no section ${name}`);
+  const path = pagePaths.find((page) => sectionPattern.test(readFileSync(page, 'utf8')));
+  if (path === undefined) throw new Error(`neither bench/README.md nor DETAILS.md has a section ${name}`);
   writeFileSync(
-    readmePath,
-    readme.replace(sectionPattern, () => section),
+    path,
+    readFileSync(path, 'utf8').replace(sectionPattern, () => section),
   );
 }

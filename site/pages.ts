@@ -24,6 +24,7 @@ export const publishedFiles: ReadonlyMap<string, string> = new Map([
   ['CHANGELOG.md', 'changelog.md'],
   ['SECURITY.md', 'security.md'],
   ['bench/README.md', 'benchmarks.md'],
+  ['bench/DETAILS.md', 'further-benchmarks.md'],
   ['bench/CLUSTER.md', 'cluster-results.md'],
   ['deploy/helm/zk-bootstrap/README.md', 'chart.md'],
   ['deploy/monitoring/README.md', 'monitoring.md'],
