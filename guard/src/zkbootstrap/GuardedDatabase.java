@@ -11,6 +11,7 @@ import java.nio.file.Paths;
 import java.util.Iterator;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import org.apache.zookeeper.server.DataTree;
 import org.apache.zookeeper.server.Request;
 import org.apache.zookeeper.server.TxnLogProposalIterator;
 import org.apache.zookeeper.server.ZKDatabase;
@@ -60,6 +61,11 @@ final class GuardedDatabase extends ZKDatabase {
         .filter(Util::isLogFileName)
         .findFirst()
         .ifPresent(record::adoptLog);
+  }
+
+  @Override
+  public DataTree createDataTree() {
+    return new GuardedTree();
   }
 
   @Override

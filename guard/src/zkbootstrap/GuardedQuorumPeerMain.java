@@ -47,7 +47,11 @@ public final class GuardedQuorumPeerMain extends QuorumPeerMain {
   private static Optional<String> findIncompatibility() {
     try {
       return Overrides.findMissing(
-          GuardedQuorumPeerMain.class, GuardedPeer.class, GuardedDatabase.class, GuardedDatabase.GaplessProposals.class);
+          GuardedQuorumPeerMain.class,
+          GuardedPeer.class,
+          GuardedDatabase.class,
+          GuardedDatabase.GaplessProposals.class,
+          GuardedTree.class);
     } catch (LinkageError error) {
       // A superclass is missing, or an overridden method is final.
       return Optional.of(error.toString());
