@@ -6,6 +6,7 @@ import { recordLimit } from '../config/record-limit.ts';
 import type { MemberServer } from '../server/server.ts';
 import { findVolumeErrors } from '../server/validate.ts';
 import { findExpiryReason } from '../volume/expiry.ts';
+import type { VolumeProblem } from '../volume/problems.ts';
 import { diagnose } from '../volume/repair/diagnose.ts';
 import {
   type Cleanup,
@@ -187,12 +188,12 @@ function chooseResyncOrReport(
   return hasFoundMoreThanValidation ? { kind: 'report-problems', problems } : undefined;
 }
 
-function shouldResync(server: MemberServer, dataProblems: readonly Problem[]): boolean {
+function shouldResync(server: MemberServer, dataProblems: readonly VolumeProblem[]): boolean {
   if (!server.settings.values.autoResync) return false;
   // An error prevents startup, so a resync is always tried, and the report then explains any rejection. Warnings allow startup,
   // so they lead to a resync only if the other voters can form the quorum that it needs.
   const isWorthTrying = dataProblems.some(isError) || findRedundancy(server) === 'quorum';
-  const isCorrupt = dataProblems.length > 0 && dataProblems.every(isCorruption);
+  const isCorrupt = dataProblems.every(isCorruption) && dataProblems.some(({ isOnlySign }) => !isOnlySign);
   return isCorrupt && isWorthTrying;
 }
 

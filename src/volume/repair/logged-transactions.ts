@@ -1,15 +1,16 @@
 // Compares a replay, the transactions that ZooKeeper would load, with the zxids that the server is known to have logged. The
 // guard record (guard-record.ts) and the volume history (history.ts) supply those zxids.
 import { statSync } from 'node:fs';
-import type { Problem } from '../../base/problem.ts';
+import type { Log } from '../../zookeeper/data/files.ts';
 import { compareZxids, counterOf, epochOf, maxZxid, zxidText } from '../../zookeeper/data/zxid.ts';
 import type { History } from '../history.ts';
 import { findLastLoggedZxid } from '../lost-logs.ts';
+import type { VolumeProblem } from '../problems.ts';
 import type { VolumeReplay } from '../replay.ts';
 import type { Volume } from '../volume.ts';
 import type { DiagnosedServer } from './diagnosed-server.ts';
 import { formatTransactions } from './lost-transactions.ts';
-import { lostWritesFixes } from './redundancy.ts';
+import { compareMembersFix, lostWritesFixes } from './redundancy.ts';
 
 /**
  * Missing transactions are an error in two cases:
@@ -24,11 +25,11 @@ export function checkLoggedTransactions(
   replay: VolumeReplay,
   { volume, state: { history, content }, dataLogDir, redundancy }: DiagnosedServer,
   zxidExpectedInLogs: bigint,
-): Problem | undefined {
+): VolumeProblem | undefined {
   // The startup decision handles a volume that has lost all of its data.
   if (!history || content !== 'data') return undefined;
   const ranges = listMissingRanges(replay, history, volume, zxidExpectedInLogs);
-  const gap = ranges.findLast((range) => isCertainGap(range, replay));
+  const gap = ranges.findLast((range) => isGap(range, replay));
   const range = gap ?? ranges.at(-1);
   if (!range) return undefined;
   const { reached, lastLogged } = range;
@@ -38,16 +39,22 @@ export function checkLoggedTransactions(
   const subject = `${dataLogDir}/version-2`;
   const message = `${subject} lacks at least ${formatTransactions(count)} after zxid ${zxidText(reached)}: this server had logged up to zxid ${zxidText(lastLogged)}`;
   const isOnlyVoter = redundancy === 'none';
+  const isOnlySign = !isOnlyVoter && ranges.every((missing) => mayBeTruncation(missing, replay));
   if (isOnlyVoter || gap)
     return {
       id: 'transactions-missing',
       severity: 'error',
       subject,
       message: `${message}, and ZooKeeper would silently start without them`,
-      fix: `put the intact logs back, or ${lostWritesFixes[redundancy]}`,
+      fix: isOnlySign
+        ? `a leader may have truncated them, so check the application's data on the other members; if it is complete, ${lostWritesFixes[redundancy]}`
+        : `put the intact logs back, or ${lostWritesFixes[redundancy]}`,
+      isOnlySign,
     };
-  const fix = `check the storage; if the other members are serving, ${lostWritesFixes.quorum}`;
-  return { id: 'transactions-may-be-lost', severity: 'warning', subject, message, fix };
+  const fix = isOnlySign
+    ? compareMembersFix
+    : `check the storage; if the other members are serving, ${lostWritesFixes.quorum}`;
+  return { id: 'transactions-may-be-lost', severity: 'warning', subject, message, fix, isOnlySign };
 }
 
 interface MissingRange {
@@ -87,18 +94,20 @@ function listFromLastStartup(
   return zxids.filter((zxid) => zxid < endOfReplay.zxid);
 }
 
-/** True if transactions follow the range, and the range was lost rather than truncated by a leader. */
-function isCertainGap({ reached, lastLogged }: MissingRange, { logs, damage, last }: VolumeReplay): boolean {
-  const isAfterLastTransaction = lastLogged > last.zxid;
-  if (isAfterLastTransaction) return false;
-  // A member normally takes a snapshot after a truncation, but not if its leader fails first. The truncation then resembles a
-  // gap, except that the log ends exactly at `reached`, without ZooKeeper's usual padding.
-  const mayBeTruncated = logs.some(
-    ({ path, runs, validBytes }) => runs.at(-1)?.last.zxid === reached && statSync(path).size === validBytes,
-  );
-  if (!mayBeTruncated) return true;
-  // The digest is ZooKeeper's checksum of all znodes, so a mismatch still proves a loss.
-  return damage.some(({ kind }) => kind === 'digest-mismatch');
+/** True if transactions follow the range, and a truncation alone does not explain it, because that leaves the digest unchanged. */
+function isGap(range: MissingRange, replay: VolumeReplay): boolean {
+  if (range.lastLogged > replay.last.zxid) return false;
+  return !mayBeTruncation(range, replay) || replay.damage.some(({ kind }) => kind === 'digest-mismatch');
+}
+
+/**
+ * A member normally takes a snapshot after a truncation, but not if its leader fails first. The truncation then resembles a
+ * gap, except that the log ends exactly at `reached`, without ZooKeeper's usual padding.
+ */
+function mayBeTruncation({ reached, lastLogged }: MissingRange, { logs, last }: VolumeReplay): boolean {
+  const endsAtRange = ({ path, runs, validBytes }: Log): boolean =>
+    runs.at(-1)?.last.zxid === reached && statSync(path).size === validBytes;
+  return lastLogged < last.zxid && logs.some(endsAtRange);
 }
 
 /** Returns the last transaction that is present before `zxid`. If `zxid` itself is present, the result is at least `zxid`. */

@@ -29,6 +29,10 @@ export const replaceDataFixes: Readonly<Record<Redundancy, string>> = {
   none: 'restore a backup, which discards every write that is not in it: run zk-restore FILE, and repeat it with the flag that it prints',
 };
 
+/** For a sign that does not show which member is wrong. A resync would copy a wrong leader's tree over an intact one. */
+export const compareMembersFix =
+  'this copy may be the intact one, so back up every member, and compare them before you replace any data: see docs/troubleshooting.md#digest-mismatch';
+
 /** For a volume that has lost some of its writes. Without peers, the remaining writes may be newer than any backup. */
 export const lostWritesFixes: Readonly<Record<Redundancy, string>> = {
   ...replaceDataFixes,

@@ -1,13 +1,14 @@
 // Warns about files that a loss of transactions would leave, but that also have a harmless explanation.
 import { statSync } from 'node:fs';
-import type { Problem } from '../../base/problem.ts';
 import type { Log } from '../../zookeeper/data/files.ts';
 import { maxZxid, zxidText } from '../../zookeeper/data/zxid.ts';
 import { isJustRestored } from '../history.ts';
+import type { VolumeProblem } from '../problems.ts';
 import { wasLastChangeDeletion } from '../read.ts';
 import type { VolumeReplay } from '../replay.ts';
 import type { DiagnosedServer } from './diagnosed-server.ts';
 import { formatTransactions } from './lost-transactions.ts';
+import { compareMembersFix } from './redundancy.ts';
 
 export const possibleLossFix =
   'a crash, a purge or a full volume can cause this without losing an acknowledged write; but if logs were deleted, emptied or copied incompletely, writes may be missing: put the logs back or restore a backup';
@@ -15,20 +16,22 @@ export const possibleLossFix =
 /** A file, and the rest of a sentence about it. */
 type Sign = readonly [subject: string, description: string];
 
-export function checkSignsOfLoss(replay: VolumeReplay, server: DiagnosedServer): Problem | undefined {
+export function checkSignsOfLoss(replay: VolumeReplay, server: DiagnosedServer): VolumeProblem | undefined {
   const { history } = server.state;
   // A restore has already checked its files, and has removed their padding.
   if (history && isJustRestored(history)) return undefined;
   // A leader resends transactions that are missing at the end. A sign at the end matters only if there is no other voter.
-  const sign =
-    findSignInMiddle(replay) ?? (server.redundancy === 'none' ? findSignAtEnd(replay, server) : undefined);
+  const isOnlyVoter = server.redundancy === 'none';
+  const sign = findSignInMiddle(replay) ?? (isOnlyVoter ? findSignAtEnd(replay, server) : undefined);
   if (!sign) return undefined;
   const [subject, description] = sign;
   const message = `${subject} ${description}`;
-  return { id: 'transactions-may-be-lost', severity: 'warning', subject, message, fix: possibleLossFix };
+  const fix = isOnlyVoter ? possibleLossFix : compareMembersFix;
+  return { id: 'transactions-may-be-lost', severity: 'warning', subject, message, fix, isOnlySign: true };
 }
 
 function findSignInMiddle({ snapshot, damage, onlyInSnapshot, last }: VolumeReplay): Sign | undefined {
+  // Each epoch's leader computes the logged digests from its own tree, so a change can also mean that two leaders differed.
   const mismatch = damage.find(({ kind }) => kind === 'digest-mismatch');
   if (mismatch) return [mismatch.file.path, mismatch.description];
   // `onlyInSnapshot` is a range of transactions that the logs lack. It is in the middle if logged transactions follow it.
