@@ -21,7 +21,7 @@ import type { SettingValues } from './settings/table.ts';
 import { isFixableVolumeError } from './startup/hold.ts';
 import { prepareServer } from './startup/pipeline.ts';
 import type { PreparedServer } from './startup/write-outcome.ts';
-import { zooCfgPath } from './volume/dynamic-config/directory.ts';
+import { zooCfgPath } from './volume/paths.ts';
 import { hostInAddress } from './zookeeper/address.ts';
 
 const name = 'zk-entrypoint';

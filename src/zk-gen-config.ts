@@ -29,8 +29,8 @@ import { rejectUnprotectedEmptyStart } from './startup/root-acl.ts';
 import { rejectServedRecord } from './startup/served-record.ts';
 import { StartupProcess } from './startup/startup-process.ts';
 import { validate } from './startup/validate.ts';
+import { checkNotBootstrapped, planClaim, planFilesWithoutWait } from './volume/changes/without-wait.ts';
 import { lockReleasedOnExit } from './volume/lock.ts';
-import { checkNotBootstrapped, planClaim, planFilesWithoutWait } from './volume/without-wait.ts';
 
 const name = 'zk-gen-config';
 

@@ -2,7 +2,7 @@
 
 import { formatSize } from '../base/format.ts';
 import type { Environment } from '../settings/sources.ts';
-import { findFullVolume, type Space } from '../volume/repair/space.ts';
+import { findFullVolume, type Space } from '../volume/checks/space.ts';
 import { readHoldReason } from '../zookeeper/status.ts';
 import { type CheckResult, toCheckResult } from './check.ts';
 import { findClientPort } from './client-port.ts';

@@ -6,7 +6,7 @@ import type { Host } from '../base/host.ts';
 import { type NoSize, queryStatefulSet } from '../kubernetes.ts';
 import type { Hostname } from '../settings/hostname.ts';
 import type { Settings } from '../settings/resolve.ts';
-import type { MemberIdAndRole } from '../volume/dynamic-config/format.ts';
+import type { MemberIdAndRole } from '../volume/membership/format.ts';
 
 export type DesiredMembers =
   // There is no StatefulSet (`none`), its size is `unknown`, or it is being deleted or scaled to 0 (`shutting-down`).

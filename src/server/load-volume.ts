@@ -6,13 +6,10 @@ import { dirname } from 'node:path';
 import { findInaccessibleAncestor } from '../base/permissions.ts';
 import { errorCode } from '../base/problem.ts';
 import type { Settings } from '../settings/resolve.ts';
-import {
-  type DynamicConfigState,
-  dynamicConfigDir,
-  noDynamicConfig,
-} from '../volume/dynamic-config/directory.ts';
-import { readDynamicConfig } from '../volume/dynamic-config/files.ts';
-import { reconcileWithLog } from '../volume/dynamic-config/pending-list.ts';
+import { type DynamicConfigState, noDynamicConfig } from '../volume/membership/directory.ts';
+import { readDynamicConfig } from '../volume/membership/files.ts';
+import { reconcileWithLog } from '../volume/membership/pending-list.ts';
+import { dynamicConfigDir } from '../volume/paths.ts';
 import { type Inspection, readSnapshotBytes, readVolume } from '../volume/read.ts';
 import { resolveVolumeState } from '../volume/state.ts';
 import type { UnreadablePath, Volume } from '../volume/volume.ts';

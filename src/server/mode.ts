@@ -2,7 +2,7 @@
 // ensemble, so a server without a stored list may have to switch once it has queried its peers.
 
 import type { SettingValues } from '../settings/table.ts';
-import { isJustRestored } from '../volume/history.ts';
+import { isJustRestored } from '../volume/records/history.ts';
 import type { VolumeState } from '../volume/state.ts';
 import type { MembershipMode } from '../zookeeper/membership-mode.ts';
 

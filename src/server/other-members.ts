@@ -5,7 +5,7 @@ import { resolveHostname } from '../settings/hostname.ts';
 import { ordinalName } from '../settings/members.ts';
 import { displayName, type Settings } from '../settings/resolve.ts';
 import { type SettingValues, settingsTable } from '../settings/table.ts';
-import { noDynamicConfig } from '../volume/dynamic-config/directory.ts';
+import { noDynamicConfig } from '../volume/membership/directory.ts';
 import { emptyVolume } from '../volume/volume.ts';
 import type { Member } from '../zookeeper/member.ts';
 import { formatMemberList, toMemberList } from '../zookeeper/member-list.ts';

@@ -4,8 +4,8 @@
 // The JSON keys are a released interface, so this file spells out each key instead of serializing internal objects.
 
 import { type Problem, redact, redactProblem } from '../base/problem.ts';
-import { dynamicConfigDirName } from '../volume/dynamic-config/directory.ts';
-import type { PlannedFile } from '../volume/next-state.ts';
+import type { PlannedFile } from '../volume/changes/next-state.ts';
+import { dynamicConfigDirName } from '../volume/paths.ts';
 import type { StartupOutcome } from '../zookeeper/startup-outcome.ts';
 import { comparePlan } from './compare.ts';
 import { explainSettings, formatExplanations } from './explain.ts';

@@ -4,7 +4,7 @@
 
 import type { Problem } from '../base/problem.ts';
 import { displayName } from '../settings/resolve.ts';
-import { findSourceServers } from '../volume/rules/source.ts';
+import { findSourceServers } from '../volume/checks/rules/source.ts';
 import { recordNotWritten, requestServedRecord } from './served-record.ts';
 import type { Server } from './server.ts';
 

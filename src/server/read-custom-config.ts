@@ -7,7 +7,7 @@ import type { ImageVariables } from '../compat/images/index.ts';
 import { unknownMachine } from '../compat/machine.ts';
 import { translate } from '../compat/translate.ts';
 import { isEdited } from '../config/conf-files.ts';
-import { isLinkToVolume } from '../volume/dynamic-config/files.ts';
+import { isLinkToVolume } from '../volume/membership/files.ts';
 import { type ConfigEntry, isGenerated, isReplaceable, parseProperties } from '../zookeeper/zoo-cfg.ts';
 import { isMountPoint } from './read-conf-files.ts';
 import { tryReadText } from './read-setting-files.ts';

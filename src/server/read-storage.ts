@@ -9,9 +9,10 @@ import { readMounts } from '../base/host.ts';
 import { findMount, type Mount } from '../base/mounts.ts';
 import type { Directory, Layout, Storage } from '../compat/images/index.ts';
 import type { DataDirectory } from '../compat/machine.ts';
-import { parseHistory } from '../volume/history-json.ts';
+import { historyPath, logVolumeIdPath, restoreRequestPath } from '../volume/paths.ts';
 import { readVolume } from '../volume/read.ts';
-import { hasData, historyPath, logVolumeIdPath, restoreRequestPath, type Volume } from '../volume/volume.ts';
+import { parseHistory } from '../volume/records/history-json.ts';
+import { hasData, type Volume } from '../volume/volume.ts';
 import { listDirectory } from '../zookeeper/installation.ts';
 
 /** Returns a `Storage`: a function that inspects a possible data directory. It reads each directory only once. */

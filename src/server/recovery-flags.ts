@@ -6,7 +6,7 @@
 // newest snapshot, which may contain the discarded writes, and serve a different tree. These flags make the leader send a
 // snapshot instead. After the first write they are unnecessary, because ZooKeeper never truncates across epochs.
 
-import { identityAfter } from '../volume/next-state.ts';
+import { identityAfter } from '../volume/changes/next-state.ts';
 import { epochOf } from '../zookeeper/data/zxid.ts';
 import type { StartupOutcome } from '../zookeeper/startup-outcome.ts';
 import type { Server } from './server.ts';

@@ -3,15 +3,15 @@
 
 import { advertisedHost, type Ensemble } from '../settings/members.ts';
 import type { Settings } from '../settings/resolve.ts';
+import { type PlannedFile, type Prerequisite, planVolumeFiles } from '../volume/changes/next-state.ts';
 import {
   clientHints,
   withClientAddressesOf,
   withoutDuplicateClientPort,
-} from '../volume/dynamic-config/client-addresses.ts';
-import { toDynamicServer } from '../volume/dynamic-config/format.ts';
-import { planReplacement, planStartFiles, withoutAbandonedList } from '../volume/dynamic-config/plan.ts';
-import { chooseStartList, type StartList } from '../volume/dynamic-config/start-list.ts';
-import { type PlannedFile, type Prerequisite, planVolumeFiles } from '../volume/next-state.ts';
+} from '../volume/membership/client-addresses.ts';
+import { toDynamicServer } from '../volume/membership/format.ts';
+import { planReplacement, planStartFiles, withoutAbandonedList } from '../volume/membership/plan.ts';
+import { chooseStartList, type StartList } from '../volume/membership/start-list.ts';
 import {
   indexById,
   type ListedServer,

@@ -24,7 +24,8 @@ import {
 import { outOfMemoryFlags, syncFlags } from '../config/jvm/default-flags.ts';
 import { heapFlags, type ServerHeap } from '../config/jvm/heap.ts';
 import { clientMaxBufferFlags, serverMaxBufferFlags } from '../config/jvm/max-buffer.ts';
-import { identityAfter, type PlannedFile } from '../volume/next-state.ts';
+import { identityAfter, type PlannedFile } from '../volume/changes/next-state.ts';
+import { pidPath } from '../volume/paths.ts';
 import { startedAs } from '../volume/state.ts';
 import { publishedPath } from '../zookeeper/published-state.ts';
 import { configuredQuorum } from '../zookeeper/quorum.ts';
@@ -121,7 +122,7 @@ function withCustomZooCfg(launch: JvmLaunch, server: MemberServer): LaunchPlan {
     : javaEnvVariables(launch, jvmEnvironment);
   // Without ZOOPIDFILE, zkServer.sh greps dataDir from zoo.cfg and creates that directory for its PID file. If the
   // user's zoo.cfg has Windows line endings, the name of that directory would end in a carriage return.
-  return { files: [], environment: { ...variables, ZOOPIDFILE: `${dataDir}/zookeeper_server.pid` } };
+  return { files: [], environment: { ...variables, ZOOPIDFILE: pidPath(dataDir) } };
 }
 
 function listJvmFlags(server: MemberServer, configuration: ValidConfiguration): readonly string[] {

@@ -11,15 +11,15 @@ import { restrictPlaintextPort, securityEntries } from '../config/security.ts';
 import { zooCfgEntries, zooCfgFile } from '../config/zoo-cfg.ts';
 import type { Ensemble } from '../settings/members.ts';
 import { type Purpose, storePaths } from '../tls/certificate.ts';
-import { dynamicConfigDir } from '../volume/dynamic-config/directory.ts';
-import { membershipEntries } from '../volume/dynamic-config/membership-entries.ts';
 import {
   findPrerequisite,
   type PlannedFile,
   planVolumeFiles,
   type WaitProgress,
-} from '../volume/next-state.ts';
-import { renderMyId } from '../volume/rules/myid-file.ts';
+} from '../volume/changes/next-state.ts';
+import { renderMyId } from '../volume/checks/rules/myid-file.ts';
+import { membershipEntries } from '../volume/membership/membership-entries.ts';
+import { dynamicConfigDir, myIdPath } from '../volume/paths.ts';
 import { canReplayWithoutSnapshot } from '../volume/state.ts';
 import type { StartupOutcome } from '../zookeeper/startup-outcome.ts';
 import type { ConfigEntry } from '../zookeeper/zoo-cfg.ts';
@@ -65,7 +65,7 @@ export function renderPlan(
     ...launch.files,
     ...(dnsCacheFile ? [dnsCacheFile] : []),
   ];
-  const myIdFile = { path: `${settings.values.dataDir}/myid`, text: renderMyId(volume, ensemble.myId) };
+  const myIdFile = { path: myIdPath(settings.values.dataDir), text: renderMyId(volume, ensemble.myId) };
   const volumePlan =
     mode === 'static'
       ? { ...renderVolume(server, outcome), removedFiles: [] }

@@ -4,7 +4,7 @@
 import type { Problem } from '../base/problem.ts';
 import { quoteForShell, shell } from '../base/shell.ts';
 import { type ConfigMapResult, requestConfigMap } from '../kubernetes.ts';
-import type { SeenRecord } from '../volume/seen-record.ts';
+import type { SeenRecord } from '../volume/records/seen-record.ts';
 
 /** The server that reads the record. */
 export interface RecordReader {

@@ -7,10 +7,11 @@ import { buildConfiguration, type ServerConfiguration } from '../config/build.ts
 import { checkInstallation } from '../config/installation.ts';
 import { withSnapshotTrust } from '../config/jvm/flags.ts';
 import { validateCertificates } from '../tls/validate.ts';
-import { checkMembers } from '../volume/dynamic-config/check.ts';
-import { checkReadable } from '../volume/rules/files.ts';
-import { checkVolume } from '../volume/rules/index.ts';
-import { checkOtherDirectories } from '../volume/rules/other-directories.ts';
+import { checkReadable } from '../volume/checks/rules/files.ts';
+import { checkVolume } from '../volume/checks/rules/index.ts';
+import { checkOtherDirectories } from '../volume/checks/rules/other-directories.ts';
+import { checkMembers } from '../volume/membership/check.ts';
+import type { VolumeProblem } from '../volume/problems.ts';
 import type { StartupOutcome } from '../zookeeper/startup-outcome.ts';
 import { type DerivedSettings, deriveSettings } from './derived-settings.ts';
 import { type Plan, type RenderOptions, renderPlan } from './render.ts';
@@ -39,7 +40,7 @@ export function buildPlan(server: Server, outcome?: StartupOutcome, options?: Re
   };
 }
 
-export function findVolumeErrors(server: Server): readonly Problem[] {
+export function findVolumeErrors(server: Server): readonly VolumeProblem[] {
   return findVolumeProblems(server).filter(isError);
 }
 
@@ -60,11 +61,11 @@ function findConfigurationProblems(server: Server, configuration: ServerConfigur
   ];
 }
 
-function findVolumeProblems(server: Server): readonly Problem[] {
+function findVolumeProblems(server: Server): readonly VolumeProblem[] {
   return [...checkDirectories(server), ...(hasEnsemble(server) ? checkVolumeContent(server) : [])];
 }
 
-function checkDirectories(server: Server): readonly Problem[] {
+function checkDirectories(server: Server): readonly VolumeProblem[] {
   const { settings, volume, unreadable, otherDirectoriesWithData } = server;
   // Whether an unreadable volume has data is unknown, so it cannot be compared with the other directories.
   if (unreadable.length > 0) return checkReadable(unreadable, server.uid);
@@ -72,7 +73,7 @@ function checkDirectories(server: Server): readonly Problem[] {
 }
 
 /** Checks the volume's files, and the member list that ZooKeeper has stored there, against the settings. */
-function checkVolumeContent(server: MemberServer): readonly Problem[] {
+function checkVolumeContent(server: MemberServer): readonly VolumeProblem[] {
   const { settings, volumeState, dynamicConfig, ensemble, mode } = server;
   // If an operator has requested a recovery from this volume, the stored list is about to be replaced.
   const usesStoredList = volumeState.hasStoredList && !volumeState.isRecoverySource;

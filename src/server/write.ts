@@ -8,7 +8,7 @@ import { beginUninterruptibleWork } from '../base/signals.ts';
 import { withChecksum } from '../config/conf-files.ts';
 import { makeStoreDirectory, renderStores, renewStores, writeStore } from '../tls/stores.ts';
 import { validateCertificates } from '../tls/validate.ts';
-import type { PlannedFile } from '../volume/next-state.ts';
+import type { PlannedFile } from '../volume/changes/next-state.ts';
 import { reloadCertificates } from './load.ts';
 import type { Plan } from './render.ts';
 import { selectErrors } from './report.ts';

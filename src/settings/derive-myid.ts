@@ -1,5 +1,5 @@
 // Derives myid, this server's ID: from the pod's ordinal, or from this host's entry in an explicit member list.
-// hostname.ts finds the ordinal, and volume/rules/myid-file.ts checks the result against the file on the volume.
+// hostname.ts finds the ordinal, and volume/checks/rules/myid-file.ts checks the result against the file on the volume.
 
 import { type Problem, quote } from '../base/problem.ts';
 import { isWildcard } from '../zookeeper/address.ts';

@@ -2,7 +2,7 @@
 
 import { reloadServer } from '../server/load.ts';
 import type { MemberServer, Server } from '../server/server.ts';
-import { setDataAside } from '../volume/set-aside.ts';
+import { setDataAside } from '../volume/changes/set-aside.ts';
 import type { Configured } from './configure.ts';
 import type { RerunPipelineDecision } from './decision/decision.ts';
 import type { VolumeErrorHold } from './hold.ts';

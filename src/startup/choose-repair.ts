@@ -1,34 +1,33 @@
 // Inspects the volume before startup and chooses the next repair, without changing anything. repair.ts performs the repair.
 
-import { errorCode, type Problem } from '../base/problem.ts';
-import type { ProblemId } from '../base/problem-ids.ts';
+import { errorCode } from '../base/problem.ts';
 import { recordLimit } from '../config/record-limit.ts';
 import type { MemberServer } from '../server/server.ts';
 import { findVolumeErrors } from '../server/validate.ts';
-import { findExpiryReason } from '../volume/expiry.ts';
-import type { VolumeProblem } from '../volume/problems.ts';
-import { diagnose } from '../volume/repair/diagnose.ts';
 import {
   type Cleanup,
   cleanUpTemporarySnapshot,
   isRedundantCopy,
   isTemporarySnapshot,
   listSetAsideSnapshots,
-} from '../volume/repair/leftovers.ts';
-import { findRedundancy } from '../volume/repair/redundancy.ts';
+} from '../volume/changes/leftovers.ts';
+import { isSetAsidePending } from '../volume/changes/set-aside.ts';
+import { isUndoPending } from '../volume/changes/undo-restore.ts';
+import { listUnusedLogs } from '../volume/changes/unused-logs.ts';
+import { diagnose } from '../volume/checks/damage/diagnose.ts';
+import { findRedundancy } from '../volume/checks/redundancy.ts';
+import { checkReadable } from '../volume/checks/rules/files.ts';
 import {
   exceedFreeSpace,
   findFullVolume,
   measureSnapshotShortfall,
   selectPurgeableFiles,
   volumeFull,
-} from '../volume/repair/space.ts';
-import { findSuffixedFiles, suffixedFileProblem } from '../volume/repair/stray-files.ts';
-import { listUnusedLogs } from '../volume/repair/unused-logs.ts';
-import { readResyncRequest } from '../volume/resync-request.ts';
-import { checkReadable } from '../volume/rules/files.ts';
-import { isSetAsidePending } from '../volume/set-aside.ts';
-import { isUndoPending } from '../volume/undo-restore.ts';
+} from '../volume/checks/space.ts';
+import { findSuffixedFiles, suffixedFileProblem } from '../volume/checks/stray-files.ts';
+import { isDamage, justifyResync, type VolumeProblem } from '../volume/problems.ts';
+import { findExpiryReason } from '../volume/records/expiry.ts';
+import { readResyncRequest } from '../volume/records/resync-request.ts';
 import { type DataFile, openDataSet } from '../zookeeper/data/files.ts';
 import type { ResyncRequest } from './decision/resync.ts';
 
@@ -42,39 +41,19 @@ export type Repair =
   | { readonly kind: 'set-unused-log-aside'; readonly log: DataFile }
   | {
       readonly kind: 'resync-on-request';
-      readonly problems: readonly Problem[];
+      readonly problems: readonly VolumeProblem[];
       readonly request: ResyncRequest;
     }
-  | { readonly kind: 'resync-corrupt-data'; readonly problems: readonly Problem[] }
-  | { readonly kind: 'report-problems'; readonly problems: readonly Problem[] };
+  | { readonly kind: 'resync-corrupt-data'; readonly problems: readonly VolumeProblem[] }
+  | { readonly kind: 'report-problems'; readonly problems: readonly VolumeProblem[] };
 
 /** What the quick checks have found, before any snapshot or log is diagnosed. */
 interface Findings {
   /** The errors that validation would report. */
-  readonly errors: readonly Problem[];
+  readonly errors: readonly VolumeProblem[];
   /** Snapshots and logs with a suffix after the zxid in their name, such as the temporary snapshot of a sync. */
   readonly suffixedFiles: readonly DataFile[];
 }
-
-/** The problems that indicate corrupt data. A misconfigured or wrongly mounted volume is never changed automatically. */
-export const corruptionProblems: readonly ProblemId[] = [
-  'accepted-epoch-stale',
-  'current-epoch-stale',
-  'epoch-file-corrupt',
-  'first-transaction-log-missing',
-  'snapshot-corrupt',
-  // The newest snapshot is corrupt, and the logs cannot replace it.
-  'snapshot-torn',
-  'snapshots-missing',
-  'transaction-log-corrupt',
-  // Transactions are missing in the middle of the logs.
-  'transaction-log-gap',
-  // One log has valid records after an incomplete record.
-  'transaction-log-hole',
-  'transaction-logs-older',
-  'transactions-may-be-lost',
-  'transactions-missing',
-];
 
 /** Returns undefined if there is nothing to repair. Validation then reports any errors that remain. */
 export function chooseRepair(server: MemberServer): Repair | undefined {
@@ -118,7 +97,7 @@ function chooseMostUrgentRepair(server: MemberServer): Repair | undefined {
 
 /** An error other than corruption suggests a wrong setting or mount, so no snapshot may be moved or purged. */
 function mayBeWrongVolume({ errors }: Findings): boolean {
-  return errors.some((error) => !isCorruption(error));
+  return errors.some((error) => !isDamage(error));
 }
 
 function chooseCleanup(
@@ -152,7 +131,7 @@ function chooseSpaceRepair({ settings, account }: MemberServer, findings: Findin
 }
 
 /** Returns the validation errors, followed by the problems that a diagnosis of the snapshots and logs finds. */
-function findDataProblems(server: MemberServer, { errors }: Findings): readonly Problem[] {
+function findDataProblems(server: MemberServer, { errors }: Findings): readonly VolumeProblem[] {
   // Only a volume without errors needs the diagnosis, with one exception. The full disk that tore a snapshot may also have
   // truncated a log, and the log's diagnosis may offer a fix that needs no peer.
   const needsDiagnosis = errors.every(({ id }) => id === 'snapshot-torn');
@@ -162,7 +141,7 @@ function findDataProblems(server: MemberServer, { errors }: Findings): readonly 
 /** A log that never had a transaction can mislead ZooKeeper's replay, so it is set aside. */
 function chooseUnusedLog(
   { settings, volume }: MemberServer,
-  dataProblems: readonly Problem[],
+  dataProblems: readonly VolumeProblem[],
 ): Repair | undefined {
   // An operator who investigates an error must find every log in place.
   if (dataProblems.some(isError)) return undefined;
@@ -173,7 +152,7 @@ function chooseUnusedLog(
 function chooseResyncOrReport(
   server: MemberServer,
   { errors, suffixedFiles }: Findings,
-  dataProblems: readonly Problem[],
+  dataProblems: readonly VolumeProblem[],
   request: ResyncRequest | undefined,
 ): Repair | undefined {
   const { settings, volume, version } = server;
@@ -193,11 +172,10 @@ function shouldResync(server: MemberServer, dataProblems: readonly VolumeProblem
   // An error prevents startup, so a resync is always tried, and the report then explains any rejection. Warnings allow startup,
   // so they lead to a resync only if the other voters can form the quorum that it needs.
   const isWorthTrying = dataProblems.some(isError) || findRedundancy(server) === 'quorum';
-  const isCorrupt = dataProblems.every(isCorruption) && dataProblems.some(({ isOnlySign }) => !isOnlySign);
-  return isCorrupt && isWorthTrying;
+  return justifyResync(dataProblems) && isWorthTrying;
 }
 
-function diagnoseVolume(server: MemberServer): readonly Problem[] {
+function diagnoseVolume(server: MemberServer): readonly VolumeProblem[] {
   const { settings, volume } = server;
   return diagnose({
     ...settings.values,
@@ -209,10 +187,6 @@ function diagnoseVolume(server: MemberServer): readonly Problem[] {
   });
 }
 
-function isError({ severity }: Problem): boolean {
+function isError({ severity }: VolumeProblem): boolean {
   return severity === 'error';
-}
-
-function isCorruption({ id }: Problem): boolean {
-  return corruptionProblems.includes(id);
 }

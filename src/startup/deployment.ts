@@ -11,7 +11,7 @@ import { hasEnsemble, type MemberServer } from '../server/server.ts';
 import { resolveHostname } from '../settings/hostname.ts';
 import { memberForOrdinal } from '../settings/members.ts';
 import { hasOnlyForeignVoters } from '../settings/ownership.ts';
-import { findSourceServers } from '../volume/rules/source.ts';
+import { findSourceServers } from '../volume/checks/rules/source.ts';
 import type { Member } from '../zookeeper/member.ts';
 import {
   buildMemberList,

@@ -4,37 +4,13 @@
 import { logInfo, logProblems } from '../base/log.ts';
 import { deadlineAfter, poll } from '../base/poll.ts';
 import { errorCode, formatProblem, OperationalError } from '../base/problem.ts';
-import type { ProblemId } from '../base/problem-ids.ts';
-import { reloadVolume } from '../server/load.ts';
 import { hasEnsemble, type MemberServer, type Server } from '../server/server.ts';
-import { findVolumeErrors, hasConfigurationErrors } from '../server/validate.ts';
-import { readResyncRequest } from '../volume/resync-request.ts';
-import { corruptionProblems } from './choose-repair.ts';
+import { hasConfigurationErrors } from '../server/validate.ts';
+import { justifyHold } from '../volume/problems.ts';
+import { readResyncRequest } from '../volume/records/resync-request.ts';
 import type { Listener } from './peers/listener.ts';
 import type { StartupProcess } from './startup-process.ts';
 import { createPeerIo, listenAddress } from './survey.ts';
-
-/** The volume errors that `findVolumeErrors` may not report, because a scan of the data files or a peer reveals them. */
-const otherVolumeErrors: readonly ProblemId[] = [
-  ...corruptionProblems,
-  'record-exceeds-maxbuffer',
-  // ZooKeeper would load a file as a snapshot or log despite an extra suffix in its name.
-  'suffixed-file-loaded',
-  'volume-full',
-  'volume-unreadable',
-  'ensemble-identity-mismatch',
-  // A peer ran as a standalone server, and its data differs from this server's.
-  'peer-ran-alone',
-  'standalone-volume-in-ensemble',
-  'volume-changed-while-waiting',
-];
-/** Errors that only a new container resolves. */
-const errorsNeedingRestart: readonly ProblemId[] = [
-  // A new container completes the interrupted restore.
-  'restore-not-finished',
-  // ZK_SNAPSHOT_TRUST_EMPTY must be unset, because there is a snapshot.
-  'snapshot-trust-not-needed',
-];
 
 const retryIntervalMs = 5_000;
 const logIntervalMs = 60_000;
@@ -108,14 +84,11 @@ async function pauseUntilRetry({ settings }: Server): Promise<void> {
 
 /** True if the error concerns the volume, and an operator can fix it without replacing the container. */
 export function isFixableVolumeError({ problems, cause }: OperationalError, server: MemberServer): boolean {
-  const hasAnyOf = (ids: readonly ProblemId[]) => problems.some(({ id }) => ids.includes(id));
-  if (hasAnyOf(errorsNeedingRestart) || hasConfigurationErrors(server)) return false;
+  if (hasConfigurationErrors(server)) return false;
   // A write can fail even though the volume showed free space, for example because of a quota.
   const isOutOfSpace = ['ENOSPC', 'EDQUOT'].includes(errorCode(cause));
   if (isOutOfSpace) return problems.some(({ subject }) => isOnVolume(subject, server));
-  // The volume may have changed during the wait for peers, so check it both as it was first read and as it is now.
-  const validationErrors = [...findVolumeErrors(server), ...findVolumeErrors(reloadVolume(server))];
-  return hasAnyOf([...otherVolumeErrors, ...validationErrors.map(({ id }) => id)]);
+  return justifyHold(problems);
 }
 
 function isOnVolume(path: string, { settings: { values } }: Server): boolean {

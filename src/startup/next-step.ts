@@ -3,7 +3,7 @@
 // tests in test/explore run it against simulated peers.
 
 import type { Server } from '../server/server.ts';
-import type { Prerequisite } from '../volume/next-state.ts';
+import type { Prerequisite } from '../volume/changes/next-state.ts';
 import type { StartupOutcome } from '../zookeeper/startup-outcome.ts';
 import { decide } from './decision/decide.ts';
 import { buildOutcome, proposeIdentity } from './decision/outcome.ts';

@@ -9,17 +9,17 @@ import { toOperationalError } from '../server/report.ts';
 import type { MemberServer } from '../server/server.ts';
 import { findVolumeErrors } from '../server/validate.ts';
 import { writeFiles } from '../server/write.ts';
+import type { WaitProgress } from '../volume/changes/next-state.ts';
+import { requestUndo } from '../volume/changes/undo-restore.ts';
+import { markerPath } from '../volume/paths.ts';
 import {
   expireRecoveryFlags,
   findOverdueReason,
   recoveryFlagsExpired,
   requestExpired,
-} from '../volume/expiry.ts';
-import { findRestoreSources } from '../volume/history.ts';
-import { renderRequest } from '../volume/marker.ts';
-import type { WaitProgress } from '../volume/next-state.ts';
-import { requestUndo } from '../volume/undo-restore.ts';
-import { markerPath } from '../volume/volume.ts';
+} from '../volume/records/expiry.ts';
+import { findRestoreSources } from '../volume/records/history.ts';
+import { renderRequest } from '../volume/records/marker.ts';
 import type { EnsembleIdentity } from '../zookeeper/ensemble-id.ts';
 import { proposeIdentity } from './decision/outcome.ts';
 import type { LocalState } from './decision/state.ts';

@@ -12,7 +12,7 @@ import { deferCleanup } from '../base/signals.ts';
 import { toolkitCommand } from '../base/toolkit-command.ts';
 import type { MemberServer, Server } from '../server/server.ts';
 import { displayName, type Settings } from '../settings/resolve.ts';
-import { finishRestore, isRestorePending } from '../volume/staged-restore.ts';
+import { finishRestore, isRestorePending } from '../volume/changes/staged-restore.ts';
 import { buildHello, encodeHello } from './peers/hello.ts';
 import type { Listener } from './peers/listener.ts';
 import { createPeerIo, listenAddress } from './survey.ts';

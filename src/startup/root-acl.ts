@@ -5,7 +5,7 @@
 import { exitCodes, OperationalError } from '../base/problem.ts';
 import type { Server } from '../server/server.ts';
 import { settingsTable } from '../settings/table.ts';
-import type { Prerequisite } from '../volume/next-state.ts';
+import type { Prerequisite } from '../volume/changes/next-state.ts';
 
 /**
  * Call this before the server agrees to a bootstrap.

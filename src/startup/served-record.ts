@@ -7,7 +7,7 @@ import type { DesiredMembers } from '../server/desired-members.ts';
 import { interpretRecord, requestServedRecord, seenRecordUnreadable } from '../server/served-record.ts';
 import type { Server } from '../server/server.ts';
 import { displayName } from '../settings/resolve.ts';
-import { readSeenRecord, removeSeenRecord, writeSeenRecord } from '../volume/seen-record.ts';
+import { readSeenRecord, removeSeenRecord, writeSeenRecord } from '../volume/records/seen-record.ts';
 import type { PeerIo } from './peers/io.ts';
 import type { RecordCheck } from './peers/wait.ts';
 

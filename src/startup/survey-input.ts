@@ -7,11 +7,11 @@ import type { DesiredMembers } from '../server/desired-members.ts';
 import { bootstrapSizeTooLarge, waitingForMembers } from '../server/membership-problems.ts';
 import type { MemberServer, Server } from '../server/server.ts';
 import { displayName, type Settings } from '../settings/resolve.ts';
-import { parseDynamicConfig } from '../volume/dynamic-config/format.ts';
-import { isRestoreOverdue } from '../volume/expiry.ts';
-import { isJustRestored } from '../volume/history.ts';
-import { findDisjointAddresses, isUnlistedButKeepsHostName } from '../volume/rules/other-ensemble.ts';
-import { findSourceServers } from '../volume/rules/source.ts';
+import { findDisjointAddresses, isUnlistedButKeepsHostName } from '../volume/checks/rules/other-ensemble.ts';
+import { findSourceServers } from '../volume/checks/rules/source.ts';
+import { parseDynamicConfig } from '../volume/membership/format.ts';
+import { isRestoreOverdue } from '../volume/records/expiry.ts';
+import { isJustRestored } from '../volume/records/history.ts';
 import type { Member } from '../zookeeper/member.ts';
 import {
   indexById,

@@ -12,9 +12,9 @@ import { removeStartOverRequest, writePassword } from '../server/runtime-files.t
 import type { MemberServer } from '../server/server.ts';
 import { buildPlan } from '../server/validate.ts';
 import { writeFiles } from '../server/write.ts';
-import { zooCfgPath } from '../volume/dynamic-config/directory.ts';
-import { protectSecrets } from '../volume/dynamic-config/protect-secrets.ts';
-import { removeSeenRecord } from '../volume/seen-record.ts';
+import { protectSecrets } from '../volume/membership/protect-secrets.ts';
+import { zooCfgPath } from '../volume/paths.ts';
+import { removeSeenRecord } from '../volume/records/seen-record.ts';
 import type { StartupOutcome } from '../zookeeper/startup-outcome.ts';
 import { chooseBindAddress } from './bind-address.ts';
 import type { Configured } from './configure.ts';

@@ -4,10 +4,7 @@
 
 import { lockFile } from '../base/lock.ts';
 import { exitCodes, OperationalError, type Problem } from '../base/problem.ts';
-
-export function lockPath(dataDir: string): string {
-  return `${dataDir}/zk-bootstrap.lock`;
-}
+import { lockPath } from './paths.ts';
 
 /**
  * Locks the volume until this process exits. Returns the lock file's path, or a warning if locking is not possible.

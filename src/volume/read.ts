@@ -20,21 +20,19 @@ import {
 import { logScanner } from '../zookeeper/data/log.ts';
 import { epochOf, isNewer, type LastWrite } from '../zookeeper/data/zxid.ts';
 import { parseMemberList } from '../zookeeper/member-list.ts';
-import { readGuardRecord } from './guard-record.ts';
-import { replayUsedLogs, replayVolume } from './replay.ts';
 import {
-  type DataDirs,
   type EpochFile,
   epochFiles,
   epochPath,
   historyPath,
   logVolumeIdPath,
   markerPath,
+  myIdPath,
   restoreRequestPath,
-  type UnreadablePath,
-  type Volume,
-  type VolumeFingerprint,
-} from './volume.ts';
+} from './paths.ts';
+import { readGuardRecord } from './records/guard-record.ts';
+import { replayUsedLogs, replayVolume } from './replay.ts';
+import type { DataDirs, UnreadablePath, Volume, VolumeFingerprint } from './volume.ts';
 
 /**
  * - `contents` parses the snapshots and logs, and so detects corrupt files.
@@ -56,10 +54,10 @@ export function readVolume(
   const snapshots = inspectSnapshots(data, inspection);
   const { newestValid, torn } = snapshots;
   const history = reader.text(historyPath(dataDir));
-  const myId = reader.text(`${dataDir}/myid`);
+  const myId = reader.text(myIdPath(dataDir));
   const parsesFiles = inspection === 'contents';
   // Compared with the time in the history, this reveals a copied volume.
-  const myIdModifiedMs = myId && history ? reader.modifiedMs(`${dataDir}/myid`) : null;
+  const myIdModifiedMs = myId && history ? reader.modifiedMs(myIdPath(dataDir)) : null;
   // A history records the members. Without one, as on another image's volume, only the data has them.
   const membersInData =
     parsesFiles && history === undefined ? readMembers(reader, data, snapshots) : undefined;

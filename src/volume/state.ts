@@ -7,11 +7,21 @@ import { type EnsembleIdentity, parseIdentity } from '../zookeeper/ensemble-id.t
 import { toMemberList } from '../zookeeper/member-list.ts';
 import type { StartedAs } from '../zookeeper/published-state.ts';
 import { distance, type QuorumConfig, toQuorumConfig } from '../zookeeper/quorum.ts';
-import { type History, isJustRestored } from './history.ts';
-import { parseHistory } from './history-json.ts';
-import { findLastServed, ignoreCopiedTimes, inferLastServed, type ServedMembers } from './last-served.ts';
-import { describeLostLog } from './lost-logs.ts';
-import { type BootstrapMarker, parseBootstrapMarker, parseRequest, type RecoveryRequest } from './marker.ts';
+import { type History, isJustRestored } from './records/history.ts';
+import { parseHistory } from './records/history-json.ts';
+import {
+  findLastServed,
+  ignoreCopiedTimes,
+  inferLastServed,
+  type ServedMembers,
+} from './records/last-served.ts';
+import {
+  type BootstrapMarker,
+  parseBootstrapMarker,
+  parseRequest,
+  type RecoveryRequest,
+} from './records/marker.ts';
+import { describeLostLog } from './records/recorded-logs.ts';
 import { hasData, hasUsableData, lastSyncToken, tornSnapshotZxids, type Volume } from './volume.ts';
 
 export interface VolumeState {

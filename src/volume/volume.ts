@@ -1,9 +1,10 @@
-// Describes the content of a server's volume as plain values, and names the toolkit's files on the volume.
+// Describes the content of a server's volume as plain values.
 //
 // The marker is ZooKeeper's `initialize` file. On 3.6 and later, a server without data may vote only if the marker exists,
 // and ZooKeeper deletes it on startup. The toolkit writes it when that is safe, and stores the reason in it (marker.ts).
 import { maxZxid, zxidFromHex } from '../zookeeper/data/zxid.ts';
-import type { GuardRecord } from './guard-record.ts';
+import type { EpochFile } from './paths.ts';
+import type { GuardRecord } from './records/guard-record.ts';
 
 /** The content of a volume, as read from disk. */
 export interface Volume {
@@ -101,9 +102,6 @@ export interface UnreadablePath {
   readonly code: string;
 }
 
-export const epochFiles = ['acceptedEpoch', 'currentEpoch'] as const;
-export type EpochFile = (typeof epochFiles)[number];
-
 export const emptyVolume: Volume = {
   myId: undefined,
   hasValidSnapshot: false,
@@ -143,38 +141,4 @@ export function tornSnapshotZxids({ tornSnapshots }: Volume): readonly bigint[] 
 /** Formats the content of myid for a message. Anything but a number is hidden: on the wrong volume, it could be a secret. */
 export function displayMyId(content: string): string {
   return /^\d{1,9}$/.test(content) ? content : 'not a number';
-}
-
-/** ZooKeeper looks for the marker in the transaction log directory, not in the data directory. */
-export function markerPath(dataLogDir: string): string {
-  return `${dataLogDir}/initialize`;
-}
-
-export const historyName = 'zk-bootstrap.json';
-
-export function historyPath(dataDir: string): string {
-  return `${dataDir}/${historyName}`;
-}
-
-export function logVolumeIdPath(dataLogDir: string): string {
-  return `${dataLogDir}/zk-bootstrap-volume`;
-}
-
-export function epochPath(dataDir: string, file: EpochFile): string {
-  return `${dataDir}/version-2/${file}`;
-}
-
-/** Returns where a restore is staged. It is on the same file system as the data, so that a rename moves it into place. */
-export function stagingPath(directory: string): string {
-  return `${directory}/zk-restore`;
-}
-
-/** This file exists while a restore is pending. The next startup handles the restore before anything else. */
-export function restoreRequestPath(dataDir: string): string {
-  return `${stagingPath(dataDir)}/order`;
-}
-
-/** This file exists while a request from `zk-member resync` is pending. */
-export function resyncRequestPath(dataDir: string): string {
-  return `${dataDir}/zk-resync`;
 }

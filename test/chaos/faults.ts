@@ -5,7 +5,7 @@ import { cpSync, globSync, readdirSync, renameSync, rmSync, writeFileSync } from
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { historyPath } from '../../src/volume/volume.ts';
+import { historyPath } from '../../src/volume/paths.ts';
 import { create, withSession } from '../support/client/clients.ts';
 import { until } from '../support/process/poll.ts';
 import { run } from '../support/process/run.ts';

@@ -8,7 +8,7 @@ import type { Decision } from '../../src/startup/decision/decision.ts';
 import { buildOutcome } from '../../src/startup/decision/outcome.ts';
 import { hasNoData, idsWhere, noReply, type PeerState } from '../../src/startup/decision/peer-state.ts';
 import { hasAcceptedRecovery, type LocalState } from '../../src/startup/decision/state.ts';
-import { findExpiryReason } from '../../src/volume/expiry.ts';
+import { findExpiryReason } from '../../src/volume/records/expiry.ts';
 import { distance, hasQuorum } from '../../src/zookeeper/quorum.ts';
 import { runningAtConnectionLimit, stoppedBehindProxy } from './adapter/closed-ports.ts';
 import { createProduct } from './adapter/product.ts';

@@ -15,15 +15,15 @@ export const safetyModules: Readonly<Record<string, SafetyModule>> = {
   },
 
   expiry: {
-    sources: ['src/volume/expiry.ts'],
-    tests: ['test/unit/volume/expiry.test.ts'],
+    sources: ['src/volume/records/expiry.ts'],
+    tests: ['test/unit/volume/records/expiry.test.ts'],
   },
 
   gaps: {
     sources: ['src/zookeeper/data/{files,hole,state,zxid}.ts'],
     tests: [
       'test/unit/zookeeper/data/{files,state,zxid}.test.ts',
-      'test/unit/volume/repair/lost-transactions.test.ts',
+      'test/unit/volume/checks/damage/zxid-gaps.test.ts',
     ],
   },
 

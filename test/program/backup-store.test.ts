@@ -4,7 +4,7 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { renderHeader } from '../../src/tools/backup/archive/tar-header.ts';
-import type { History } from '../../src/volume/history.ts';
+import type { History } from '../../src/volume/records/history.ts';
 import { settingsOf, writeData, writeHistory } from '../support/data-files/data-directories.ts';
 import { writeLargeData } from '../support/data-files/large-data.ts';
 import { FakeS3, type Intercept, type S3Request, s3Error } from '../support/fakes/fake-s3.ts';

@@ -3,7 +3,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { writePassword } from '../../src/server/runtime-files.ts';
-import type { History } from '../../src/volume/history.ts';
+import type { History } from '../../src/volume/records/history.ts';
 import { notServing } from '../../src/zookeeper/status.ts';
 import { writeData, writeHistory } from '../support/data-files/data-directories.ts';
 import { fakeMember } from '../support/fakes/fake-member.ts';

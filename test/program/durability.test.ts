@@ -2,7 +2,7 @@
 import { existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { lockPath } from '../../src/volume/lock.ts';
+import { lockPath } from '../../src/volume/paths.ts';
 import { writeData, writeHistory } from '../support/data-files/data-directories.ts';
 import { answering, fakeServer } from '../support/fakes/fake-server.ts';
 import { srvrReply } from '../support/fixtures/replies.ts';

@@ -13,8 +13,8 @@ import {
 import { dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, it, onTestFinished } from 'vitest';
-import { addTime } from '../../src/volume/expiry.ts';
-import { lockPath } from '../../src/volume/lock.ts';
+import { lockPath } from '../../src/volume/paths.ts';
+import { addTime } from '../../src/volume/records/expiry.ts';
 import type { DataDirs } from '../../src/volume/volume.ts';
 import { settingsOf, writeData, writeHistory } from '../support/data-files/data-directories.ts';
 import type { Faults } from '../support/process/fault-injection.ts';

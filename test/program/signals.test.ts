@@ -7,7 +7,7 @@ import { constants } from 'node:os';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { describe, expect, it, onTestFinished } from 'vitest';
-import { lockPath } from '../../src/volume/lock.ts';
+import { lockPath } from '../../src/volume/paths.ts';
 import { writeData, writeHistory } from '../support/data-files/data-directories.ts';
 import { writeLargeData } from '../support/data-files/large-data.ts';
 import { fakeMember } from '../support/fakes/fake-member.ts';

@@ -3,7 +3,7 @@
 import fc from 'fast-check';
 import { expect, it } from 'vitest';
 import { planStep, type ReconcileInput } from '../../src/tools/member/plan.ts';
-import type { MemberIdAndRole } from '../../src/volume/dynamic-config/format.ts';
+import type { MemberIdAndRole } from '../../src/volume/membership/format.ts';
 import { indexById, parseListedServer } from '../../src/zookeeper/member-list.ts';
 
 fc.configureGlobal({ seed: 1 });

@@ -4,7 +4,7 @@
 import { describe, expect, it } from 'vitest';
 import { listen } from '../../src/startup/peers/listener.ts';
 import { loopback } from '../../src/tools/local/servers/ports.ts';
-import { lockPath } from '../../src/volume/lock.ts';
+import { lockPath } from '../../src/volume/paths.ts';
 import { create, untilRead } from '../support/client/clients.ts';
 import { untilUnlocked } from '../support/process/lock.ts';
 import { until } from '../support/process/poll.ts';

@@ -9,7 +9,7 @@ import { cpSync, mkdirSync, readdirSync, renameSync, rmSync, writeFileSync } fro
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { renderBootstrapMarker } from '../../src/volume/marker.ts';
+import { renderBootstrapMarker } from '../../src/volume/records/marker.ts';
 import { create, read, untilRead } from '../support/client/clients.ts';
 import { holdLock } from '../support/process/lock.ts';
 import { until } from '../support/process/poll.ts';

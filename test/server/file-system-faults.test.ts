@@ -16,7 +16,7 @@ import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
-import { epochFiles, epochPath } from '../../src/volume/volume.ts';
+import { epochFiles, epochPath } from '../../src/volume/paths.ts';
 import { durableCalls, publishedPaths } from '../support/process/durable-calls.ts';
 import type { Faults } from '../support/process/fault-injection.ts';
 import { freePorts } from '../support/process/free-port.ts';

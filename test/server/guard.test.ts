@@ -5,8 +5,8 @@ import { appendFileSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFile
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
-import { readGuardRecord } from '../../src/volume/guard-record.ts';
-import { logName } from '../../src/volume/lost-logs.ts';
+import { readGuardRecord } from '../../src/volume/records/guard-record.ts';
+import { logName } from '../../src/volume/records/recorded-logs.ts';
 import { listDataFiles } from '../../src/zookeeper/data/files.ts';
 import { supportsGuard } from '../../src/zookeeper/guard.ts';
 import { create, createWith, Writer, withSession } from '../support/client/clients.ts';

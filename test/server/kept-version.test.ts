@@ -1,8 +1,7 @@
 // Tests that a static server which takes over a volume of a dynamic ensemble can lead the servers that were taken over before it.
 import { rmSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { dynamicConfigDir } from '../../src/volume/dynamic-config/directory.ts';
-import { historyPath, logVolumeIdPath } from '../../src/volume/volume.ts';
+import { dynamicConfigDir, historyPath, logVolumeIdPath } from '../../src/volume/paths.ts';
 import { create, untilRead } from '../support/client/clients.ts';
 import { untilPersisted } from '../support/server/persistence.ts';
 import { Pods } from '../support/server/pods.ts';

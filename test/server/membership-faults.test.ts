@@ -6,7 +6,7 @@ import { mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { openSession } from '../../src/tools/member/reconfig-client.ts';
-import { pendingListPath } from '../../src/volume/dynamic-config/directory.ts';
+import { pendingListPath } from '../../src/volume/paths.ts';
 import { indexById, parseListedServer } from '../../src/zookeeper/member-list.ts';
 import { create, read } from '../support/client/clients.ts';
 import { until } from '../support/process/poll.ts';

@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { zooCfgPath } from '../../src/volume/dynamic-config/directory.ts';
+import { zooCfgPath } from '../../src/volume/paths.ts';
 import { create, read } from '../support/client/clients.ts';
 import { until } from '../support/process/poll.ts';
 import { run } from '../support/process/run.ts';

@@ -7,7 +7,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { readTextIfExists } from '../../src/base/files.ts';
 import { passwordPath } from '../../src/server/runtime-files.ts';
 import { openSession } from '../../src/tools/member/reconfig-client.ts';
-import { pendingListPath } from '../../src/volume/dynamic-config/directory.ts';
+import { pendingListPath } from '../../src/volume/paths.ts';
 import { parseMemberList } from '../../src/zookeeper/member-list.ts';
 import { create, read, Writer } from '../support/client/clients.ts';
 import { buildSettings } from '../support/fixtures/settings.ts';

@@ -3,7 +3,7 @@
 import { execSync } from 'node:child_process';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
-import { guardRecordPath } from '../../src/volume/guard-record.ts';
+import { guardRecordPath } from '../../src/volume/paths.ts';
 import { listDataFiles } from '../../src/zookeeper/data/files.ts';
 import { create, read } from '../support/client/clients.ts';
 import { readTree } from '../support/client/tree.ts';

@@ -3,7 +3,7 @@
 import { readFileSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
-import { removeGuardRecord } from '../../src/volume/guard-record.ts';
+import { removeGuardRecord } from '../../src/volume/records/guard-record.ts';
 import { listDataFiles } from '../../src/zookeeper/data/files.ts';
 import { children, create } from '../support/client/clients.ts';
 import { flipped } from '../support/data-files/data-set.ts';

@@ -25,7 +25,7 @@ health      check client-port ensemble/conclusion ensemble/desired ensemble/endp
 
 server      derived-settings explain membership-problems mode other-members recovery-flags render render-dynamic render-launch server validate
 
-volume      dynamic-config/check dynamic-config/client-addresses dynamic-config/directory dynamic-config/format dynamic-config/membership-entries dynamic-config/plan dynamic-config/start-list expiry history history-json identity-mismatch last-served lost-logs marker next-state repair/problems repair/redundancy rules state volume without-wait
+volume      changes/next-state changes/without-wait checks/damage/load-failures checks/identity-mismatch checks/redundancy checks/rules membership/check membership/client-addresses membership/directory membership/format membership/membership-entries membership/plan membership/start-list paths problems records/expiry records/history records/history-json records/last-served records/marker records/recorded-logs state volume
 
 config      *
 

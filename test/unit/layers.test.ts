@@ -23,7 +23,7 @@ const forbidden = [
   ['src/settings/hostname.ts', 'export const pid = process.pid;'],
   ['src/tls/validate.ts', "export { readMaterial } from './read.ts';"],
   ['src/tls/stores.ts', "export { table } from '../config/security.ts';"],
-  ['src/volume/rules/files.ts', "export { readVolume } from '../read.ts';"],
+  ['src/volume/checks/rules/files.ts', "export { readVolume } from '../read.ts';"],
   ['src/startup/decision/configured-list.ts', "export { setTimeout } from 'node:timers/promises';"],
   ['src/server/validate.ts', "export { load } from './load.ts';"],
   ['src/server/render.ts', "export { readFileSync } from 'node:fs';"],
@@ -34,7 +34,7 @@ const forbidden = [
   ['src/zk-entrypoint.ts', "export { join } from './tools/member/join.ts';"],
   ['src/config/heap-size.ts', 'export const later = setTimeout;'],
   ['src/config/account.ts', 'export const print = () => console.log();'],
-  ['src/volume/next-state.ts', 'export const time = () => new Date().toISOString();'],
+  ['src/volume/changes/next-state.ts', 'export const time = () => new Date().toISOString();'],
   ['src/unheard-of/file.ts', 'export const value = 1;'],
   ['src/base/log.ts', "export { run } from '../zk-ok.ts';"],
 ] as const;

@@ -10,7 +10,7 @@ import java.util.zip.Adler32;
 
 /**
  * Tells the next startup which log the guard was writing, and which transaction was the last to reach the disk. See
- * src/volume/guard-record.ts for the format.
+ * src/volume/records/guard-record.ts for the format.
  *
  * <p>Invariant: the zxid on disk is never above the logs. It may be below them, so an update needs no fsync, and a failed
  * update is ignored.

@@ -24,7 +24,7 @@ export function translateServerId(
   const file = parseMyIdFile(dataDir, imageTitle);
   const translated = variable ?? file;
   const native = findNativeOrigin('myId', sources);
-  // ZK_MY_ID overrides the image's variable, which then need not match the myid file. volume/rules checks ZK_MY_ID itself.
+  // ZK_MY_ID overrides the image's variable, which then need not match the myid file. volume/checks/rules checks ZK_MY_ID itself.
   if (native && !isProblem(native)) return { value: parseId(native.text), translated, problems: [] };
   return { value: parseId(translated?.text), translated, problems: checkSameId(variable, file, imageTitle) };
 }

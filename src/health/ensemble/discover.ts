@@ -6,7 +6,7 @@ import { hostname } from 'node:os';
 import { readBytes } from '../../base/files.ts';
 import { errorCode, type Problem } from '../../base/problem.ts';
 import { queryStatefulSet } from '../../kubernetes.ts';
-import { restoreRequestPath, resyncRequestPath } from '../../volume/volume.ts';
+import { restoreRequestPath, resyncRequestPath } from '../../volume/paths.ts';
 import { type Member, parseMembers } from '../../zookeeper/member.ts';
 import { observersHintKey, type Role } from '../../zookeeper/server-line.ts';
 import { parseZooCfg } from '../../zookeeper/zoo-cfg.ts';

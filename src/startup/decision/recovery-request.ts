@@ -2,7 +2,7 @@
 // volume (recovery.ts). The command may run again while the startup is waiting, for example to add --lost. The new request
 // then keeps what that startup has already promised to its peers.
 
-import type { RecoveryRequest } from '../../volume/marker.ts';
+import type { RecoveryRequest } from '../../volume/records/marker.ts';
 import type { PeerStates } from './peer-state.ts';
 import type { LocalState } from './state.ts';
 

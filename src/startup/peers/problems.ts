@@ -1,7 +1,7 @@
 // Builds the notes and errors that a server reports while it waits for its peers.
 
 import type { Problem } from '../../base/problem.ts';
-import { identityMismatchError } from '../../volume/identity-mismatch.ts';
+import { identityMismatchError } from '../../volume/checks/identity-mismatch.ts';
 import { descendsFrom } from '../../zookeeper/ensemble-id.ts';
 import type { Member } from '../../zookeeper/member.ts';
 import type { BlockCause, Blocker } from '../decision/blocker.ts';

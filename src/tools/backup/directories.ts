@@ -1,7 +1,7 @@
 // Locates the data and transaction log directories of the server to back up or restore.
 import { readText } from '../../base/files.ts';
 import type { Settings } from '../../settings/resolve.ts';
-import { zooCfgPath } from '../../volume/dynamic-config/directory.ts';
+import { zooCfgPath } from '../../volume/paths.ts';
 import type { DataDirs } from '../../volume/volume.ts';
 import { listDataFiles } from '../../zookeeper/data/files.ts';
 import { isGenerated, parseProperties } from '../../zookeeper/zoo-cfg.ts';

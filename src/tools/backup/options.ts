@@ -3,7 +3,7 @@ import { invalidValue, keywordOr, matching, type Parser, wholeNumber } from '../
 import { exitCodes, OperationalError } from '../../base/problem.ts';
 import { expectedTime, parseTime } from '../../base/time.ts';
 import type { CommandSpec } from '../../settings/cli/command.ts';
-import { lifetimeOption } from '../../volume/expiry.ts';
+import { lifetimeOption } from '../../volume/records/expiry.ts';
 
 const exitCodeHelp = (rejectionReason: string): string =>
   `Exit codes: 0 success, 64 usage error, 69 unreachable store or pods, 70 internal error, 74 I/O error or corrupt archive, 78 ${rejectionReason}, 129 SIGHUP, 130 SIGINT, 143 SIGTERM.`;

@@ -12,8 +12,8 @@ import {
   closesPortOnRemoval,
   conversionRejected,
   loopbackWarnings,
-} from '../../volume/dynamic-config/client-addresses.ts';
-import { clientAddressOf } from '../../volume/dynamic-config/format.ts';
+} from '../../volume/membership/client-addresses.ts';
+import { clientAddressOf } from '../../volume/membership/format.ts';
 import {
   hasClientAddress,
   type ListedServer,

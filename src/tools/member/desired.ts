@@ -4,7 +4,7 @@
 
 import { queryDesiredMembers } from '../../server/desired-members.ts';
 import { hasOnlyForeignVoters, isForeign } from '../../settings/ownership.ts';
-import { listMembers, type MemberIdAndRole } from '../../volume/dynamic-config/format.ts';
+import { listMembers, type MemberIdAndRole } from '../../volume/membership/format.ts';
 import type { Servers } from '../../zookeeper/member-list.ts';
 import { electionProbeMs, probePeerPort, provesAbsence } from '../../zookeeper/peer-ports.ts';
 import type { ServerLine } from '../../zookeeper/server-line.ts';

@@ -8,10 +8,10 @@
 import { exitCodes, OperationalError } from '../../base/problem.ts';
 import { beginUninterruptibleWork } from '../../base/signals.ts';
 import { forgetRejected } from '../../server/membership-problems.ts';
-import { dynamicConfigDir } from '../../volume/dynamic-config/directory.ts';
-import { readDynamicConfig, writeMembers } from '../../volume/dynamic-config/files.ts';
-import { isSoleVoter, listMembers, parseDynamicConfig } from '../../volume/dynamic-config/format.ts';
-import { reconcileWithLog } from '../../volume/dynamic-config/pending-list.ts';
+import { readDynamicConfig, writeMembers } from '../../volume/membership/files.ts';
+import { isSoleVoter, listMembers, parseDynamicConfig } from '../../volume/membership/format.ts';
+import { reconcileWithLog } from '../../volume/membership/pending-list.ts';
+import { dynamicConfigDir } from '../../volume/paths.ts';
 import type { MemberList, Servers } from '../../zookeeper/member-list.ts';
 import { defineSubcommand, log } from './command.ts';
 import type { LocalMember } from './local-member.ts';

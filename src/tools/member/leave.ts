@@ -11,7 +11,7 @@ import { deferCleanup, stopIfSignaled } from '../../base/signals.ts';
 import { type DesiredMembers, queryDesiredMembers } from '../../server/desired-members.ts';
 import { acquireReconfigLock, markLeaving, unmarkLeaving } from '../../server/runtime-files.ts';
 import { hasOnlyForeignVoters, isForeign } from '../../settings/ownership.ts';
-import { readDynamicConfig } from '../../volume/dynamic-config/files.ts';
+import { readDynamicConfig } from '../../volume/membership/files.ts';
 import type { ListedServer, Servers } from '../../zookeeper/member-list.ts';
 import { defineSubcommand, log, timeoutOption } from './command.ts';
 import { type LocalMember, withSyncedSession } from './local-member.ts';

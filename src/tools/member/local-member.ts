@@ -7,7 +7,7 @@ import { localAddress } from '../../server/local-address.ts';
 import { membersNotChangeable } from '../../server/membership-problems.ts';
 import { passwordPath } from '../../server/runtime-files.ts';
 import { type Ensemble, memberForOrdinal } from '../../settings/members.ts';
-import type { MemberIdAndRole } from '../../volume/dynamic-config/format.ts';
+import type { MemberIdAndRole } from '../../volume/membership/format.ts';
 import type { CommandRequest } from '../../zookeeper/four-letter.ts';
 import type { Member } from '../../zookeeper/member.ts';
 import type { Role } from '../../zookeeper/server-line.ts';

@@ -2,7 +2,7 @@
 // ZK_SERVERS call for. A step is at most one reconfiguration, which reconcile.ts carries out. A desired member is "missing"
 // if the committed list lacks it, or lists it with a different role.
 
-import type { MemberIdAndRole } from '../../volume/dynamic-config/format.ts';
+import type { MemberIdAndRole } from '../../volume/membership/format.ts';
 import type { Member } from '../../zookeeper/member.ts';
 import type { Servers } from '../../zookeeper/member-list.ts';
 import { isMajority } from '../../zookeeper/quorum.ts';

@@ -5,7 +5,7 @@ import {
   isSameOrEarlierVersionOf,
   type MemberIdAndRole,
   parseDynamicConfig,
-} from '../../volume/dynamic-config/format.ts';
+} from '../../volume/membership/format.ts';
 import { epochOf } from '../../zookeeper/data/zxid.ts';
 import type { Member } from '../../zookeeper/member.ts';
 import type { MemberList } from '../../zookeeper/member-list.ts';

@@ -4,9 +4,9 @@
 
 import { poll } from '../../base/poll.ts';
 import { errorCode } from '../../base/problem.ts';
-import { matchLineFormat } from '../../volume/dynamic-config/client-addresses.ts';
-import { readDynamicConfig } from '../../volume/dynamic-config/files.ts';
-import { listMembers, toDynamicServer } from '../../volume/dynamic-config/format.ts';
+import { matchLineFormat } from '../../volume/membership/client-addresses.ts';
+import { readDynamicConfig } from '../../volume/membership/files.ts';
+import { listMembers, toDynamicServer } from '../../volume/membership/format.ts';
 import { listVoters, type Servers } from '../../zookeeper/member-list.ts';
 import { resolveDesiredMembers } from './desired.ts';
 import { explainMissingSync } from './foreign-voters.ts';

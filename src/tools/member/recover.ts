@@ -19,9 +19,10 @@ import { buildRecoveryRequest } from '../../startup/decision/recovery-request.ts
 import type { LocalState } from '../../startup/decision/state.ts';
 import { serverName } from '../../startup/peers/problems.ts';
 import { type Survey, surveyMembers } from '../../startup/survey.ts';
-import { createExpiry, lifetimeOption, renderExpiry } from '../../volume/expiry.ts';
-import { parseRequest, renderRequest } from '../../volume/marker.ts';
-import { lastSyncToken, markerPath } from '../../volume/volume.ts';
+import { markerPath } from '../../volume/paths.ts';
+import { createExpiry, lifetimeOption, renderExpiry } from '../../volume/records/expiry.ts';
+import { parseRequest, renderRequest } from '../../volume/records/marker.ts';
+import { lastSyncToken } from '../../volume/volume.ts';
 import { type LastWrite, zxidText } from '../../zookeeper/data/zxid.ts';
 import { type Member, parseServerIds } from '../../zookeeper/member.ts';
 import { becomeServerUser, defineSubcommand, log, restartAdvice } from './command.ts';

@@ -12,8 +12,12 @@ import { exitCodes, OperationalError } from '../../base/problem.ts';
 import { beginUninterruptibleWork } from '../../base/signals.ts';
 import type { Server } from '../../server/server.ts';
 import { checkNewResyncRequest } from '../../startup/resync.ts';
-import { createExpiry, lifetimeOption } from '../../volume/expiry.ts';
-import { readResyncRequest, removeResyncRequest, writeResyncRequest } from '../../volume/resync-request.ts';
+import { createExpiry, lifetimeOption } from '../../volume/records/expiry.ts';
+import {
+  readResyncRequest,
+  removeResyncRequest,
+  writeResyncRequest,
+} from '../../volume/records/resync-request.ts';
 import { resolveVolumeState } from '../../volume/state.ts';
 import { becomeServerUser, defineSubcommand, log, restartAdvice } from './command.ts';
 

@@ -3,7 +3,7 @@ import { execFileSync } from 'node:child_process';
 import { existsSync, mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { readTextIfExists } from '../../../src/base/files.ts';
-import { epochFiles, epochPath } from '../../../src/volume/volume.ts';
+import { epochFiles, epochPath } from '../../../src/volume/paths.ts';
 import type { Member } from './member.ts';
 import { settle } from './settle.ts';
 import type { Workload } from './workload.ts';

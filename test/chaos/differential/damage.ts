@@ -1,8 +1,9 @@
 // The steps that change the files of stopped servers, as crashes, storage and administrators do.
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { guardRecordPath, readGuardRecord, renderGuardRecord } from '../../../src/volume/guard-record.ts';
+import { guardRecordPath } from '../../../src/volume/paths.ts';
 import { readLastWrite } from '../../../src/volume/read.ts';
+import { readGuardRecord, renderGuardRecord } from '../../../src/volume/records/guard-record.ts';
 import { blockBytes } from './disk.ts';
 import { first, running, type Step, stopped } from './history.ts';
 import type { Member } from './member.ts';

@@ -7,7 +7,7 @@ import type { PeerState, PeerStates } from '../../../src/startup/decision/peer-s
 import { isIntactMember, type LocalState } from '../../../src/startup/decision/state.ts';
 import { buildHello, decodeHello, encodeHello, toWaitingPeer } from '../../../src/startup/peers/hello.ts';
 import { buildSurveyInput } from '../../../src/startup/survey-input.ts';
-import type { MemberIdAndRole } from '../../../src/volume/dynamic-config/format.ts';
+import type { MemberIdAndRole } from '../../../src/volume/membership/format.ts';
 import { newIdentity } from '../../../src/zookeeper/ensemble-id.ts';
 import { parseMemberList } from '../../../src/zookeeper/member-list.ts';
 import { parsePublishedState } from '../../../src/zookeeper/published-state.ts';

@@ -6,10 +6,10 @@ import { buildRecoveryRequest } from '../../../src/startup/decision/recovery-req
 import { checkCutOver } from '../../../src/tools/member/cut-over/check.ts';
 import { planStep } from '../../../src/tools/member/plan.ts';
 import type { ServerReport } from '../../../src/tools/member/server-report.ts';
-import { parseDynamicConfig } from '../../../src/volume/dynamic-config/format.ts';
-import { createExpiry, defaultLifetimeMs, renderExpiry } from '../../../src/volume/expiry.ts';
-import { parseHistory, renderHistory } from '../../../src/volume/history-json.ts';
-import { renderRequest } from '../../../src/volume/marker.ts';
+import { parseDynamicConfig } from '../../../src/volume/membership/format.ts';
+import { createExpiry, defaultLifetimeMs, renderExpiry } from '../../../src/volume/records/expiry.ts';
+import { parseHistory, renderHistory } from '../../../src/volume/records/history-json.ts';
+import { renderRequest } from '../../../src/volume/records/marker.ts';
 import { lastSyncToken } from '../../../src/volume/volume.ts';
 import { idOf } from '../../../src/zookeeper/ensemble-id.ts';
 import { parsePublishedState, publishedPath } from '../../../src/zookeeper/published-state.ts';

@@ -10,10 +10,10 @@ import {
   type findExpiryReason,
   parseExpiry,
   renderExpiry,
-} from '../../../src/volume/expiry.ts';
-import { buildRestoredHistory } from '../../../src/volume/history.ts';
-import { parseHistory, renderHistory } from '../../../src/volume/history-json.ts';
-import { parseRequest, renderRequest } from '../../../src/volume/marker.ts';
+} from '../../../src/volume/records/expiry.ts';
+import { buildRestoredHistory } from '../../../src/volume/records/history.ts';
+import { parseHistory, renderHistory } from '../../../src/volume/records/history-json.ts';
+import { parseRequest, renderRequest } from '../../../src/volume/records/marker.ts';
 import { epochGap, idOf, parseIdentity } from '../../../src/zookeeper/ensemble-id.ts';
 import type { Startup } from '../model/product.ts';
 import { type Disk, emptyDisk, type Server, type State } from '../model/state.ts';

@@ -1,19 +1,18 @@
 // Models the file system for the product code: converts a model volume to server inputs, and applies planned files to it.
 
 import type { ServerInputs } from '../../../src/server/server.ts';
+import type { PlannedFile } from '../../../src/volume/changes/next-state.ts';
+import type { DynamicConfigState } from '../../../src/volume/membership/directory.ts';
+import { listMembers, parseDynamicConfig, parseFileVersion } from '../../../src/volume/membership/format.ts';
 import {
-  type DynamicConfigState,
+  epochPath,
+  historyPath,
+  markerPath,
   pendingListCopyPath,
   pendingListPath,
   zooCfgPath,
-} from '../../../src/volume/dynamic-config/directory.ts';
-import {
-  listMembers,
-  parseDynamicConfig,
-  parseFileVersion,
-} from '../../../src/volume/dynamic-config/format.ts';
-import type { PlannedFile } from '../../../src/volume/next-state.ts';
-import { emptyVolume, epochPath, historyPath, markerPath } from '../../../src/volume/volume.ts';
+} from '../../../src/volume/paths.ts';
+import { emptyVolume } from '../../../src/volume/volume.ts';
 import { listHosts, parseMemberList } from '../../../src/zookeeper/member-list.ts';
 import { buildHost, buildServer } from '../../support/fixtures/settings.ts';
 import { intern, memoize } from '../model/intern.ts';

@@ -52,7 +52,7 @@ import {
 } from '../../../src/tools/backup/store/problems.ts';
 import { readS3Options } from '../../../src/tools/backup/store/s3-environment.ts';
 import { selectBackup } from '../../../src/tools/backup/store/select.ts';
-import { recoveryFlagsExpired, requestExpired } from '../../../src/volume/expiry.ts';
+import { recoveryFlagsExpired, requestExpired } from '../../../src/volume/records/expiry.ts';
 import { dataSetOf, type Files, flipped } from '../../support/data-files/data-set.ts';
 import { snapshotOf } from '../../support/data-files/snapshot.ts';
 import { logOf } from '../../support/data-files/transaction-log.ts';

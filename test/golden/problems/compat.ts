@@ -3,7 +3,7 @@ import { flagsNotPassed } from '../../../src/compat/custom-config/index.ts';
 import { checkDirectStart } from '../../../src/config/user-files.ts';
 import { buildPlan } from '../../../src/server/validate.ts';
 import { rejectUnprotectedBootstrap } from '../../../src/startup/root-acl.ts';
-import { checkOtherDirectories } from '../../../src/volume/rules/other-directories.ts';
+import { checkOtherDirectories } from '../../../src/volume/checks/rules/other-directories.ts';
 import { emptyVolume } from '../../../src/volume/volume.ts';
 import {
   buildCustomConfigServer,

@@ -13,8 +13,8 @@ import {
 } from '../../../src/server/membership-problems.ts';
 import { resolveEnsemble } from '../../../src/settings/members.ts';
 import { toResyncProblem } from '../../../src/startup/resync.ts';
-import { checkMembers } from '../../../src/volume/dynamic-config/check.ts';
-import { conversionRejected, loopbackWarnings } from '../../../src/volume/dynamic-config/client-addresses.ts';
+import { checkMembers } from '../../../src/volume/membership/check.ts';
+import { conversionRejected, loopbackWarnings } from '../../../src/volume/membership/client-addresses.ts';
 import { indexById, parseListedServer } from '../../../src/zookeeper/member-list.ts';
 import { buildHost, buildServer, buildSettings } from '../../support/fixtures/settings.ts';
 import type { ProblemCase } from './case.ts';

@@ -2,7 +2,7 @@
 import type { ConfigMapResult } from '../../../src/kubernetes.ts';
 import { checkJoinServers } from '../../../src/server/protections.ts';
 import { interpretRecord, recordNotWritten, startOverRefused } from '../../../src/server/served-record.ts';
-import type { SeenRecord } from '../../../src/volume/seen-record.ts';
+import type { SeenRecord } from '../../../src/volume/records/seen-record.ts';
 import { buildHost, buildServer } from '../../support/fixtures/settings.ts';
 import type { ProblemCase } from './case.ts';
 

@@ -1,10 +1,11 @@
 // Cases that trigger the problems of diagnosing and repairing a corrupt volume.
 
 import { writeFileSync } from 'node:fs';
-import { guardRecordPath, renderGuardRecord } from '../../../src/volume/guard-record.ts';
-import { volumeFull } from '../../../src/volume/repair/space.ts';
-import { listUnusedLogs, setUnusedLogAside } from '../../../src/volume/repair/unused-logs.ts';
-import { emptyVolume, historyPath } from '../../../src/volume/volume.ts';
+import { listUnusedLogs, setUnusedLogAside } from '../../../src/volume/changes/unused-logs.ts';
+import { volumeFull } from '../../../src/volume/checks/space.ts';
+import { guardRecordPath, historyPath } from '../../../src/volume/paths.ts';
+import { renderGuardRecord } from '../../../src/volume/records/guard-record.ts';
+import { emptyVolume } from '../../../src/volume/volume.ts';
 import { allCorruptions, withTornRecord } from '../../support/data-files/damage.ts';
 import { flipped } from '../../support/data-files/data-set.ts';
 import {

@@ -3,8 +3,8 @@
 import type { Problem } from '../../../src/base/problem.ts';
 import type { ProblemId } from '../../../src/base/problem-ids.ts';
 import { buildPlan } from '../../../src/server/validate.ts';
-import { renderHistory } from '../../../src/volume/history-json.ts';
-import { checkReadable } from '../../../src/volume/rules/files.ts';
+import { checkReadable } from '../../../src/volume/checks/rules/files.ts';
+import { renderHistory } from '../../../src/volume/records/history-json.ts';
 import { emptyFingerprint, emptyVolume, type Volume } from '../../../src/volume/volume.ts';
 import { parseMemberList } from '../../../src/zookeeper/member-list.ts';
 import { buildHost, buildServer } from '../../support/fixtures/settings.ts';

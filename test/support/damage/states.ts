@@ -1,7 +1,7 @@
 // Enumerates the damage to a volume: what a crash leaves, and what an operator or a bad disk does to each file.
 import { existsSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { guardRecordPath } from '../../../src/volume/guard-record.ts';
+import { guardRecordPath } from '../../../src/volume/paths.ts';
 import { type DataFile, listDataFiles } from '../../../src/zookeeper/data/files.ts';
 import { logHeaderBytes } from '../../../src/zookeeper/data/log.ts';
 import { zxidToHex } from '../../../src/zookeeper/data/zxid.ts';

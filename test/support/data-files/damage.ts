@@ -11,8 +11,8 @@ import {
 } from 'node:fs';
 import { basename } from 'node:path';
 import type { ProblemId } from '../../../src/base/problem-ids.ts';
-import { guardRecordPath } from '../../../src/volume/guard-record.ts';
-import { type DataDirs, type EpochFile, epochPath } from '../../../src/volume/volume.ts';
+import { type EpochFile, epochPath, guardRecordPath } from '../../../src/volume/paths.ts';
+import type { DataDirs } from '../../../src/volume/volume.ts';
 import { listDataFiles } from '../../../src/zookeeper/data/files.ts';
 import { logHeaderBytes } from '../../../src/zookeeper/data/log.ts';
 

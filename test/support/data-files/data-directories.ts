@@ -1,8 +1,8 @@
 // Creates data directories with sample snapshots and transaction logs, as a server would leave them.
 import { mkdirSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { buildRestoredHistory, type History } from '../../../src/volume/history.ts';
-import { renderHistory } from '../../../src/volume/history-json.ts';
+import { buildRestoredHistory, type History } from '../../../src/volume/records/history.ts';
+import { renderHistory } from '../../../src/volume/records/history-json.ts';
 import type { DataDirs } from '../../../src/volume/volume.ts';
 import { snapshotOf } from './snapshot.ts';
 import { logOf } from './transaction-log.ts';

@@ -1,9 +1,9 @@
 // Applies a change to the sample volume and diagnoses the result.
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
+import { diagnose } from '../../../src/volume/checks/damage/diagnose.ts';
+import type { DiagnosedServer } from '../../../src/volume/checks/damage/diagnosed-server.ts';
+import { findSuffixedFiles, suffixedFileProblem } from '../../../src/volume/checks/stray-files.ts';
 import { readVolume } from '../../../src/volume/read.ts';
-import { diagnose } from '../../../src/volume/repair/diagnose.ts';
-import type { DiagnosedServer } from '../../../src/volume/repair/diagnosed-server.ts';
-import { findSuffixedFiles, suffixedFileProblem } from '../../../src/volume/repair/stray-files.ts';
 import { resolveVolumeState } from '../../../src/volume/state.ts';
 import type { DataDirs } from '../../../src/volume/volume.ts';
 import { temporaryDirectory } from '../process/run.ts';

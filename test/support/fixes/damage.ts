@@ -3,8 +3,9 @@
 
 import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import type { ProblemId } from '../../../src/base/problem-ids.ts';
-import { guardRecordPath, renderGuardRecord } from '../../../src/volume/guard-record.ts';
-import { type DataDirs, logVolumeIdPath } from '../../../src/volume/volume.ts';
+import { guardRecordPath, logVolumeIdPath } from '../../../src/volume/paths.ts';
+import { renderGuardRecord } from '../../../src/volume/records/guard-record.ts';
+import type { DataDirs } from '../../../src/volume/volume.ts';
 import { listDataFiles } from '../../../src/zookeeper/data/files.ts';
 import { logHeaderBytes } from '../../../src/zookeeper/data/log.ts';
 import { corruptions, lastLog, withTornRecord } from '../data-files/damage.ts';

@@ -10,7 +10,7 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { historyPath } from '../../../src/volume/volume.ts';
+import { historyPath } from '../../../src/volume/paths.ts';
 import { create, untilRead } from '../client/clients.ts';
 import { untilPersisted } from '../server/persistence.ts';
 import { type Pod, Pods } from '../server/pods.ts';

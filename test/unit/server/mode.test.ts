@@ -1,7 +1,7 @@
 import { describe, expect, it } from 'vitest';
 import { findModeChoices } from '../../../src/server/mode.ts';
-import { buildRestoredHistory } from '../../../src/volume/history.ts';
-import { parseHistory, renderHistory } from '../../../src/volume/history-json.ts';
+import { buildRestoredHistory } from '../../../src/volume/records/history.ts';
+import { parseHistory, renderHistory } from '../../../src/volume/records/history-json.ts';
 import { resolveVolumeState } from '../../../src/volume/state.ts';
 import { emptyVolume, type Volume } from '../../../src/volume/volume.ts';
 import { data, historyOf, servers } from '../../support/fixtures/volume.ts';

@@ -1,6 +1,6 @@
 import { describe, expect, it } from 'vitest';
 import { buildPlan } from '../../../src/server/validate.ts';
-import { parseHistory } from '../../../src/volume/history-json.ts';
+import { parseHistory } from '../../../src/volume/records/history-json.ts';
 import { emptyVolume } from '../../../src/volume/volume.ts';
 import { buildHost, buildServer, renderFiles } from '../../support/fixtures/settings.ts';
 

@@ -3,9 +3,9 @@ import type { DesiredMembers } from '../../../src/server/desired-members.ts';
 import { hasEnsemble, resolveServer } from '../../../src/server/server.ts';
 import { listAddresses } from '../../../src/startup/peers/addresses.ts';
 import { buildSurveyInput } from '../../../src/startup/survey-input.ts';
-import { parseDynamicConfig } from '../../../src/volume/dynamic-config/format.ts';
-import { buildLostHistory } from '../../../src/volume/history.ts';
-import { renderHistory } from '../../../src/volume/history-json.ts';
+import { parseDynamicConfig } from '../../../src/volume/membership/format.ts';
+import { buildLostHistory } from '../../../src/volume/records/history.ts';
+import { renderHistory } from '../../../src/volume/records/history-json.ts';
 import { buildHost, buildServer } from '../../support/fixtures/settings.ts';
 
 describe('buildSurveyInput for a sole member with an empty volume', () => {

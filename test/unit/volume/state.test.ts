@@ -6,8 +6,8 @@
 // marker was made by hand.
 import { describe, expect, it } from 'vitest';
 import type { Ensemble } from '../../../src/settings/members.ts';
-import type { History } from '../../../src/volume/history.ts';
-import { parseHistory, renderHistory } from '../../../src/volume/history-json.ts';
+import type { History } from '../../../src/volume/records/history.ts';
+import { parseHistory, renderHistory } from '../../../src/volume/records/history-json.ts';
 import {
   canReplayWithoutSnapshot,
   resolveVolumeState,

@@ -1,7 +1,7 @@
 // Tells which ensemble and volume the data in a backup comes from. The source is the volume history (zk-bootstrap.json),
 // which zk-backup copies into each archive.
-import { findRestoreSources } from '../../../volume/history.ts';
-import { parseHistory } from '../../../volume/history-json.ts';
+import { findRestoreSources } from '../../../volume/records/history.ts';
+import { parseHistory } from '../../../volume/records/history-json.ts';
 import { type EnsembleIdentity, noIdentity, parseIdentity } from '../../../zookeeper/ensemble-id.ts';
 
 export interface Provenance {

@@ -1,5 +1,5 @@
 // Reads a backup's description without reading its data, so that listing a bucket takes one small request per backup.
-import { historyName } from '../../../volume/volume.ts';
+import { historyName } from '../../../volume/paths.ts';
 import { CorruptArchiveError } from './byte-stream.ts';
 import type { Description } from './description.ts';
 import { manifestPath, parseManifest } from './manifest.ts';

@@ -4,7 +4,7 @@
 import { createHash } from 'node:crypto';
 import { basename } from 'node:path';
 import { exitCodes, OperationalError, quote } from '../../../base/problem.ts';
-import { epochFiles, historyName } from '../../../volume/volume.ts';
+import { epochFiles, historyName } from '../../../volume/paths.ts';
 import { type DataSet, parseFileName } from '../../../zookeeper/data/files.ts';
 import type { ContentCounter } from '../contents.ts';
 import { corruptArchive, limitExceeded, rejection, unsupportedFormat } from '../problems.ts';

@@ -3,7 +3,7 @@
 import { OperationalError } from '../../../base/problem.ts';
 import { findJoinedSuccessor } from '../../../startup/decision/lineage.ts';
 import { identityOf, type PeerStates } from '../../../startup/decision/peer-state.ts';
-import { parseHistory, renderHistory } from '../../../volume/history-json.ts';
+import { parseHistory, renderHistory } from '../../../volume/records/history-json.ts';
 import type { Volume } from '../../../volume/volume.ts';
 import { epochOf } from '../../../zookeeper/data/zxid.ts';
 import { epochGap, parseIdentity, renderIdentity } from '../../../zookeeper/ensemble-id.ts';

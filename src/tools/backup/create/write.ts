@@ -3,7 +3,7 @@
 import { createHash } from 'node:crypto';
 import { fstatSync, readSync } from 'node:fs';
 import { exitCodes, OperationalError } from '../../../base/problem.ts';
-import { epochFiles, historyName } from '../../../volume/volume.ts';
+import { epochFiles, historyName } from '../../../volume/paths.ts';
 import {
   checksumsPath,
   epochPattern,

@@ -7,8 +7,8 @@
 import { logInfo, logProblems } from '../../../base/log.ts';
 import { parseOption, type RawOptions } from '../../../settings/cli/option-values.ts';
 import type { PeerStates } from '../../../startup/decision/peer-state.ts';
-import type { RecoveryRequest } from '../../../volume/marker.ts';
-import { isPartlyApplied, isRestorePending } from '../../../volume/staged-restore.ts';
+import { isPartlyApplied, isRestorePending } from '../../../volume/changes/staged-restore.ts';
+import type { RecoveryRequest } from '../../../volume/records/marker.ts';
 import type { DataDirs } from '../../../volume/volume.ts';
 import { zxidText } from '../../../zookeeper/data/zxid.ts';
 import { parseServerIds } from '../../../zookeeper/member.ts';

@@ -1,17 +1,11 @@
 // Describes the data that a restore would replace on this volume. That data may be corrupt, so it is never loaded: only the
 // file names, the newest transaction log and the toolkit's own files are read.
 import { ignoreErrors, readText } from '../../../base/files.ts';
-import { parseHistory } from '../../../volume/history-json.ts';
-import { parseRequest, type RecoveryRequest } from '../../../volume/marker.ts';
+import { epochFiles, epochPath, historyPath, markerPath } from '../../../volume/paths.ts';
 import { readLastWrite } from '../../../volume/read.ts';
-import {
-  type DataDirs,
-  distinctDirs,
-  epochFiles,
-  epochPath,
-  historyPath,
-  markerPath,
-} from '../../../volume/volume.ts';
+import { parseHistory } from '../../../volume/records/history-json.ts';
+import { parseRequest, type RecoveryRequest } from '../../../volume/records/marker.ts';
+import { type DataDirs, distinctDirs } from '../../../volume/volume.ts';
 import { listDataFiles } from '../../../zookeeper/data/files.ts';
 import { epochOf, maxZxid } from '../../../zookeeper/data/zxid.ts';
 import { noIdentity, parseIdentity } from '../../../zookeeper/ensemble-id.ts';

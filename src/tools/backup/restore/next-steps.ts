@@ -1,7 +1,7 @@
 // Tells the operator how to complete a restore: what to do with the clients and the other members.
 
 import type { PeerStates } from '../../../startup/decision/peer-state.ts';
-import type { RecoveryRequest } from '../../../volume/marker.ts';
+import type { RecoveryRequest } from '../../../volume/records/marker.ts';
 import { without } from '../../../zookeeper/quorum.ts';
 import { peersOnHold } from './peers.ts';
 

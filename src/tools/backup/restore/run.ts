@@ -10,15 +10,15 @@ import { exitCodes, OperationalError } from '../../../base/problem.ts';
 import { beginUninterruptibleWork } from '../../../base/signals.ts';
 import { parseOptionValues, type RawOptions } from '../../../settings/cli/option-values.ts';
 import type { Settings } from '../../../settings/resolve.ts';
-import { requestExpired } from '../../../volume/expiry.ts';
-import { lockPath } from '../../../volume/lock.ts';
 import {
   cancelRestore,
   findRestoreExpiryReason,
   finishRestore,
   isPartlyApplied,
   isRestorePending,
-} from '../../../volume/staged-restore.ts';
+} from '../../../volume/changes/staged-restore.ts';
+import { lockPath, restoreLockPath } from '../../../volume/paths.ts';
+import { requestExpired } from '../../../volume/records/expiry.ts';
 import { type DataDirs, distinctDirs } from '../../../volume/volume.ts';
 import type { DataState } from '../../../zookeeper/data/state.ts';
 import { scratchDirectory } from '../archive/extract.ts';
@@ -160,7 +160,7 @@ function prepareAndLockOutOtherRestores({ dirs, settings }: RestoreDestination):
   const account = process.getuid?.() === 0 ? findAccount(settings.values.user) : undefined;
   for (const directory of distinctDirs(dirs)) makeDirectory(directory, account);
   if (account) dropPrivileges(account);
-  const path = `${dirs.dataDir}/zk-restore.lock`;
+  const path = restoreLockPath(dirs.dataDir);
   const lock = lockFile(path);
   if (lock.kind === 'busy') throw rejection(restoreInProgress(path, lock.holder));
 }

@@ -3,13 +3,13 @@
 import { existsSync } from 'node:fs';
 import { type Lock, lockFile } from '../../../base/lock.ts';
 import { localAddress } from '../../../server/local-address.ts';
-import { parseHistory } from '../../../volume/history-json.ts';
-import { lockPath } from '../../../volume/lock.ts';
+import { findZxidExpectedInLogs } from '../../../volume/changes/unused-logs.ts';
+import { listMissingRanges } from '../../../volume/checks/damage/recorded-zxids.ts';
+import { historyPath, lockPath } from '../../../volume/paths.ts';
 import { readVolume } from '../../../volume/read.ts';
-import { listMissingRanges } from '../../../volume/repair/logged-transactions.ts';
-import { findZxidExpectedInLogs } from '../../../volume/repair/unused-logs.ts';
+import { parseHistory } from '../../../volume/records/history-json.ts';
 import { findUnusedLogs, replayUsedLogs, type VolumeReplay } from '../../../volume/replay.ts';
-import { type DataDirs, historyPath } from '../../../volume/volume.ts';
+import type { DataDirs } from '../../../volume/volume.ts';
 import { type DataSet, openDataSet } from '../../../zookeeper/data/files.ts';
 import { compareZxids } from '../../../zookeeper/data/zxid.ts';
 import { sendCommand } from '../../../zookeeper/four-letter.ts';

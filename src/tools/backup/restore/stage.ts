@@ -8,16 +8,17 @@ import { beginUninterruptibleWork, deferCleanup } from '../../../base/signals.ts
 import type { Ensemble } from '../../../settings/members.ts';
 import type { Settings } from '../../../settings/resolve.ts';
 import type { PeerStates } from '../../../startup/decision/peer-state.ts';
-import { createExpiry } from '../../../volume/expiry.ts';
-import { buildRestoredHistory, type History } from '../../../volume/history.ts';
-import { readVolume } from '../../../volume/read.ts';
 import {
   chooseRestoreTime,
   commitRestore,
   isRestorePending,
   removeStaged,
-} from '../../../volume/staged-restore.ts';
-import { type DataDirs, epochFiles, stagingPath } from '../../../volume/volume.ts';
+} from '../../../volume/changes/staged-restore.ts';
+import { epochFiles, stagingPath } from '../../../volume/paths.ts';
+import { readVolume } from '../../../volume/read.ts';
+import { createExpiry } from '../../../volume/records/expiry.ts';
+import { buildRestoredHistory, type History } from '../../../volume/records/history.ts';
+import type { DataDirs } from '../../../volume/volume.ts';
 import { renderClosingLog } from '../../../zookeeper/data/closing-log.ts';
 import type { DataSet } from '../../../zookeeper/data/files.ts';
 import type { DataState } from '../../../zookeeper/data/state.ts';

@@ -10,7 +10,7 @@ import { queryTarget } from '../../../health/query.ts';
 import { readTargets } from '../../../health/targets.ts';
 import { passwordPath } from '../../../server/runtime-files.ts';
 import type { Settings } from '../../../settings/resolve.ts';
-import { historyPath } from '../../../volume/volume.ts';
+import { historyPath } from '../../../volume/paths.ts';
 import { addressText } from '../../../zookeeper/address.ts';
 import type { SessionServer } from '../../../zookeeper/client.ts';
 import type { Credentials } from '../../../zookeeper/connection.ts';

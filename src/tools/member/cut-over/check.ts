@@ -4,7 +4,7 @@
 // a second leader.
 
 import type { Problem } from '../../../base/problem.ts';
-import { isSameOrEarlierVersionOf } from '../../../volume/dynamic-config/format.ts';
+import { isSameOrEarlierVersionOf } from '../../../volume/membership/format.ts';
 import { isLater } from '../../../zookeeper/ensemble-id.ts';
 import {
   type ListedServer,

@@ -5,8 +5,8 @@
 // logged it keeps the new members as a pending list, and does not follow that leader. Only startup discards the list
 // (`withoutAbandonedList`).
 
-import { readDynamicConfig } from '../../../volume/dynamic-config/files.ts';
-import { parseDynamicConfig } from '../../../volume/dynamic-config/format.ts';
+import { readDynamicConfig } from '../../../volume/membership/files.ts';
+import { parseDynamicConfig } from '../../../volume/membership/format.ts';
 import { indexById, type ListedServer } from '../../../zookeeper/member-list.ts';
 import type { LocalMember } from '../local-member.ts';
 import { queryReports } from '../query.ts';

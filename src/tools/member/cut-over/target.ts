@@ -7,9 +7,9 @@ import { describeTakenId } from '../../../config/rules/join.ts';
 import { queryDesiredMembers } from '../../../server/desired-members.ts';
 import type { Ensemble } from '../../../settings/members.ts';
 import { isForeign } from '../../../settings/ownership.ts';
-import { matchLineFormat } from '../../../volume/dynamic-config/client-addresses.ts';
-import { dynamicConfigDir } from '../../../volume/dynamic-config/directory.ts';
-import { parseDynamicConfig, renderServers, toDynamicServer } from '../../../volume/dynamic-config/format.ts';
+import { matchLineFormat } from '../../../volume/membership/client-addresses.ts';
+import { parseDynamicConfig, renderServers, toDynamicServer } from '../../../volume/membership/format.ts';
+import { cutOverRecordPath } from '../../../volume/paths.ts';
 import type { VolumeState } from '../../../volume/state.ts';
 import { epochOf, zxidOf } from '../../../zookeeper/data/zxid.ts';
 import { indexById, type MemberList, type Servers, toMembers } from '../../../zookeeper/member-list.ts';
@@ -101,5 +101,5 @@ export function readPreviousServers(local: LocalMember): Servers {
 }
 
 function previousServersPath({ instance }: LocalMember): string {
-  return `${dynamicConfigDir(instance.settings.values.dataDir)}/before-cut-over`;
+  return cutOverRecordPath(instance.settings.values.dataDir);
 }

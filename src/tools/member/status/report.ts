@@ -3,8 +3,8 @@
 
 import type { MemberServer } from '../../../server/server.ts';
 import { hasOnlyForeignVoters } from '../../../settings/ownership.ts';
-import { readDynamicConfig } from '../../../volume/dynamic-config/files.ts';
-import { listMembers, type MemberIdAndRole, toDynamicServer } from '../../../volume/dynamic-config/format.ts';
+import { readDynamicConfig } from '../../../volume/membership/files.ts';
+import { listMembers, type MemberIdAndRole, toDynamicServer } from '../../../volume/membership/format.ts';
 import { indexById, listVoters, type MemberList, type Servers } from '../../../zookeeper/member-list.ts';
 import { resolveDesiredMembers } from '../desired.ts';
 import { explainMissingSync } from '../foreign-voters.ts';

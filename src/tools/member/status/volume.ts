@@ -3,7 +3,7 @@
 
 import { existsSync, readdirSync } from 'node:fs';
 import { readVolume } from '../../../volume/read.ts';
-import { readResyncRequest } from '../../../volume/resync-request.ts';
+import { readResyncRequest } from '../../../volume/records/resync-request.ts';
 import { resolveVolumeState } from '../../../volume/state.ts';
 import type { DataDirs, Volume } from '../../../volume/volume.ts';
 import { currentIdentities, type DataProvenance, distinctIds } from '../../../zookeeper/ensemble-id.ts';

@@ -13,7 +13,7 @@ import type { PeerState } from '../../../../src/startup/decision/peer-state.ts';
 import { checkRecoveryRequest } from '../../../../src/startup/decision/recovery-check.ts';
 import { buildRecoveryRequest } from '../../../../src/startup/decision/recovery-request.ts';
 import type { LocalState, WaitingPeer } from '../../../../src/startup/decision/state.ts';
-import { parseRequest, renderRequest } from '../../../../src/volume/marker.ts';
+import { parseRequest, renderRequest } from '../../../../src/volume/records/marker.ts';
 import {
   absent,
   fiveVoters,

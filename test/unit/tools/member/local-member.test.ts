@@ -2,7 +2,7 @@ import { describe, expect, it } from 'vitest';
 import { resolveHostname } from '../../../../src/settings/hostname.ts';
 import { resolveEnsemble } from '../../../../src/settings/members.ts';
 import { createLocalMember, resolveMember } from '../../../../src/tools/member/local-member.ts';
-import { toDynamicServer } from '../../../../src/volume/dynamic-config/format.ts';
+import { toDynamicServer } from '../../../../src/volume/membership/format.ts';
 import { buildHost, buildSettings } from '../../../support/fixtures/settings.ts';
 
 /** Describes a pod's local member, and the server line that it would write for server 5. */

@@ -10,8 +10,8 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { expect, it } from 'vitest';
-import { noDynamicConfig } from '../../../../src/volume/dynamic-config/directory.ts';
-import { reconcileWithLog } from '../../../../src/volume/dynamic-config/pending-list.ts';
+import { noDynamicConfig } from '../../../../src/volume/membership/directory.ts';
+import { reconcileWithLog } from '../../../../src/volume/membership/pending-list.ts';
 import { readLastWrite, readSaslUsers, readVolume } from '../../../../src/volume/read.ts';
 import {
   type DataFile,
