@@ -56,7 +56,7 @@ Flags from older images also work: \`--tick_time=2000\`, \`--servers=3\`, \`--he
   applies to \`zkCli.sh\` and \`zkServer.sh status\`.
 
 **Variables from other images.** The official, Bitnami and Confluent variables are detected automatically; see
-[Migrating](migrating.md). Set \`${settingsTable.dialect.env}\` if detection is ambiguous. If you set \`${settingsTable.replicas.env}\`, \`${settingsTable.members.env}\` or
+[Compatibility](compatibility.md). Set \`${settingsTable.dialect.env}\` if detection is ambiguous. If you set \`${settingsTable.replicas.env}\`, \`${settingsTable.members.env}\` or
 \`${settingsTable.myId.env}\`, they are ignored with a warning. A \`ZK_\` variable or flag always takes precedence.
 
 **ZooKeeper versions.** If the installed version is older than a setting's "Since" version, the default is omitted from

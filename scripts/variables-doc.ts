@@ -1,4 +1,4 @@
-// Generates the variable tables in docs/migrating.md from the image dialects.
+// Generates the variable tables in docs/compatibility.md from the image dialects.
 // With --check, only verifies that the file is up to date.
 import { readFileSync, writeFileSync } from 'node:fs';
 import type { Dialect } from '../src/compat/images/dialects/dialect.ts';
@@ -9,7 +9,7 @@ import { settingsTable } from '../src/settings/table.ts';
 
 import { formatTable } from './document.ts';
 
-const documentPath = 'docs/migrating.md';
+const documentPath = 'docs/compatibility.md';
 const startMarker = '<!-- Made by scripts/variables-doc.ts from src/compat: npm run docs. -->\n';
 const endMarker = '<!-- end -->\n';
 

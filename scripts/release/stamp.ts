@@ -19,7 +19,7 @@ const rules: readonly (readonly [RegExp, Stamp])[] = [
   [/^docker\/compose\.yaml$/, stampCompose],
   [/^(?:README|docs\/.*|deploy\/.*)\.md$/, stampCommands],
   [/^docs\/.*\.md$/, stampExamples],
-  [/^docs\/kubernetes\.md$/, stampChartSources],
+  [/^docs\/gitops\.md$/, stampChartSources],
   [/^(?:deploy\/helm\/[^/]+\/)?README\.md$/, makeLinksAbsolute],
   [/^(?:deploy\/helm\/|deploy\/monitoring\/.*\.(?:yaml|json)$|docker\/compose\.yaml$)/, linkToManual],
 ];

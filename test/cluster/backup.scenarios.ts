@@ -31,7 +31,7 @@ describe('backups', () => {
     const zkCli = (input: string) => release.runShell(`printf '${input}' | kubectl exec -i zk-0 -- zkCli.sh`);
     await zkCli('create /app before\\ndelete /app\\ncreate /later\\n');
     const [save, find, test = '', stage = '', restart] = readSectionCode(
-      'docs/backup.md',
+      'docs/restore.md',
       'Point-in-time recovery',
     );
     const [, zxid = ''] =

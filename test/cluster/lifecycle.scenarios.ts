@@ -140,7 +140,11 @@ scenario('rollback-rejected', async () => {
   return await release.measureDuring(3, async () => {
     await expect(release.runShell('helm rollback zk 1')).rejects.toThrow('would lose the quorum');
     await release.runAndSettle(
-      readSectionLines(guide, 'The rollout check', 'kubectl -n zookeeper delete secret').join('\n'),
+      readSectionLines(
+        'docs/rollout-check.md',
+        'If the check fails',
+        'kubectl -n zookeeper delete secret',
+      ).join('\n'),
       3,
     );
     expect(await release.runShell('helm status zk')).toContain('STATUS: deployed');

@@ -180,7 +180,7 @@ async function deleteAllVolumes(): Promise<void> {
 
 /** Restores over a serving ensemble. The first command is rejected and prints the confirmation flag for the second. */
 async function restore(): Promise<void> {
-  const [first = '', ...remaining] = readSectionCode(backupGuide, 'Restore over a serving ensemble');
+  const [first = '', ...remaining] = readSectionCode('docs/restore.md', 'Restore over a serving ensemble');
   const { text } = await namespace.tryShell(first);
   const pattern = /--replace-ensemble=\w+/;
   const [confirmation = 'nothing'] = pattern.exec(text) ?? [];

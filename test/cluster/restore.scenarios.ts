@@ -41,7 +41,7 @@ scenario('restore-from', async () => {
     .map(([name, value]) => `${name}=${value}\n`)
     .join('');
   const [createSecret = '', , runJob = ''] = readSectionCode('docs/backup.md', 'Schedule backups');
-  const [reinstall = ''] = readSectionCode('docs/backup.md', 'Restore at installation');
+  const [reinstall = ''] = readSectionCode('docs/restore.md', 'Restore at installation');
 
   const original = await Release.create('original');
   await using originalNamespace = original.namespace;

@@ -12,7 +12,7 @@ const asDeployer = (commands: string) => `export HELM_KUBEASUSER=deployer\n${com
 scenario('restricted', async () => {
   const release = await Release.create('restricted');
   await using namespace = release.namespace;
-  const [accounts = '', values = ''] = readSectionCode(guide, 'Restricted namespaces', 'yaml');
+  const [accounts = '', values = ''] = readSectionCode('docs/platforms.md', 'Restricted namespaces', 'yaml');
   namespace.write('accounts.yaml', accounts.replaceAll('zk-zookeeper', 'zk'));
   namespace.write('edit.yaml', values);
   await release.runShell(`
@@ -34,7 +34,7 @@ scenario('restricted', async () => {
   const upgrade = `helm upgrade zk ${chart} --reuse-values --set backup.retain=3`;
   const failure = await namespace.tryShell(asDeployer(`${upgrade},image.tag=mistyped --timeout=20s`));
   expect(failure.text).toContain('pre-upgrade hooks failed');
-  const [, showCause = ''] = readSectionCode(guide, 'The rollout check');
+  const [, showCause = ''] = readSectionCode('docs/rollout-check.md', 'If the check fails');
   expect(await release.runShell(showCause)).toContain('mistyped');
   const [exportValues = ''] = readSectionCode(guide, 'Update');
   expect(await release.runShell(`${exportValues}cat values.yaml`)).not.toContain('mistyped');

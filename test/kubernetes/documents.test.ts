@@ -43,8 +43,8 @@ describe.each(pages)('$page', ({ blocks }) => {
   });
 });
 
-it.each(['Render-only deployments', 'Flux'])('renders the values of the example in %s', async (heading) => {
-  const { spec } = parse(readSectionCode('docs/kubernetes.md', heading, 'yaml')[0] ?? '');
+it.each(['Argo CD', 'Flux'])('renders the values of the example in %s', async (heading) => {
+  const { spec } = parse(readSectionCode('docs/gitops.md', heading, 'yaml')[0] ?? '');
   const { stdout } = await helmTemplate(spec.values ?? spec.source.helm.valuesObject);
   expect(stdout).toContain('image: registry.example/zk-bootstrap:0.1.0');
 });

@@ -98,7 +98,7 @@ describe('rbac.create: false', () => {
   const listKinds = (manifests: readonly Manifest[]) => manifests.map(({ kind }) => kind);
 
   it("needs only the accounts of the manual's manifest, whose Roles cover the chart's", async () => {
-    const [manifest = '', text = ''] = readSectionCode('docs/kubernetes.md', 'Restricted namespaces', 'yaml');
+    const [manifest = '', text = ''] = readSectionCode('docs/platforms.md', 'Restricted namespaces', 'yaml');
     const { items }: { items: readonly Manifest[] } = parse(manifest);
     const base = { fullnameOverride: 'zk-zookeeper', backup };
     const values = parse(text);

@@ -462,7 +462,7 @@ describe('zk-restore', () => {
   it('restores onto an empty volume with one or two directories, and marks it as the recovery source', async () => {
     using backup = await createSampleBackup();
     const original = readDataFiles(backup.dirs);
-    const [restore = ''] = readSectionCode('docs/backup.md', 'Restore');
+    const [restore = ''] = readSectionCode('docs/restore.md', 'Restore a single server');
     const [name = '', ...args] = restore.trim().replace('zookeeper.tar', backup.file).split(' ');
     for (const log of ['new-log', 'new-data']) {
       const dirs = { dataDir: join(backup.path, 'new-data'), dataLogDir: join(backup.path, log) };

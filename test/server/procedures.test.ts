@@ -158,7 +158,7 @@ it('restores volume snapshots, then puts set-aside data back into service', {
   await create(third.address, '/after-resync');
   const { setAside } = JSON.parse((await run('zk-member', ['status', '--json'], third.environment())).stdout);
   // The first block is a dry run, which exits with code 78.
-  const [, ...restore] = readSectionCode('docs/backup.md', 'Restore over a serving ensemble');
+  const [, ...restore] = readSectionCode('docs/restore.md', 'Restore over a serving ensemble');
   await set.run(
     [
       `cd ${pods.directory}; COPY=${basename(setAside[0])}`,

@@ -3,7 +3,7 @@
 # If migrateFrom changes a default, the value is null here, or "default" where null means none. README.md lists them all.
 
 # Take over a release of another chart: use its PVCs, selector, defaults and value names. Keep it set afterwards. One of
-# bitnami, incubator. See docs/migrating.md for the defaults that it changes.
+# bitnami, incubator. See docs/compatibility.md for the defaults that it changes.
 migrateFrom: ""
 
 # Number of servers, including observers. Use an odd number of voters. Defaults to 3.
@@ -72,7 +72,7 @@ persistence:
   # Allow disabling persistence with more than one server.
   acceptDataLoss: false
   # Record in a ConfigMap that the release has served, so that it waits for a restore if every volume is lost. Needs
-  # the servers' Role; see docs/operations.md#every-volume-is-lost.
+  # the servers' Role; see docs/startup.md#the-served-record.
   servedRecord: true
   # Use the global storage class if storageClass is empty. Disable it if Helm renders without cluster access and the
   # existing StatefulSet has no class.
@@ -182,7 +182,7 @@ security:
 
 rbac:
   # Create Roles and RoleBindings. If false, name accounts that have the permissions; see
-  # docs/kubernetes.md#restricted-namespaces.
+  # docs/platforms.md#restricted-namespaces.
   create: true
 
 serviceAccount:

@@ -46,11 +46,6 @@ export const exampleTests: Readonly<Record<string, Readonly<Record<string, reado
   'docs/backup.md': {
     'Back up': [plain],
     'Schedule backups': [backupJob, backupJob, backupJob],
-    'Restore at installation': ['test/cluster/restore.scenarios.ts'],
-    Restore: ['test/program/backup.test.ts'],
-    'Restore onto empty volumes': [clientSide],
-    'Restore over a serving ensemble': [plain, plain, plain, plain],
-    'Point-in-time recovery': [backupJob, backupJob, backupJob, backupJob, backupJob],
     'Test a backup': [backup, compose],
   },
   'docs/README.md': { 'Names in the examples': [clientSide] },
@@ -58,6 +53,9 @@ export const exampleTests: Readonly<Record<string, Readonly<Record<string, reado
     'From another namespace': [clientSide],
     Solr: ['test/applications/solr.test.ts'],
     Kafka: ['test/applications/kafka.test.ts'],
+  },
+  'docs/gitops.md': {
+    'Pause and resume Argo CD': [clientSide, clientSide, clientSide, clientSide, clientSide],
   },
   'docs/images.md': {
     Building: [containers, containers],
@@ -70,7 +68,6 @@ export const exampleTests: Readonly<Record<string, Readonly<Record<string, reado
     Install: [chart, plain],
     Verify: [containers, genConfig],
     Update: [restricted, plain, lifecycle],
-    'The rollout check': ['test/cluster/lifecycle.scenarios.ts', restricted],
     'Repair a pod before an update': [clientSide],
     'Roll back': [plain],
     'Expand the volumes': [clientSide, clientSide],
@@ -111,6 +108,14 @@ export const exampleTests: Readonly<Record<string, Readonly<Record<string, reado
     Resync: [clientSide],
     'Accept a loss': [clientSide],
   },
+  'docs/restore.md': {
+    'Restore at installation': ['test/cluster/restore.scenarios.ts'],
+    'Restore a single server': ['test/program/backup.test.ts'],
+    'Restore onto empty volumes': [clientSide],
+    'Restore over a serving ensemble': [plain, plain, plain, plain],
+    'Point-in-time recovery': [backupJob, backupJob, backupJob, backupJob, backupJob],
+  },
+  'docs/rollout-check.md': { 'If the check fails': ['test/cluster/lifecycle.scenarios.ts', restricted] },
   'docs/scaling.md': {
     'Scale a dynamic ensemble': [clientSide, scaling, pods, compose],
     'Change the membership mode': [scaling],

@@ -69,8 +69,8 @@ headless: use commonAnnotations instead
 networkPolicy.allowSameNamespace: use networkPolicy.clients instead
 networkPolicy.client: use networkPolicy.clients instead
 networkPolicy.egress: "remove it: the policy limits only who reaches the servers"
-networkPolicy.allowExternalEgress: add an egress policy to extraObjects instead; docs/kubernetes.md lists the destinations
-networkPolicy.extraEgress: add an egress policy to extraObjects instead; docs/kubernetes.md lists the destinations
+networkPolicy.allowExternalEgress: add an egress policy to extraObjects instead; docs/platforms.md lists the destinations
+networkPolicy.extraEgress: add an egress policy to extraObjects instead; docs/platforms.md lists the destinations
 networkPolicy.ingressNSMatchLabels: use networkPolicy.clients instead
 networkPolicy.ingressNSPodMatchLabels: use networkPolicy.clients instead
 externalAccess: use service.type and service.loadBalancerSourceRanges, or podServices, instead

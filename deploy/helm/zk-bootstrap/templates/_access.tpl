@@ -56,7 +56,7 @@ true
 {{- define "zk.accessProblems" -}}
 {{- $membership := include "zk.membership" . -}}
 {{- if and (not .Values.rbac.create) (ne $membership "static") (not .Values.serviceAccount.name) }}
-{{- template "zk.problem" (list (printf "rbac.create is false, but with membership: %s the servers need an account that may read their StatefulSet" $membership) "set serviceAccount.name to such an account (see docs/kubernetes.md#restricted-namespaces), or set membership: static") }}
+{{- template "zk.problem" (list (printf "rbac.create is false, but with membership: %s the servers need an account that may read their StatefulSet" $membership) "set serviceAccount.name to such an account (see docs/platforms.md#restricted-namespaces), or set membership: static") }}
 {{- end }}
 {{- end -}}
 
@@ -66,18 +66,18 @@ true
 {{- if not (include "zk.hasRole" .) }}
 
 Upgrades, rollbacks and backups can create Roles. If you may not, as with the edit role, set rbac.create: false, and name
-existing accounts in rolloutCheck.serviceAccount.name and backup.serviceAccount.name. See docs/kubernetes.md#restricted-namespaces.
+existing accounts in rolloutCheck.serviceAccount.name and backup.serviceAccount.name. See docs/platforms.md#restricted-namespaces.
 {{- end }}
 {{- else }}
 {{- if and .Values.rolloutCheck.enabled (not (include "zk.checksRollouts" .)) }}
 
 Warning: upgrades and rollbacks are not checked, because rbac.create is false. Verify that every pod is ready before
-each, or set rolloutCheck.serviceAccount.name. See docs/kubernetes.md#restricted-namespaces.
+each, or set rolloutCheck.serviceAccount.name. See docs/platforms.md#restricted-namespaces.
 {{- end }}
 {{- if and (include "zk.hasBackups" .) (not .Values.backup.serviceAccount.name) }}
 
 Warning: backups fail until the ServiceAccount {{ include "zk.backupServiceAccount" . }} may exec into the server pods, because rbac.create is
-false. Bind a Role to it, or set backup.serviceAccount.name. See docs/kubernetes.md#restricted-namespaces.
+false. Bind a Role to it, or set backup.serviceAccount.name. See docs/platforms.md#restricted-namespaces.
 {{- end }}
 {{- end }}
 {{- end -}}

@@ -19,6 +19,6 @@
 {{- if and .Values.persistence.enabled (not $isProtected) }}
 
 Warning: if every volume is lost, this release starts again with no data. To make it wait for a restore instead, upgrade
-with --set {{ include "zk.valuePrefix" . }}settings.ZK_ENSEMBLE_STATE=existing once the pods are ready. See docs/operations.md#every-volume-is-lost.
+with --set {{ include "zk.valuePrefix" . }}settings.ZK_ENSEMBLE_STATE=existing once the pods are ready. See docs/startup.md#the-served-record.
 {{- end -}}
 {{- end -}}

@@ -196,7 +196,7 @@ chart may read one of them, and this chart would apply the other. */}}
 {{- if .Values.migrateFrom -}}
 {{- range .Values.extraEnv -}}
 {{- if regexMatch "^(ZOO_|ALLOW_ANONYMOUS_LOGIN$)" (toString .name) -}}
-{{- template "zk.problem" (list (printf "extraEnv has %s, a variable of the previous image that the server would ignore" .name) "remove it, and set its equivalent from the variable reference in docs/migrating.md") -}}
+{{- template "zk.problem" (list (printf "extraEnv has %s, a variable of the previous image that the server would ignore" .name) "remove it, and set its equivalent from the variable reference in docs/compatibility.md") -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}

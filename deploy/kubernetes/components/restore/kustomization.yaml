@@ -1,4 +1,4 @@
-# Restores a backup instead of bootstrapping when every volume is empty. See docs/backup.md.
+# Restores a backup instead of bootstrapping when every volume is empty. See docs/restore.md.
 #
 # Create the Secret zk-restore with ZK_RESTORE_FROM, the AWS_* variables for the store and, optionally,
 # ZK_RESTORE_TO_TIME. The pods do not start without the Secret, so that they cannot bootstrap an empty ensemble.

@@ -1,5 +1,5 @@
-// Defines the limits of an archive, so that a small crafted file cannot consume unbounded memory or time. docs/backup.md
-// lists them. The size of a znode is not limited.
+// Defines the limits of an archive, so that a small crafted file cannot consume unbounded memory or time.
+// docs/backup-reference.md lists them. The size of a znode is not limited.
 import { formatSize } from '../../../base/format.ts';
 
 /** Thrown for an archive that exceeds a limit. Unlike a corrupt archive, it may be intact. */
