@@ -165,7 +165,8 @@ describe('three voters', () => {
       await untilHeld('zk-0');
       const output = await release.runShell(await expectRejection(repair, 'zk-0'));
       const [describePod = '', ...recreatePod] = extractCommands(output);
-      const [pauseFlag, resumeFlag] = output.match(/--set updateStrategy\.type=\w+/g) ?? [];
+      const [pauseFlag, resumeFlag] =
+        output.match(/updateStrategy\.type=\w+/g)?.map((value) => `--set ${value}`) ?? [];
       await withoutRestarting(['zk-1', 'zk-2'], async () => {
         await release.runShell(`${describePod}\n${repair} ${pauseFlag}`);
         await expectRejection(`${repair} ${resumeFlag}`, 'zk-0');

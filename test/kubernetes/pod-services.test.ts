@@ -74,3 +74,26 @@ it('warns without source ranges', async () => {
     /outside client|reach one/,
   );
 });
+
+it('omits null annotations, and writes other values that are not strings as JSON', async () => {
+  const annotations = { removed: null, empty: '', off: false, large: 10_000_000, nested: { name: '$(POD)' } };
+  const manifests = await renderChart({
+    fullnameOverride: 'zk',
+    podServices: { enabled: true, annotations },
+  });
+  expect(listServices(manifests)[0]?.metadata.annotations).toEqual({
+    empty: '',
+    off: 'false',
+    large: '10000000',
+    nested: '{"name":"zk-0"}',
+  });
+});
+
+it.each([
+  [false, 'zk.default:2181'],
+  [true, 'zk-0-client.default:2181,zk-1-client.default:2181,zk-2-client.default:2181'],
+])('prints the Services that exist if podServices.enabled is %s', async (enabled, connectString) => {
+  const notes = await renderNotes({ fullnameOverride: 'zk', podServices: { enabled, type: 'ClusterIP' } });
+  expect(notes).toContain(`Clients connect to ${connectString}.`);
+  expect(notes.includes('For one address per server')).toBe(!enabled);
+});

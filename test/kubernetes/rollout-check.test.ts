@@ -245,7 +245,8 @@ it("prints repair steps with the parent chart's value names", async () => {
     await render({ zookeeper: changed }, parent.path),
     'upgrade',
   );
-  expect(stderr).toContain('--set zookeeper.updateStrategy.type=OnDelete');
+  expect(stderr).toContain(' zookeeper.updateStrategy.type=OnDelete');
+  expect(stderr).toContain(' zookeeper.rolloutCheck.enabled=false');
   expect(stderr).toContain('kubectl -n default delete pod myzk-zookeeper-0');
 });
 

@@ -18,7 +18,7 @@ membership: ""
 # or every change of servers restarts all pods.
 bootstrapServers: null
 autoscaling:
-  # Create a HorizontalPodAutoscaler; servers is then the initial size.
+  # Create a HorizontalPodAutoscaler; servers is then the initial size. Not recommended; see docs/scaling.md.
   enabled: false
   # Minimum size. Below 3, one failure causes an outage.
   minReplicas: 3
@@ -232,7 +232,7 @@ service:
   externalTrafficPolicy: ""
 
 podServices:
-  # Create a client Service for each pod, named POD-client. See docs/clients.md#one-address-for-each-server.
+  # Create a client Service for each pod, named POD-client. See docs/clients.md#connect-strings.
   enabled: false
   # Type of these Services. One of ClusterIP, NodePort, LoadBalancer.
   type: LoadBalancer

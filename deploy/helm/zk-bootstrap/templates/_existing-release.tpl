@@ -25,12 +25,17 @@ offset would not start. */}}
 {{- end -}}
 {{- end -}}
 
+{{/* The part of a fix that deletes the StatefulSet. Argo CD could otherwise prune the orphaned pods and their PVCs. */}}
+{{- define "zk.deleteStatefulSetStep" -}}
+pause any GitOps sync (docs/gitops.md#pause-the-sync), run kubectl -n {{ .Release.Namespace }} delete statefulset {{ include "zk.fullname" . }} --cascade=orphan (the pods keep running)
+{{- end -}}
+
 {{/* Kubernetes rejects a change of these StatefulSet fields, and would leave the upgrade half applied. */}}
 {{- define "zk.immutableFieldProblems" -}}
 {{- with $running := include "zk.running" . | fromYaml }}
 {{- $name := include "zk.fullname" $ }}
 {{- $kubectl := printf "kubectl -n %s" $.Release.Namespace }}
-{{- $delete := printf "run %s delete statefulset %s --cascade=orphan (the pods keep running)" $kubectl $name }}
+{{- $delete := include "zk.deleteStatefulSetStep" $ }}
 {{- $selector := include "zk.selector" $ | fromYaml }}
 {{- if not (deepEqual $selector $running.selector) }}
 {{- $labels := include "zk.labelSelector" $ | replace "," " " }}

@@ -107,6 +107,17 @@ name of the headless Service. */}}
 {{- include "zk.addresses" (list . "" .Values.clientPort) -}}
 {{- end -}}
 
+{{/* The connect string for clients in the cluster: the Service of each pod if those exist, or else the shared Service. */}}
+{{- define "zk.connectString" -}}
+{{- $name := include "zk.fullname" . -}}
+{{- $suffix := printf ".%s:%d" .Release.Namespace (int (include "zk.clientPorts" . | fromYamlArray | first).servicePort) -}}
+{{- if .Values.podServices.enabled -}}
+{{- range $ordinal := until (include "zk.replicas" . | int) }}{{ if $ordinal }},{{ end }}{{ $name }}-{{ $ordinal }}-client{{ $suffix }}{{ end -}}
+{{- else -}}
+{{- $name }}{{ $suffix -}}
+{{- end -}}
+{{- end -}}
+
 {{/* Renders the IP family fields for both Services, if the values are set. */}}
 {{- define "zk.ipFamilies" -}}
 {{- with .Values.service.ipFamilyPolicy }}

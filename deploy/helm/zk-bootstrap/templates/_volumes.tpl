@@ -106,7 +106,7 @@ Argo CD reports a difference if the manifest lacks them. */}}
 {{- if ne $pinned "membership=static" }}
 {{- $pinned = printf "%s,bootstrapServers=%s,servers=%s" $pinned (include "zk.bootstrapServers" $) (include "zk.replicas" $) }}
 {{- end }}
-{{- $recreate := printf "run %s delete statefulset %s --cascade=orphan (the pods keep running) and repeat this upgrade with --set %s" $kubectl $name $pinned }}
+{{- $recreate := printf "%s and repeat this upgrade with --set %s" (include "zk.deleteStatefulSetStep" $) $pinned }}
 {{- $oldNames := list }}{{ range $running.claims }}{{ $oldNames = append $oldNames .metadata.name }}{{ end }}
 {{- $newNames := list }}{{ range $claims }}{{ $newNames = append $newNames .metadata.name }}{{ end }}
 {{- if not (deepEqual $oldNames $newNames) }}

@@ -4,7 +4,12 @@
 {{- range $ordinal := until (ternary (include "zk.replicas" . | int) 0 $services.enabled) }}
 {{- $pod := printf "%s-%d" (include "zk.fullname" $) $ordinal }}
 {{- $annotations := dict }}
-{{- range $name, $value := $services.annotations }}{{ $_ := set $annotations $name (toString $value | replace "$(POD)" $pod) }}{{ end }}
+{{- range $name, $value := $services.annotations }}
+{{- /* null removes an annotation. Other values become JSON, because toString would print 1000000 as 1e+06. */}}
+{{- if not (kindIs "invalid" $value) }}
+{{- $_ := set $annotations $name (kindIs "string" $value | ternary $value (toRawJson $value) | replace "$(POD)" $pod) }}
+{{- end }}
+{{- end }}
 ---
 # The client Service of one server. It routes only while that server is ready.
 apiVersion: v1

@@ -18,26 +18,32 @@ export function reportHazard(operation: Operation, hazard: Hazard): string {
   if (hazard.kind === 'quorum-loss')
     return format(operation, describeLoss(operation, hazard), [
       ...listRepairSteps(operation, hazard),
-      `To accept the outage instead, repeat the ${action} with --no-hooks.`,
+      `To accept the outage instead, ${describeOverride(operation)}.`,
     ]);
   return format(operation, `going from ${hazard.from} static servers to ${hazard.to} would lose the quorum`, [
-    `Upgrade with --set ${valuePrefix}membership=dynamic, wait for the rollout, then repeat the ${action}.`,
-    `If the ensemble never ran with ${hazard.from} servers, repeat the ${action} with --no-hooks instead.`,
+    `Deploy with ${valuePrefix}membership=dynamic, wait for the rollout, then repeat the ${action}.`,
+    `If the ensemble never ran with ${hazard.from} servers, ${describeOverride(operation)}.`,
   ]);
 }
 
 export function reportApiFailure(operation: Operation, reason: string): string {
-  const { action, statefulSet, valuePrefix } = operation;
+  const { action, statefulSet } = operation;
   return format(
     operation,
     `the ${action} cannot be checked, because the API server query failed: ${reason}`,
     [
       `Allow pods with the label app.kubernetes.io/component=${action} to reach the API server.`,
       'For status 403, let their ServiceAccount get the StatefulSet and list pods.',
-      `To proceed unchecked, verify that every pod of ${statefulSet} is ready, and repeat the ${action} with --no-hooks.`,
-      `To disable the check, upgrade with --set ${valuePrefix}rolloutCheck.enabled=false.`,
+      `To proceed unchecked, verify that every pod of ${statefulSet} is ready, and ${describeOverride(operation)}.`,
     ],
   );
+}
+
+/** A value works with every deployer, including Argo CD and Flux, but a rollback takes no values. */
+function describeOverride({ action, valuePrefix }: Operation): string {
+  return action === 'rollback'
+    ? 'repeat the rollback with --no-hooks'
+    : `deploy with the value ${valuePrefix}rolloutCheck.enabled=false until the rollout ends, or with Helm's --no-hooks`;
 }
 
 function describeLoss(operation: Operation, { restarted, voters, unready }: QuorumLoss): string {
@@ -54,16 +60,16 @@ function listRepairSteps(operation: Operation, { unready }: QuorumLoss): readonl
     return ['Run at least three voters, and scale in an upgrade that changes nothing else.'];
   const kubectl = `kubectl -n ${operation.namespace}`;
   const pods = podNames(operation, unready);
-  const strategy = `--set ${operation.valuePrefix}updateStrategy.type`;
+  const strategy = `${operation.valuePrefix}updateStrategy.type`;
   return [
     `Wait for ${pods} or repair the cause, then repeat the ${operation.action}. This command shows the cause:`,
     `  ${kubectl} describe pod ${pods}`,
     `If the repair needs other values, such as more memory, apply them to ${pods} only:`,
-    `1. Upgrade with those values and ${strategy}=OnDelete, which restarts no pod.`,
+    `1. Deploy with those values and ${strategy}=OnDelete, which restarts no pod.`,
     `2. Recreate ${pods}:`,
     `  ${kubectl} delete pod ${pods}`,
     `  until ${kubectl} wait --for=condition=Ready pod ${pods} --timeout=5m; do sleep 1; done`,
-    `3. Upgrade with those values and ${strategy}=RollingUpdate, which updates the other pods.`,
+    `3. Deploy with those values and ${strategy}=RollingUpdate, which updates the other pods.`,
   ];
 }
 
@@ -83,7 +89,7 @@ function format(
     `To repeat the rollback, name its revision, after checking it in ${helm} history ${release}:`,
     `  ${helm} rollback ${release} ${revision}`,
   ];
-  const rollbackHint = `A later rollback must name a revision from ${helm} history ${release}, which lists this attempt as failed.`;
+  const rollbackHint = `With the Helm CLI, a later rollback must name a revision from ${helm} history ${release}, which lists this attempt as failed.`;
   const fix = action === 'rollback' ? [...cancelSteps, ...steps, ...repeatSteps] : [...steps, rollbackHint];
   // Helm 4 prints the whole report as one escaped line.
   const logHint = `To read this report again: kubectl -n ${namespace} logs job/${statefulSet}-${action}`;
