@@ -1,9 +1,7 @@
 // Three servers that stand in for the chart's release `zk`, with the operations that an application has to survive.
-import { connect } from 'node:net';
 import { execa } from 'execa';
 import { create, withSession } from '../client/clients.ts';
 import { deleteAll, listSubtree } from '../client/subtree.ts';
-import { type FakeServer, fakeServer } from '../fakes/fake-server.ts';
 import { launcherPath, run } from '../process/run.ts';
 import { untilPersisted } from '../server/persistence.ts';
 import { type Pod, Pods } from '../server/pods.ts';
@@ -13,29 +11,26 @@ export class Ensemble implements AsyncDisposable {
   readonly directory: string;
   readonly #pods: Pods;
   readonly #first: Pod;
-  readonly #service: FakeServer;
   #markers = 0;
 
   static async start(): Promise<Ensemble> {
     const pods = await Pods.create(3, { ZK_MEMBERSHIP: 'dynamic' }, current);
     for (const pod of pods.all) pod.start();
     await pods.untilAllServe();
-    return new Ensemble(pods, await startService(pods));
+    return new Ensemble(pods);
   }
 
-  private constructor(pods: Pods, service: FakeServer) {
+  private constructor(pods: Pods) {
     this.directory = pods.directory;
     this.#pods = pods;
     this.#first = pods.pod(1);
-    this.#service = service;
   }
 
   /** Replaces the manual's addresses with those of this ensemble. */
   localize(text: string): string {
-    const podAddress = /zk-zookeeper-(\d)\.zk-zookeeper-headless\.zookeeper\.svc\.cluster\.local:2181/g;
+    const podAddress = /zk-zookeeper-(\d)-client\.zookeeper:2181/g;
     return text
       .replaceAll(/127\.0\.0\.1:2181\b/g, this.#first.address)
-      .replaceAll('zk-zookeeper.zookeeper:2181', `127.0.0.1:${this.#service.port}`)
       .replaceAll(podAddress, (_, ordinal) => this.#pods.pod(Number(ordinal) + 1).address);
   }
 
@@ -80,7 +75,6 @@ export class Ensemble implements AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    await this.#service[Symbol.asyncDispose]();
     await this.#pods[Symbol.asyncDispose]();
   }
 
@@ -96,15 +90,4 @@ async function restart(pod: Pod): Promise<void> {
   await pod.stop();
   pod.start();
   await pod.untilAlive();
-}
-
-/** Spreads the connections over the servers, as a Kubernetes Service does. */
-function startService(pods: Pods): Promise<FakeServer> {
-  let connections = 0;
-  return fakeServer((client) => {
-    const { ports } = pods.pod((connections++ % pods.all.length) + 1);
-    const server = connect(ports.client, '127.0.0.1').on('error', () => client.destroy());
-    client.on('close', () => server.destroy());
-    client.pipe(server).pipe(client);
-  });
 }

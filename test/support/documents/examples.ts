@@ -87,6 +87,7 @@ export const exampleTests: Readonly<Record<string, Readonly<Record<string, reado
     'From any other image': [containers],
   },
   'docs/operations.md': {
+    'Recover from a dead node': [clientSide, clientSide],
     'Replace a volume': [procedures],
     'Rename or copy an ensemble': [procedures],
   },
