@@ -4,7 +4,7 @@ import manifest from '../package.json' with { type: 'json' };
 import type { CommandSpec } from '../src/settings/cli/command.ts';
 import { flagName } from '../src/settings/definition.ts';
 import { settingsTable } from '../src/settings/table.ts';
-import { formatTable, writeOrCheck } from './document.ts';
+import { writeOrCheck } from './document.ts';
 
 interface Definition extends CommandSpec {
   readonly subcommands?: Readonly<Record<string, Definition>>;
@@ -24,22 +24,63 @@ async function readDefinition(name: string): Promise<Definition> {
   return JSON.parse(stdout);
 }
 
-/** Returns the Markdown blocks for a command and its subcommands. */
-function renderCommand(command: Definition, heading: string): readonly string[] {
-  const { name, usage, examples = [], epilogue } = command;
+/** Returns the Markdown blocks for a command and its subcommands, without the `omitted` paragraphs and flags. */
+function renderCommand(
+  command: Definition,
+  heading: string,
+  omitted: readonly string[] = [],
+): readonly string[] {
+  const { name, usage, examples = [] } = command;
   const subcommands = Object.values(command.subcommands ?? {});
-  const [synopsis = '', ...paragraphs] = usage.split('\n\n');
+  const [synopsis = ''] = usage.split('\n\n');
   const exampleText = examples.map(({ about, command }) => `# ${about}\n${command}`).join('\n\n');
+  const shared = findSharedTexts(subcommands);
+  const isIncluded = (text: string): boolean => text !== '' && !omitted.includes(text);
   return [
     `${heading} ${name}`,
     codeBlock(synopsis),
-    ...paragraphs.map((paragraph) => renderUsageParagraph(paragraph, subcommands)),
-    renderOptions(command),
-    renderSettings(command),
+    ...renderDescription(command),
+    renderOptions(command).filter(isIncluded).join('\n'),
     exampleText && codeBlock(exampleText),
-    ...epilogue.split('\n').map(renderText),
-    ...subcommands.flatMap((subcommand) => renderCommand(subcommand, `${heading}#`)),
-  ].filter((block) => block !== '');
+    ...renderNotes(command).filter((note) => !shared.includes(note)),
+    ...renderSharedTexts(shared, command),
+    ...subcommands.flatMap((subcommand) => renderCommand(subcommand, `${heading}#`, shared)),
+  ].filter(isIncluded);
+}
+
+function listTexts(command: Definition): readonly string[] {
+  return [...renderDescription(command), ...renderOptions(command), ...renderNotes(command)].filter(Boolean);
+}
+
+/** Returns the paragraphs and flags that most of the subcommands have. The page states them once, under the parent. */
+function findSharedTexts(subcommands: readonly Definition[]): readonly string[] {
+  return [...Map.groupBy(subcommands.flatMap(listTexts), (text) => text)]
+    .filter(([, uses]) => uses.length > Math.max(1, subcommands.length / 2))
+    .map(([text]) => text);
+}
+
+/** Groups the shared texts by the commands to which they apply. */
+function renderSharedTexts(shared: readonly string[], parent: Definition): readonly string[] {
+  const describeScope = (text: string): string => {
+    const exceptions = Object.entries(parent.subcommands ?? {})
+      .filter(([, subcommand]) => !listTexts(subcommand).includes(text))
+      .map(([name]) => `\`${name}\``);
+    const scope = renderNotes(parent).includes(text) ? 'this command and all subcommands' : 'all subcommands';
+    return `For ${scope}${exceptions.length > 0 ? ` except ${new Intl.ListFormat('en-GB').format(exceptions)}` : ''}:`;
+  };
+  return [...Map.groupBy(shared, describeScope)].flatMap(([scope, texts]) => [
+    scope,
+    texts.map((text) => (text.startsWith('- ') ? text : `- ${text}`)).join('\n'),
+  ]);
+}
+
+function renderDescription({ usage, subcommands = {} }: Definition): readonly string[] {
+  const [, ...paragraphs] = usage.split('\n\n');
+  return paragraphs.map((paragraph) => renderUsageParagraph(paragraph, Object.values(subcommands)));
+}
+
+function renderNotes(command: Definition): readonly string[] {
+  return [renderSettings(command), ...command.epilogue.split('\n').map(renderText)];
 }
 
 /** A line that summarizes a subcommand becomes a list item that links to its section. */
@@ -53,14 +94,12 @@ function renderUsageParagraph(paragraph: string, subcommands: readonly Definitio
   return lines.join('\n');
 }
 
-function renderOptions({ options }: Definition): string {
-  const rows = Object.entries(options).map(([name, option]) =>
-    [
-      `\`--${name}${option.value ? ` ${option.value}` : ''}\``,
-      renderText(option.about) + (option.default ? `. Default: \`${option.default}\`` : ''),
-    ].map((cell) => cell.replaceAll('|', '\\|')),
-  );
-  return rows.length > 0 ? formatTable(['Flag', 'Description'], rows) : '';
+/** Returns one list item per flag. */
+function renderOptions({ options }: Definition): readonly string[] {
+  return Object.entries(options).map(([name, option]) => {
+    const flag = `--${name}${option.value ? ` ${option.value}` : ''}`;
+    return `- \`${flag}\`: ${renderText(option.about)}${option.default ? `. Default: \`${option.default}\`` : ''}`;
+  });
 }
 
 function renderSettings({ mainSettings = [] }: Definition): string {
@@ -68,7 +107,7 @@ function renderSettings({ mainSettings = [] }: Definition): string {
     .map((name) => settingsTable[name])
     .map((setting) => `[\`--${flagName(setting)}\`](settings.md#${setting.env.toLowerCase()})`);
   return links.length > 0
-    ? `It also accepts [settings](settings.md) as flags, such as ${links.join(', ')}.`
+    ? `[Settings](settings.md) are also accepted as flags, such as ${links.join(', ')}.`
     : '';
 }
 

@@ -14,7 +14,7 @@ import {
   variableNames,
 } from '../src/settings/definition.ts';
 import { groups, settingEntries, settingsTable } from '../src/settings/table.ts';
-import { formatTable, writeOrCheck } from './document.ts';
+import { writeOrCheck } from './document.ts';
 
 const documentPath = 'docs/settings.md';
 const schemaFile = 'deploy/helm/zk-bootstrap/files/values.schema.json';
@@ -55,9 +55,8 @@ Flags from older images also work: \`--tick_time=2000\`, \`--servers=3\`, \`--he
 - \`${settingsTable.heapSize.env}\` follows the memory limit and applies only to the server. In k8szk it defaults to 2G and also
   applies to \`zkCli.sh\` and \`zkServer.sh status\`.
 
-**Variables from other images.** The official, Bitnami and Confluent variables are detected automatically; see
-[Compatibility](compatibility.md). Set \`${settingsTable.dialect.env}\` if detection is ambiguous. If you set \`${settingsTable.replicas.env}\`, \`${settingsTable.members.env}\` or
-\`${settingsTable.myId.env}\`, they are ignored with a warning. A \`ZK_\` variable or flag always takes precedence.
+**Variables from other images.** The official, Bitnami and Confluent variables are
+[detected automatically](compatibility.md#image-detection).
 
 **ZooKeeper versions.** If the installed version is older than a setting's "Since" version, the default is omitted from
 the generated files and an explicit value is an error.
@@ -103,23 +102,8 @@ function fileName(file: string): string {
 }
 
 function renderOverview(): string {
-  const cells = groups.flatMap(settingsInGroup).map((setting) => {
-    const { env, unit } = setting;
-    const defaultValue = formatDefault(setting);
-    const amount = defaultValue && unit ? `${defaultValue} ${unit}` : (defaultValue ?? '');
-    return [
-      `[${code(env)}](#${env.toLowerCase()})`,
-      formatFlags(setting),
-      amount,
-      formatShortDestination(setting),
-    ];
-  });
-  return formatTable(['variable', 'flag', 'default', 'written as'], cells);
-}
-
-function formatShortDestination({ writtenTo }: SettingDefinition): string {
-  if (writtenTo === undefined) return '';
-  return 'key' in writtenTo ? code(writtenTo.key) : `in ${fileName(writtenTo.file)}`;
+  const link = ({ env }: SettingDefinition): string => `[${code(env)}](#${env.toLowerCase()})`;
+  return groups.map((group) => `- **${group}:** ${settingsInGroup(group).map(link).join(', ')}`).join('\n');
 }
 
 function settingsInGroup(group: string): readonly SettingDefinition[] {

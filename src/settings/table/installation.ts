@@ -49,7 +49,8 @@ export const installationSettings = {
   },
   strict: {
     env: 'ZK_STRICT',
-    description: 'Treat warnings, such as a misspelled variable, as errors',
+    description:
+      'Treat validation warnings, such as a misspelled variable, as errors, except init-limit-too-short, which appears as the data grows',
     parser: boolean,
     default: 'false',
   },

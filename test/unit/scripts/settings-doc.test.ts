@@ -8,7 +8,7 @@ describe('settingsDocument', () => {
   const text = settingsDocument();
 
   it.each(settingEntries.map(([, setting]) => setting))(
-    'has a section and an overview row for $env',
+    'has a section and an overview link for $env',
     (setting) => {
       const [, section = ''] = text.split(`\n### ${setting.env}\n`);
       const [body = ''] = section.split('\n#');
@@ -17,17 +17,9 @@ describe('settingsDocument', () => {
       for (const env of setting.envAliases ?? []) expect(body).toContain(`\`${env}\``);
       if (setting.writtenTo && 'key' in setting.writtenTo)
         expect(body).toContain(`\`${setting.writtenTo.key}\``);
-      expect(
-        text.match(new RegExp(`^\\| \\[\`${setting.env}\`\\]\\(#${setting.env.toLowerCase()}\\) +\\|`, 'gm')),
-      ).toHaveLength(1);
+      expect(text).toContain(`[\`${setting.env}\`](#${setting.env.toLowerCase()})`);
     },
   );
-
-  it('has the same number of cells in every overview row', () => {
-    const lines = text.split('\n').filter((line) => line.startsWith('|'));
-    expect(lines).toHaveLength(settingEntries.length + 2);
-    for (const line of lines) expect(line.match(/(?<!\\)\|/g)).toHaveLength(5);
-  });
 
   it('lists the variables of other images under the equivalent setting', () => {
     for (const name of ['ZOO_TICK_TIME', 'ZOOKEEPER_TICK_TIME', 'ZOO_PORT_NUMBER', 'ZOOKEEPER_SERVERS'])
