@@ -55,6 +55,8 @@ RUN mkdir /release \
  && cp -a bin lib LICENSE.txt NOTICE.txt /release \
  && cp -a /conf /release/conf \
  && rm /release/bin/*.cmd \
+ && hook=/opt/zk-bootstrap/bin/internal/warn-unprotected.sh \
+ && printf '\n%s\n' "[ -z \"\${BASH-}\" ] || [ ! -f $hook ] || . $hook" >>/release/bin/zkEnv.sh \
  && chown -R root:root /release
 
 # The server guard does not support ZooKeeper 3.5 and earlier.
@@ -91,20 +93,15 @@ RUN --mount=from=release,source=/release,target=/release \
  && chown -R zookeeper:zookeeper .
 COPY --from=node /node /opt/zk-bootstrap/node
 COPY --from=commands /opt/zk-bootstrap /opt/zk-bootstrap
-# Clear the official image's defaults, which would look like user settings. An empty variable is treated as unset.
+# src/compat/images/official-defaults.ts recognizes the ZOO_ values as defaults.
 ENV PATH=/opt/zk-bootstrap/bin:$PATH \
     ZK_CONF_DIR=/conf \
     ZK_DATA_DIR=/data \
     ZK_DATA_LOG_DIR=/datalog \
     ZK_LOG_DIR=/logs \
-    ZOO_TICK_TIME= \
-    ZOO_INIT_LIMIT= \
-    ZOO_SYNC_LIMIT= \
-    ZOO_AUTOPURGE_PURGEINTERVAL= \
-    ZOO_AUTOPURGE_SNAPRETAINCOUNT= \
-    ZOO_MAX_CLIENT_CNXNS= \
-    ZOO_STANDALONE_ENABLED= \
-    ZOO_ADMINSERVER_ENABLED=
+    ZOO_INIT_LIMIT=05 \
+    ZOO_SYNC_LIMIT=02 \
+    ZOO_STANDALONE_ENABLED=true
 # The class archive covers only the JARs in lib.
 RUN find /opt/zk-bootstrap/dist/guard -name zk-bootstrap-guard.jar -exec ln -s {} /apache-zookeeper-*-bin/lib ';'
 ARG CLASS_ARCHIVE_FLAGS
@@ -164,9 +161,12 @@ RUN apt-get update \
  && rm -rf /var/lib/apt/lists/*
 RUN install -d -o zookeeper -g 0 -m 775 /data /datalog /logs /bitnami/zookeeper/data /opt/bitnami/zookeeper/logs \
  && install -d /opt/bitnami/scripts/zookeeper /etc/confluent/docker \
- && ln -s /opt/zookeeper/conf /conf \
+ # Scripts run chown -R on /conf, which would not follow a link.
+ && mv /opt/zookeeper/conf /conf \
+ && ln -s /conf /opt/zookeeper/conf \
+ && chown -h zookeeper:0 /opt/zookeeper/conf \
  && ln -s /opt/zookeeper /apache-zookeeper-bin \
- && ln -s /opt/zookeeper/conf /opt/zookeeper/bin /opt/bitnami/zookeeper \
+ && ln -s /conf /opt/zookeeper/bin /opt/bitnami/zookeeper \
  && bin=/opt/zk-bootstrap/bin scripts=/opt/bitnami/scripts/zookeeper \
  && for name in /docker-entrypoint.sh /entrypoint.sh /run.sh $scripts/entrypoint.sh $scripts/run.sh \
       /etc/confluent/docker/run /etc/confluent/docker/launch; do ln -s $bin/zk-entrypoint $name; done \
@@ -176,11 +176,19 @@ RUN install -d -o zookeeper -g 0 -m 775 /data /datalog /logs /bitnami/zookeeper/
  && ln -s $bin/zk-gen-config /etc/confluent/docker/configure \
  && ln -s $bin/zk-ok $scripts/healthcheck.sh
 COPY --chmod=755 docker/compat/ /usr/local/bin/
-# Custom startup scripts read these variables. src/compat/images/official-directories.ts recognizes these defaults.
+# Custom startup scripts read these variables. src/compat/images/official-*.ts recognize these exact values as defaults.
 ENV ZOO_CONF_DIR=/conf \
     ZOO_DATA_DIR=/data \
     ZOO_DATA_LOG_DIR=/datalog \
-    ZOO_LOG_DIR=/logs
+    ZOO_LOG_DIR=/logs \
+    ZOO_TICK_TIME=2000 \
+    ZOO_INIT_LIMIT=05 \
+    ZOO_SYNC_LIMIT=02 \
+    ZOO_AUTOPURGE_PURGEINTERVAL=0 \
+    ZOO_AUTOPURGE_SNAPRETAINCOUNT=3 \
+    ZOO_MAX_CLIENT_CNXNS=60 \
+    ZOO_STANDALONE_ENABLED=true \
+    ZOO_ADMINSERVER_ENABLED=true
 VOLUME /data /datalog /logs
 
 # Compose reattaches Confluent's anonymous volumes only if the image declares the same paths. compat cannot declare

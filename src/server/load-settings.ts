@@ -65,9 +65,9 @@ export function readSettings(
   const settings = withDefaultMembers(resolved, environment, host);
 
   const isTranslated = translation.settings.size > 0 || translation.errors.size > 0;
-  const layoutProblems = usesDefaultDataDir(settings, foreign)
-    ? checkLayout(settings.values, foreign.image, storage)
-    : [];
+  const usesCustomDataDir = foreign.image.customDataDir?.isUsed && foreign.zooCfg === undefined;
+  const isDataDirInferred = usesCustomDataDir || usesDefaultDataDir(settings, foreign);
+  const layoutProblems = isDataDirInferred ? checkLayout(settings.values, foreign.image, storage) : [];
   const problems = [...settings.problems, ...layoutProblems];
   return {
     settings: { ...settings, problems, unusedLayout: unused, isLayoutAdopted: adopted !== undefined },

@@ -6,11 +6,12 @@ import type { Problem } from '../../base/problem.ts';
 import { settingsTable } from '../../settings/table.ts';
 import type { ImageDetection } from './detect.ts';
 import { defaultVolume, directoryWithData, type Layout, layouts, type Storage } from './layout.ts';
+import type { ImageVariables } from './read-variables.ts';
 
 const directorySettings = `${settingsTable.dataDir.env} and ${settingsTable.dataLogDir.env}`;
 
 /** Reports the first sign that the chosen directories are the wrong ones. */
-export function checkLayout(chosen: Layout, detection: ImageDetection, inspect: Storage): readonly Problem[] {
+export function checkLayout(chosen: Layout, detection: ImageVariables, inspect: Storage): readonly Problem[] {
   const problem =
     checkSecondCopy(chosen, detection, inspect) ??
     checkUnusedVolume(chosen, inspect) ??
@@ -24,14 +25,21 @@ export function checkLayout(chosen: Layout, detection: ImageDetection, inspect: 
  */
 function checkSecondCopy(
   chosen: Layout,
-  { detectedLayout }: ImageDetection,
+  { detectedLayout, customDataDir }: ImageVariables,
   inspect: Storage,
 ): Problem | undefined {
   const chosenCopy = directoryWithData(chosen, inspect);
-  const otherCopies = Object.values(layouts)
-    .flatMap((other) => directoryWithData(other, inspect) ?? [])
-    .filter((path) => path !== chosen.dataDir && path !== chosen.dataLogDir)
-    .join(' and ');
+  const copies = new Set(
+    Object.values(layouts)
+      .flatMap((other) => directoryWithData(other, inspect) ?? [])
+      .filter((path) => path !== chosen.dataDir && path !== chosen.dataLogDir),
+  );
+  if (customDataDir?.isUsed === false && inspect(customDataDir.path).hasData) {
+    // Until a server has run, the log directory may hold the official image's snapshots too.
+    const isOwnLogDir = customDataDir.path === chosen.dataLogDir && inspect(chosen.dataDir).isManaged;
+    if (!isOwnLogDir) copies.add(customDataDir.path);
+  }
+  const otherCopies = [...copies].join(' and ');
   if (chosenCopy === undefined || otherCopies === '') return undefined;
   const fix = `set ${directorySettings} to the directories with the current data, or unmount the other volume`;
   // With zk-bootstrap's own variables, such as ZK_REPLICAS, no layout is detected, so nothing is guessed.

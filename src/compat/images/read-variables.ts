@@ -8,9 +8,12 @@ import type { Origin, SettingSources } from '../../settings/sources.ts';
 import type { SettingName } from '../../settings/table.ts';
 import { defaultOrigin, type Origins, variableOrigin } from '../origins.ts';
 import { type ClientAuth, readClientAuth, withoutClientAuth } from './bitnami-auth.ts';
+import { type CustomDataDir, findCustomDataDir } from './custom-data-dir.ts';
 import { detectDialect, type ImageDetection } from './detect.ts';
 import type { Dialect } from './dialects/dialect.ts';
+import { zooCfgValue } from './dialects/treatments.ts';
 import type { Storage } from './layout.ts';
+import { withoutInheritedDefaults } from './official-defaults.ts';
 import { hasOfficialDirectories, withoutInheritedDirectories } from './official-directories.ts';
 import { checkUnsupportedVariables, invalidVariable } from './problems.ts';
 import { type ConfiguredVariable, readConfiguredVariables } from './variables.ts';
@@ -18,7 +21,8 @@ import { type ConfiguredVariable, readConfiguredVariables } from './variables.ts
 export interface ImageVariables extends ImageDetection, ConvertedVariables {
   /** Bitnami's client authentication, if it is enabled. */
   readonly clientAuth: ClientAuth | undefined;
-  /** The sources without the variables of `clientAuth`, and without the directories that the Dockerfile has set. */
+  readonly customDataDir: CustomDataDir | undefined;
+  /** The sources without the variables of `clientAuth`, and without the values that the Dockerfile has set. */
   readonly sources: SettingSources;
   /** The errors for variables that cannot be honored, such as one that enables the image's TLS support. */
   readonly unsupportedErrors: readonly Problem[];
@@ -39,7 +43,8 @@ const noVariables: ConvertedVariables = {
   errorBySetting: new Map(),
 };
 
-export function readVariables(rawSources: SettingSources, host: Host, storage: Storage): ImageVariables {
+export function readVariables(input: SettingSources, host: Host, storage: Storage): ImageVariables {
+  const rawSources = { ...input, environment: withoutInheritedDefaults(input.environment) };
   const detection = detectDialect(rawSources, host, storage);
   const { dialect } = detection;
   const clientAuth = readClientAuth(rawSources);
@@ -50,7 +55,17 @@ export function readVariables(rawSources: SettingSources, host: Host, storage: S
   const converted = dialect
     ? convertVariables(dialect, sources, chooseDefaults(dialect, detection, isOfficialContainer))
     : noVariables;
-  return { ...detection, ...converted, clientAuth, sources, unsupportedErrors };
+  const customDataDir = findCustomDataDir(detection, sources, storage);
+  const image = { ...detection, ...converted, clientAuth, customDataDir, sources, unsupportedErrors };
+  return customDataDir?.isUsed ? withCustomDataDir(image) : image;
+}
+
+/** Reads ZOO_DATA_DIR as the official image does. */
+function withCustomDataDir(image: ImageVariables): ImageVariables {
+  const configuredVariables = image.configuredVariables.map((variable) =>
+    variable.name === 'ZOO_DATA_DIR' ? { ...variable, definition: zooCfgValue('dataDir') } : variable,
+  );
+  return { ...image, configuredVariables };
 }
 
 /** The operator did not choose a value such as ZOO_DATA_LOG_DIR=/datalog if the Dockerfile has set it. */

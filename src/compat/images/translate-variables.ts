@@ -91,7 +91,13 @@ function withProbeCommands(line: ConfigLine): ConfigLine {
 }
 
 /** If the data was found in another image's directories, uses those in place of this image's defaults. */
-function withDetectedDirectories(origins: Origins, { dialect, detectedLayout }: DetectedImage): Origins {
+function withDetectedDirectories(
+  origins: Origins,
+  { dialect, detectedLayout, customDataDir }: DetectedImage,
+): Origins {
+  // Bitnami's layout keeps the logs with the snapshots.
+  if (customDataDir?.isUsed && isDefault(origins, 'dataLogDir'))
+    return new Map(origins).set('dataLogDir', defaultOrigin('dataLogDir', customDataDir.path));
   const isElsewhere = detectedLayout !== undefined && detectedLayout !== layouts[dialect.name];
   if (!isElsewhere || !isDefault(origins, 'dataDir')) return origins;
   const moved = new Map(origins).set('dataDir', defaultOrigin('dataDir', detectedLayout.dataDir));

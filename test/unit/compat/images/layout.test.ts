@@ -1,5 +1,6 @@
 // Tests how variables, mounts and existing data select the data directory and the image dialect when the
 // toolkit replaces the official, Bitnami or Confluent image.
+import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { buildStorage, translateEnvironment } from '../../../support/fixtures/dialects.ts';
 import { buildHost } from '../../../support/fixtures/settings.ts';
@@ -17,17 +18,18 @@ const bitnami = '/bitnami/zookeeper/data';
 const stray = { ALLOW_ANONYMOUS_LOGIN: 'yes' };
 const confluent = { ZOOKEEPER_CLIENT_PORT: '2181' };
 
-/** Resolves the settings in a container of the compat image, which defines the official image's directories. */
+const dockerfile = readFileSync(new URL('../../../../Dockerfile', import.meta.url), 'utf8');
+const compatVariables: Environment = Object.fromEntries(
+  [...dockerfile.slice(dockerfile.indexOf(' AS compat')).matchAll(/(ZOO_\w+)=(\S+)/g)].map(
+    ([, name, text]) => [name, text],
+  ),
+);
+
+/** Resolves the settings in a container of the compat image, which defines the official image's variables. */
 function resolveInCompatImage(environment: Environment, paths: Paths, host = buildHost('box', false)) {
-  const image = {
-    ZOO_CONF_DIR: '/conf',
-    ZOO_DATA_DIR: '/data',
-    ZOO_DATA_LOG_DIR: '/datalog',
-    ZOO_LOG_DIR: '/logs',
-  };
   const storage = buildStorage({ anonymous: ['/data', '/datalog', '/var/lib/zookeeper'], ...paths });
   const { translation, settings, layoutProblems } = translateEnvironment(
-    { ...image, ...environment },
+    { ...compatVariables, ...environment },
     { storage, host },
   );
   const ids = [...settings.problems, ...layoutProblems].map(({ id }) => id);
@@ -149,6 +151,73 @@ it.each<readonly [string, Environment, Paths, Partial<ReturnType<typeof resolveI
   ],
 ])('%s', (_title, environment, paths, expected) => {
   expect(resolveInCompatImage(environment, paths)).toMatchObject(expected);
+});
+
+it.each<readonly [Environment, number, number]>([
+  [{}, 5, 2],
+  [stray, 10, 5],
+  [{ ...stray, ZOO_INIT_LIMIT: '5', ZOO_SYNC_LIMIT: '2' }, 5, 2],
+])('tells the variables %j from the limits that the Dockerfile sets', (environment, initLimit, syncLimit) => {
+  expect(resolveInCompatImage(environment, {})).toMatchObject({ initLimit, syncLimit, ids: [] });
+});
+
+describe.each([{}, stray])('ZOO_DATA_DIR with a Bitnami mount and the variables %j', (variables) => {
+  const custom = '/bitnami/zookeeper/zk';
+  const both = [bitnami, custom];
+  const sameLogDir = { ZOO_DATA_LOG_DIR: custom };
+  // Columns: title, variables, storage, expected data directory and problem IDs.
+  it.each<readonly [string, Environment, Paths, string, readonly string[]]>([
+    ['applies to a new server', {}, {}, custom, []],
+    ['applies if it has the data', {}, { data: [custom] }, custom, []],
+    [
+      'applies if it has the data, even without a volume',
+      { ZOO_DATA_DIR: '/zk' },
+      { data: ['/zk'] },
+      '/zk',
+      ['data-not-on-volume'],
+    ],
+    [
+      'applies after a restart, despite a stale copy',
+      {},
+      { managed: [custom], data: [bitnami] },
+      custom,
+      ['unused-data-directory'],
+    ],
+    [
+      "applies if Bitnami's directory has its logs",
+      { ZOO_DATA_LOG_DIR: bitnami },
+      { managed: both },
+      custom,
+      [],
+    ],
+    ["is ignored if it is the official image's default", { ZOO_DATA_DIR: '/data/' }, {}, bitnami, []],
+    ['is ignored if it has no volume', { ZOO_DATA_DIR: '/zk' }, {}, bitnami, []],
+    ['is ignored if ZK_DIALECT names Bitnami', { ZK_DIALECT: 'bitnami' }, {}, bitnami, []],
+    ["is ignored if Bitnami's directory has the data", {}, { data: [bitnami] }, bitnami, []],
+    [
+      "is ignored if the server has run on Bitnami's directory",
+      {},
+      { managed: [bitnami], data: [custom] },
+      bitnami,
+      ['unused-data-directory'],
+    ],
+    ['is ignored if the server has kept only its logs there', sameLogDir, { managed: both }, bitnami, []],
+    ['is rejected if both have data', {}, { data: both }, bitnami, ['data-directory-ambiguous']],
+    [
+      'is rejected if both have data, even as the log directory',
+      sameLogDir,
+      { data: both },
+      bitnami,
+      ['data-directory-ambiguous'],
+    ],
+  ])('%s', (_title, environment, paths, dataDir, ids) => {
+    expect(
+      resolveInCompatImage(
+        { ...variables, ZOO_DATA_DIR: custom, ...environment },
+        { explicit: ['/bitnami/zookeeper'], ...paths },
+      ),
+    ).toMatchObject({ dataDir, dataLogDir: environment.ZOO_DATA_LOG_DIR ?? dataDir, ids });
+  });
 });
 
 // The first two pods belong to a Deployment, and the others to a StatefulSet.
