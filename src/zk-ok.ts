@@ -275,6 +275,7 @@ async function checkEnsemble(plan: ProbePlan, flags: Flags): Promise<number> {
     query: async (target, command, deadline) =>
       retryOnOtherPort(deployment, await queryTarget(plan, target, command, deadline), command, deadline),
     checkProtections: async (isServing) => deployment?.checkProtections(isServing) ?? [],
+    localEnvironment: local && process.env,
     requireSync: flags.synced ?? false,
     isStrict: flags.strict ?? false,
     output: selectOutput(flags),

@@ -274,6 +274,7 @@ export type ProblemId =
   | 'server-certificate-of-another-authority'
   | 'server-ended'
   | 'server-not-ready'
+  | 'server-unprotected'
   | 'service-link-ignored'
   | 'session-shorter-than-two-ticks'
   | 'session-timeouts-reversed'

@@ -135,3 +135,39 @@ describe.each(deployments)('$name', ({ options, mount, dataDir, uid, probes }) =
     }
   });
 });
+
+describe('a custom script that writes zoo.cfg', () => {
+  const script = [
+    'chown -R zookeeper "$ZOO_CONF_DIR"',
+    'printf "%s\\n" dataDir=$ZOO_DATA_DIR clientPort=2181 tickTime=$ZOO_TICK_TIME initLimit=$ZOO_INIT_LIMIT syncLimit=$ZOO_SYNC_LIMIT >$ZOO_CONF_DIR/zoo.cfg',
+  ].join('\n');
+
+  it('is reported as unprotected until it ends with the printed fix', async () => {
+    await using volume = await createVolume();
+    const start = async (lastLine: string) => {
+      await using server = await startContainer({
+        image,
+        user: '1000',
+        entrypoint: 'sh',
+        command: ['-euc', `${script}\n${lastLine}`],
+        volumes: [`${volume.name}:/data`],
+      });
+      await server.untilReady();
+      const { status, stderr } = await server.exec(['zk-ok', '--all', '--strict', '--wait', '60']);
+      expect(status).toBe(0);
+      return [await server.logs(), stderr].map(
+        (text) => /server-unprotected.*\n {2}fix: .*: (.*)/.exec(text)?.[1],
+      );
+    };
+    const fix = 'exec zk-entrypoint';
+    expect(await start('zkServer.sh start-foreground')).toEqual([fix, fix]);
+    expect(await start(fix)).toEqual([undefined, undefined]);
+  });
+});
+
+const confPaths = ['/conf', '/opt/zookeeper/conf', '/opt/bitnami/zookeeper/conf'];
+
+it.each(confPaths)('shows a mount at %s in every configuration directory', async (path) => {
+  const command = ['stat', '--file-system', '--format=%T', ...confPaths];
+  expect((await runContainer({ image, command, tmpfs: [path] })).stdout).toBe('tmpfs\ntmpfs\ntmpfs');
+});

@@ -176,6 +176,12 @@ describe.each([
     await Promise.all(release.pods.map((pod) => pod.untilReady()));
   });
 
+  it('reports no server as unprotected', async () => {
+    const { stdout, stderr } = await release.pod(0).exec(['zk-ok', '--all', '--strict', '--wait', '60']);
+    expect(stdout).toContain('3 of 3 serve');
+    expect(stderr + (await release.pod(0).logs())).not.toContain('server-unprotected');
+  });
+
   it('replicates a znode created with zkCli.sh', async () => {
     const zkCli = '/opt/zookeeper/bin/zkCli.sh';
     const created = await release.pod(0).exec([zkCli, 'create', '/foo', 'bar']);

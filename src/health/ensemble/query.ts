@@ -46,9 +46,12 @@ export async function queryMember(member: EnsembleMember, query: Query): Promise
   const answeringTarget = { ...member.target, host, port };
   const { reply: mntr } = await query(answeringTarget, commandForLevel.synced);
   const { reply: envi } = await query(answeringTarget, 'envi');
+  const enviText = envi.kind === 'answer' ? envi.text : '';
+  const published = parsePublishedState(enviText);
   return {
     ...state,
-    identity: envi.kind === 'answer' ? parsePublishedState(envi.text)?.identity : undefined,
+    identity: published?.identity,
+    lacksPublishedState: published === undefined && enviText.includes('java.class.path='),
     synced: evaluateReply({ host, port, level: 'synced' }, mntr),
     counters: readyResult.serverStatus.counters,
     metrics: mntr.kind === 'answer' ? parseMntr(mntr.text) : undefined,

@@ -16,6 +16,7 @@ import type { Topology } from './members.ts';
 import { createPrinter, type OutputOptions } from './print.ts';
 import { type Query, queryMembers } from './query.ts';
 import { findMissingMetrics, type MemberState } from './status.ts';
+import { checkUnprotected } from './unprotected.ts';
 import type { Poll, ReportedPoll } from './view.ts';
 
 export { retryOnOtherPort } from './deployment.ts';
@@ -39,6 +40,8 @@ export interface EnsembleCheck extends OutputOptions {
   readonly pendingRequest: () => string | undefined;
   /** Returns a warning for each of the local server's protections that is off. */
   readonly checkProtections: (isServing: boolean) => Promise<readonly Problem[]>;
+  /** The environment that locates the local server. Undefined without --all. */
+  readonly localEnvironment: NodeJS.ProcessEnv | undefined;
   readonly timeoutMs: number;
   /** The time at which the probe started. */
   readonly start: number;
@@ -129,7 +132,13 @@ async function logWarnings(check: EnsembleCheck, { states, leader }: Poll): Prom
   if (check.output === 'quiet') return;
   const limitProblems = leader ? await checkLeaderInitLimit(leader, followUpQuery(check)) : [];
   const protections = await check.checkProtections(leader !== undefined);
-  logProblems(check.commandName, [...findMissingMetrics(states), ...limitProblems, ...protections]);
+  const unprotected = check.localEnvironment ? checkUnprotected(states, check.localEnvironment) : [];
+  logProblems(check.commandName, [
+    ...findMissingMetrics(states),
+    ...limitProblems,
+    ...protections,
+    ...unprotected,
+  ]);
 }
 
 /** Gives each command the full timeout, because a frozen member may have used up the time of the poll. */

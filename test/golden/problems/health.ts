@@ -10,6 +10,7 @@ import { membersFromConfiguration } from '../../../src/health/ensemble/members.t
 import { describePresence } from '../../../src/health/ensemble/ports.ts';
 import { describeDifferences } from '../../../src/health/ensemble/replicas.ts';
 import { findMissingMetrics } from '../../../src/health/ensemble/status.ts';
+import { checkUnprotected } from '../../../src/health/ensemble/unprotected.ts';
 import { readTls } from '../../../src/health/tls.ts';
 import type { Reply } from '../../../src/zookeeper/status.ts';
 import { memberStates } from '../../support/fixtures/member-states.ts';
@@ -49,6 +50,14 @@ export const healthProblems: readonly ProblemCase[] = [
       const ensemble = membersFromConfiguration(configuration, false, undefined);
       return 'members' in ensemble ? [] : ensemble;
     },
+  },
+  {
+    id: 'server-unprotected',
+    problems: () =>
+      checkUnprotected(
+        memberStates('leader follower').map((state) => ({ ...state, lacksPublishedState: true })),
+        { ZK_CONF_DIR: '/nowhere' },
+      ),
   },
   { id: 'metrics-missing', problems: () => findMissingMetrics(memberStates('leader')) },
   {
