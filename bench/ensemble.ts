@@ -51,17 +51,25 @@ export class Ensemble {
   readonly image: string;
   readonly #network: Network;
   readonly #settings: Settings;
+  readonly #cpus: number | undefined;
   readonly #directory: string;
   readonly #servers = new Map<number, Server>();
 
-  static async create(image: string, size: number, settings: Settings = {}): Promise<Ensemble> {
-    return new Ensemble(image, await createNetwork(), size, settings);
+  /** @param cpus the CPU limit of each server */
+  static async create(
+    image: string,
+    size: number,
+    settings: Settings = {},
+    cpus?: number,
+  ): Promise<Ensemble> {
+    return new Ensemble(image, await createNetwork(), size, settings, cpus);
   }
 
-  private constructor(image: string, network: Network, size: number, settings: Settings) {
+  private constructor(image: string, network: Network, size: number, settings: Settings, cpus?: number) {
     this.ordinals = Array.from({ length: size }, (_, ordinal) => ordinal);
     this.image = image;
     this.#network = network;
+    this.#cpus = cpus;
     this.#settings = {
       ZK_REPLICAS: String(size),
       // A purge would change the volume between rounds.
@@ -89,6 +97,11 @@ export class Ensemble {
 
   get hosts(): readonly string[] {
     return this.ordinals.map((ordinal) => this.server(ordinal).host);
+  }
+
+  /** The CPU time that the running containers have used. */
+  get cpuMs(): number {
+    return [...this.#servers.values()].reduce((total, server) => total + containerCpuMs(server), 0);
   }
 
   /** Starts the servers simultaneously and waits until they are serving. */
@@ -153,6 +166,7 @@ export class Ensemble {
         ...['hosts', 'nsswitch.conf'].map((name) => `${this.#directory}/${name}:/etc/${name}:ro`),
         `${import.meta.dirname}:/bench:ro`,
       ],
+      ...(this.#cpus && { cpus: this.#cpus }),
       flags: ['--no-healthcheck'],
       entrypoint: '/bench/gate.sh',
       command: ['/gate/pipe', entrypoints[launcher]],

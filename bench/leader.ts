@@ -4,7 +4,7 @@ import { formatComparison, runInterleaved } from './compare.ts';
 import { Ensemble, type Launcher } from './ensemble.ts';
 import { withImage } from './image.ts';
 import { writeSection } from './readme.ts';
-import { startWithData, type Volume, volumes } from './volumes.ts';
+import { selectVolumes, startWithData, type Volume, volumes } from './volumes.ts';
 import { startWriters } from './writers.ts';
 
 const rounds = Number(process.env.ROUNDS ?? 5);
@@ -36,7 +36,7 @@ async function measure(image: string, launcher: Launcher, volume: Volume): Promi
 
 await withImage(async (image) => {
   const rows: (readonly string[])[] = [];
-  for (const volume of [volumes.empty, volumes.small]) {
+  for (const volume of selectVolumes([volumes.empty, volumes.small])) {
     const pauses = await runInterleaved(['official', 'toolkit'], rounds, (launcher) =>
       measure(image, launcher, volume),
     );

@@ -24,14 +24,14 @@ async function measureIdleFraction(sampleMs: number): Promise<number> {
 /** Replaces the named table. Pass undefined as `rounds` for figures that do not depend on the machine. */
 export function writeSection(
   name: string,
-  rounds: number | undefined,
+  rounds: number | 'varying' | undefined,
   headers: readonly string[],
   rows: readonly (readonly string[])[],
 ): void {
   const readme = readFileSync(readmePath, 'utf8');
   const machine = describeMachine();
   const machineNote = readme.includes(`**Machine.** ${machine},`) ? '' : ` on ${machine}`;
-  const count = rounds === 1 ? 'One round' : `${rounds} rounds`;
+  const count = rounds === 1 ? 'One round' : `${rounds === 'varying' ? 'Interleaved' : rounds} rounds`;
   const note = rounds === undefined ? '' : `${count}${machineNote}.${busyNote}\n\n`;
   const section = `<!-- ${name} -->\n\n${formatTable(headers, rows)}\n\n${note}`;
   process.stdout.write(section);

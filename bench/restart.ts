@@ -5,7 +5,7 @@ import { Ensemble, type StartupCost } from './ensemble.ts';
 import { withImage } from './image.ts';
 import { median } from './median.ts';
 import { writeSection } from './readme.ts';
-import { formats, startWithData, useSnapshot, type Volume, volumes } from './volumes.ts';
+import { formats, selectVolumes, startWithData, useSnapshot, type Volume, volumes } from './volumes.ts';
 
 const rounds = Number(process.env.ROUNDS ?? 7);
 const modes = (process.env.MODES ?? 'static dynamic').split(' ');
@@ -54,7 +54,7 @@ async function measure(image: string, volume: Volume): Promise<void> {
 }
 
 await withImage(async (image) => {
-  for (const volume of Object.values(volumes)) {
+  for (const volume of selectVolumes(Object.values(volumes))) {
     await measure(image, volume);
     const headers = ['Volume', 'Membership', 'Plain, ms', '`zk-entrypoint`, ms', 'Time ratio', 'CPU ratio'];
     writeSection('restart', rounds, headers, restartRows);

@@ -1,28 +1,131 @@
-// Measures the throughput of newly started servers, while their JVMs warm up, against the defaults of the official image.
-import { formatComparison, runInterleaved } from './compare.ts';
+// Measures throughput, CPU time and latency against the defaults of the official image, while the JVMs warm up and afterward.
+import { randomUUID } from 'node:crypto';
+import { appendFileSync, existsSync, readFileSync } from 'node:fs';
+import yargs from 'yargs';
+import { formatTable } from '../scripts/document.ts';
 import { Ensemble, type Launcher } from './ensemble.ts';
 import { withImage } from './image.ts';
 import { mixedRequests, sendRequests } from './load.ts';
 import { writeSection } from './readme.ts';
+import { formatThreads, readThreads } from './threads.ts';
+import { baseline, formatRows, headers, type Sample, writeHeadline } from './throughput-report.ts';
 import { startWithData, volumes } from './volumes.ts';
 
-const rounds = Number(process.env.ROUNDS ?? 5);
-const requests = mixedRequests(volumes.small.znodes);
-
-async function requestsPerSecond(image: string, launcher: Launcher): Promise<number> {
-  await using ensemble = await Ensemble.create(image, 3);
-  await startWithData(ensemble, launcher, volumes.small);
-  const startedAt = performance.now();
-  await sendRequests(ensemble.hosts, requests);
-  return requests.length / ((performance.now() - startedAt) / 1000);
+interface Case {
+  readonly servers: string;
+  readonly size: number;
+  /** The CPU limit of each server. */
+  readonly cpus?: number;
 }
 
+interface Variant {
+  readonly name: string;
+  readonly launcher: Launcher;
+  readonly settings: Readonly<Record<string, string>>;
+}
+
+const cases: Readonly<Record<string, Case>> = {
+  three: { servers: '3', size: 3 },
+  'three-limited': { servers: '3, one CPU each', size: 3, cpus: 1 },
+  single: { servers: '1', size: 1 },
+  'single-limited': { servers: '1, one CPU', size: 1, cpus: 1 },
+};
+
+/** The control repeats the baseline, so its ratios show how large a difference must be to count. */
+const launchers: Readonly<Record<string, Launcher>> = {
+  [baseline]: 'official',
+  toolkit: 'toolkit',
+  control: 'official',
+};
+
+const options = yargs(process.argv.slice(2))
+  .options({
+    cases: { array: true, choices: Object.keys(cases), default: Object.keys(cases) },
+    variants: {
+      array: true,
+      string: true,
+      default: Object.keys(launchers),
+      describe: 'These, or NAME:VARIABLE=VALUE[;...] for the toolkit with other settings or another IMAGE',
+      coerce: (texts: readonly string[]) => texts.map(parseVariant),
+    },
+    rounds: { number: true, default: Number(process.env.ROUNDS ?? 5) },
+    warming: { number: true, default: 200_000, describe: 'The number of requests after startup' },
+    warm: { number: true, default: 100_000, describe: 'The number of requests after those' },
+    samples: { string: true, describe: 'A file that collects the samples of several runs for one table' },
+    threads: { boolean: true, describe: 'Print the CPU time and context switches of each thread pool' },
+    write: { boolean: true, default: true, describe: 'Update the pages; --no-write only prints the table' },
+  })
+  .check(
+    ({ rounds, warming, warm }) =>
+      [rounds, warming, warm].every((count) => Number.isInteger(count) && count >= 0) ||
+      'expected whole numbers for --rounds, --warming and --warm',
+  )
+  .version(false)
+  .strict()
+  .parseSync();
+
+function parseVariant(text: string): Variant {
+  const launcher = launchers[text];
+  if (launcher) return { name: text, launcher, settings: {} };
+  const [, name, assignments] = /^([\w-]+):(\w+=.*)$/s.exec(text) ?? [];
+  if (!name || !assignments)
+    throw new Error(`expected ${Object.keys(launchers).join(', ')} or NAME:VARIABLE=VALUE, got ${text}`);
+  const settings = Object.fromEntries(assignments.split(';').map((entry) => entry.split(/=(.*)/s)));
+  return { name, launcher: 'toolkit', settings };
+}
+
+const phases = Object.entries({ Warming: options.warming, Warm: options.warm })
+  .filter(([, count]) => count > 0)
+  .map(([phase, count]) => ({ phase, requests: mixedRequests(volumes.small.znodes, count) }));
+
+async function measure(
+  image: string,
+  { servers, size, cpus }: Case,
+  variant: Variant,
+  round: string,
+): Promise<readonly Sample[]> {
+  const { IMAGE = image, ...settings } = variant.settings;
+  await using ensemble = await Ensemble.create(IMAGE, size, settings, cpus);
+  await startWithData(ensemble, variant.launcher, volumes.small);
+  const pids = ensemble.ordinals.map((ordinal) => ensemble.server(ordinal).pid);
+  const samples: Sample[] = [];
+  for (const { phase, requests } of phases) {
+    const before = { threads: readThreads(pids), cpuMs: ensemble.cpuMs, timeMs: performance.now() };
+    const latenciesMs = await sendRequests(ensemble.hosts, requests);
+    const requestsPerSecond = (requests.length * 1000) / (performance.now() - before.timeMs);
+    const cpuMicros = ((ensemble.cpuMs - before.cpuMs) * 1000) / requests.length;
+    const p99Ms = Float64Array.from(latenciesMs).sort()[Math.floor(0.99 * requests.length)] ?? Number.NaN;
+    samples.push({ round, servers, phase, variant: variant.name, requestsPerSecond, cpuMicros, p99Ms });
+    console.error(`${servers}; ${variant.name}; ${phase}: ${requestsPerSecond.toFixed(0)} requests/s`);
+    if (options.threads) console.error(formatThreads(before.threads, readThreads(pids), requests.length));
+  }
+  return samples;
+}
+
+function readSamples(path: string | undefined): Sample[] {
+  const lines = path && existsSync(path) ? readFileSync(path, 'utf8').split('\n') : [];
+  return lines.filter(Boolean).map((line) => JSON.parse(line));
+}
+
+const samples = readSamples(options.samples);
 await withImage(async (image) => {
-  const rates = await runInterleaved(['official', 'toolkit'], rounds, (launcher) =>
-    requestsPerSecond(image, launcher),
-  );
-  const headers = ['Official defaults, requests/s', '`zk-entrypoint`, requests/s', 'Ratio'];
-  writeSection('throughput', rounds, headers, [
-    formatComparison(rates.get('toolkit') ?? [], rates.get('official') ?? []),
-  ]);
+  for (let index = 0; index < options.rounds; index++)
+    for (const [, selected] of Object.entries(cases).filter(([name]) => options.cases.includes(name))) {
+      const earlier = new Set(
+        samples.filter(({ servers }) => servers === selected.servers).map(({ round }) => round),
+      );
+      const round = randomUUID();
+      const added: Sample[] = [];
+      for (const variant of earlier.size % 2 === 0 ? options.variants : options.variants.toReversed())
+        added.push(...(await measure(image, selected, variant, round)));
+      samples.push(...added);
+      if (options.samples)
+        appendFileSync(options.samples, added.map((sample) => `${JSON.stringify(sample)}\n`).join(''));
+    }
 });
+
+const isComparison = [baseline, 'toolkit'].every((name) => samples.some(({ variant }) => variant === name));
+if (options.write && isComparison) {
+  writeSection('throughput', 'varying', headers, formatRows(samples));
+  writeHeadline(samples);
+} else console.log(formatTable(headers, formatRows(samples)));

@@ -22,6 +22,17 @@ export const volumes = {
   large: { name: '1 million znodes', znodes: 1_000_000, transactions: 1_050_000 },
 } as const satisfies Readonly<Record<string, Volume>>;
 
+/** Keeps the volumes that the variable VOLUMES names, or all of them if it is unset. */
+export function selectVolumes(candidates: readonly Volume[]): readonly Volume[] {
+  const names = process.env.VOLUMES?.split(' ') ?? Object.keys(volumes);
+  const unknown = names.find((name) => !Object.hasOwn(volumes, name));
+  if (unknown !== undefined)
+    throw new Error(`VOLUMES: expected ${Object.keys(volumes).join(', ')}, got ${unknown}`);
+  return Object.entries(volumes).flatMap(([name, volume]) =>
+    names.includes(name) && candidates.includes(volume) ? [volume] : [],
+  );
+}
+
 /** Values of `snapshot.compression.method`. */
 export const formats = ['checked', 'gz', 'snappy'] as const;
 type Format = (typeof formats)[number];

@@ -1,0 +1,73 @@
+// Summarizes the rounds of the throughput benchmark in its table, and in one line of the project's README.
+import { readFileSync, writeFileSync } from 'node:fs';
+import { formatRange } from './compare.ts';
+import { median } from './median.ts';
+
+export interface Sample {
+  /** Identifies the round. A ratio compares samples of the same round. */
+  readonly round: string;
+  readonly servers: string;
+  readonly phase: string;
+  readonly variant: string;
+  readonly requestsPerSecond: number;
+  /** The CPU time of all servers for each request. */
+  readonly cpuMicros: number;
+  readonly p99Ms: number;
+}
+
+type Measure = 'requestsPerSecond' | 'cpuMicros' | 'p99Ms';
+
+const measures: readonly Measure[] = ['requestsPerSecond', 'cpuMicros', 'p99Ms'];
+export const baseline = 'official';
+export const headers: readonly string[] = [
+  'Servers',
+  'Phase',
+  'Variant',
+  'Rounds',
+  'Requests/s',
+  'Ratio',
+  'CPU, µs',
+  'Ratio',
+  'p99, ms',
+  'Ratio',
+];
+
+export function formatRows(samples: readonly Sample[]): readonly (readonly string[])[] {
+  return groupByCase(samples).flatMap((group) =>
+    [...Map.groupBy(group, ({ variant }) => variant)].map(([variant, own]) => [
+      own[0]?.servers ?? '',
+      own[0]?.phase ?? '',
+      variant,
+      String(own.length),
+      ...measures.flatMap((measure) => {
+        const ratios = variant === baseline ? [] : findRatios(group, variant, measure);
+        const value = median(own.map((sample) => sample[measure])).toFixed(measure === 'p99Ms' ? 1 : 0);
+        return [value, ratios.length > 0 ? formatRange(ratios, 2) : ''];
+      }),
+    ]),
+  );
+}
+
+/** States the lowest and highest of the table's median ratios, so that the README cannot pick a favorable case. */
+export function writeHeadline(samples: readonly Sample[]): void {
+  const ratios = groupByCase(samples).map((group) =>
+    median(findRatios(group, 'toolkit', 'requestsPerSecond')),
+  );
+  const range = `${Math.min(...ratios).toFixed(2)} to ${Math.max(...ratios).toFixed(2)}`;
+  const path = new URL('../README.md', import.meta.url);
+  const readme = readFileSync(path, 'utf8');
+  const pattern = /(?<=#throughput\) is ).*?(?= times)/;
+  if (!pattern.test(readme)) throw new Error('README.md does not state the throughput');
+  writeFileSync(path, readme.replace(pattern, range));
+}
+
+function groupByCase(samples: readonly Sample[]): readonly (readonly Sample[])[] {
+  return [...Map.groupBy(samples, ({ servers, phase }) => `${servers} ${phase}`).values()];
+}
+
+function findRatios(group: readonly Sample[], variant: string, measure: Measure): readonly number[] {
+  return [...Map.groupBy(group, ({ round }) => round).values()].flatMap((round) => {
+    const [own, base] = [variant, baseline].map((name) => round.find((sample) => sample.variant === name));
+    return own && base ? [own[measure] / base[measure]] : [];
+  });
+}
