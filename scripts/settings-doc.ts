@@ -2,8 +2,6 @@
 // With --check, only verifies that the files are up to date.
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
-import { dialects } from '../src/compat/images/known-variables.ts';
-import { findTargetSetting } from '../src/compat/setting-keys.ts';
 import { describeDefault } from '../src/settings/defaults.ts';
 import {
   exampleValue,
@@ -56,7 +54,7 @@ Flags from older images also work: \`--tick_time=2000\`, \`--servers=3\`, \`--he
   applies to \`zkCli.sh\` and \`zkServer.sh status\`.
 
 **Variables from other images.** The official, Bitnami and Confluent variables are
-[detected automatically](compatibility.md#image-detection).
+[detected automatically](compatibility.md#image-detection), and [translated](compatibility.md#variable-reference) into these settings.
 
 **ZooKeeper versions.** If the installed version is older than a setting's "Since" version, the default is omitted from
 the generated files and an explicit value is an error.
@@ -110,17 +108,6 @@ function settingsInGroup(group: string): readonly SettingDefinition[] {
   return settingEntries.map(([, setting]) => setting).filter((setting) => setting.group === group);
 }
 
-/** Returns the variables from other images that map to this setting. */
-function findImageVariables({ env }: SettingDefinition): readonly string[] {
-  const names = dialects.flatMap((dialect) =>
-    Object.entries(dialect.variables)
-      .filter(([, { treatedAs }]) => ['setting', 'zoo.cfg value', 'zoo.cfg lines'].includes(treatedAs))
-      .filter(([name, variable]) => settingsTable[findTargetSetting(dialect, name, variable)].env === env)
-      .map(([name]) => name),
-  );
-  return [...new Set(names)].sort();
-}
-
 function renderSetting(setting: SettingDefinition): string {
   const { description, parser, lineFlag, since, unit } = setting;
   const [, ...aliases] = variableNames(setting);
@@ -134,7 +121,6 @@ function renderSetting(setting: SettingDefinition): string {
     ['Written to', formatDestination(setting)],
     ['Since', since && `ZooKeeper ${[since].flat().join(' and ')}`],
     ['Example', setting.example && code(formatAssignment(setting.env, exampleValue(setting)))],
-    ['In other images', codeList(findImageVariables(setting)) || undefined],
   ];
   const list = facts.flatMap(([name, text]) => (text ? [`- ${name}: ${text}`] : []));
   return `### ${setting.env}\n\n${escapeMarkdown(description)}.\n\n${list.join('\n')}\n`;

@@ -21,11 +21,6 @@ describe('settingsDocument', () => {
     },
   );
 
-  it('lists the variables of other images under the equivalent setting', () => {
-    for (const name of ['ZOO_TICK_TIME', 'ZOOKEEPER_TICK_TIME', 'ZOO_PORT_NUMBER', 'ZOOKEEPER_SERVERS'])
-      expect(text).toMatch(new RegExp(`^- In other images: .*\`${name}\``, 'm'));
-  });
-
   it('never prints undefined, null or [object Object]', () => {
     expect(text).not.toMatch(/undefined|null|\[object/);
   });
