@@ -176,6 +176,11 @@ function reportFailure(error: unknown, server?: Server): number {
   if (server && hasEnsemble(server) && isFixableVolumeError(error, server)) {
     const hold = suggestSetting(server.settings, 'holdOnVolumeError', 'true');
     logInfo(name, `to keep the container running while you fix the volume, set ${hold}`);
+    if (!process.env.KUBERNETES_SERVICE_HOST)
+      logInfo(
+        name,
+        'or stop the container, and run the fix in another with the same variables: docker compose run --rm SERVICE COMMAND, or docker run --rm --volumes-from CONTAINER --env ... IMAGE COMMAND',
+      );
   }
   if (exitCode === exitCodes.configuration && process.env.KUBERNETES_SERVICE_HOST)
     logInfo(

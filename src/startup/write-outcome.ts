@@ -14,6 +14,7 @@ import { buildPlan } from '../server/validate.ts';
 import { writeFiles } from '../server/write.ts';
 import { protectSecrets } from '../volume/membership/protect-secrets.ts';
 import { zooCfgPath } from '../volume/paths.ts';
+import { removeLegacyGuardRecord } from '../volume/records/guard-record.ts';
 import { removeSeenRecord } from '../volume/records/seen-record.ts';
 import type { StartupOutcome } from '../zookeeper/startup-outcome.ts';
 import { chooseBindAddress } from './bind-address.ts';
@@ -41,6 +42,7 @@ export async function writeOutcome(
   const changedFiles = plan.files.filter(({ path, text }) => text !== writtenFiles.get(path));
   writeFiles(program, changedFiles);
   updateVolume(program, plan, outcome);
+  removeLegacyGuardRecord(server.settings.values.dataLogDir);
   logProblems(program, protectSecrets(server.settings.values.dataDir));
   // The wait for a bootstrap is over. Remove the two files that applied to it: the volume's copy of the served record, and
   // the operator's request to bootstrap despite that record.

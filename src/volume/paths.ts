@@ -8,7 +8,9 @@ export const myIdPath = (dataDir: string): string => `${dataDir}/myid`;
 export const historyName = 'zk-bootstrap.json';
 export const historyPath = (dataDir: string): string => `${dataDir}/${historyName}`;
 export const logVolumeIdPath = (dataLogDir: string): string => `${dataLogDir}/zk-bootstrap-volume`;
-export const guardRecordPath = (dataLogDir: string): string => `${dataLogDir}/zk-bootstrap.guard`;
+/** The name sorts before version-2, so that a file backup of a running server copies the record before the logs. */
+export const guardRecordPath = (dataLogDir: string): string => `${dataLogDir}/guard-record`;
+export const legacyGuardRecordPath = (dataLogDir: string): string => `${dataLogDir}/zk-bootstrap.guard`;
 export const seenRecordPath = (dataDir: string): string => `${dataDir}/zk-seen-record`;
 export const adoptedLayoutPath = (dataDir: string): string => `${dataDir}/zk-bootstrap.adopted`;
 /** ZooKeeper looks for the marker in the transaction log directory, not in the data directory. */

@@ -30,7 +30,9 @@ import {
   myIdPath,
   restoreRequestPath,
 } from './paths.ts';
-import { readGuardRecord } from './records/guard-record.ts';
+import { readGuardRecords } from './records/guard-record.ts';
+import { parseHistory } from './records/history-json.ts';
+import { selectGuardRecord } from './records/recorded-logs.ts';
 import { replayUsedLogs, replayVolume } from './replay.ts';
 import type { DataDirs, UnreadablePath, Volume, VolumeFingerprint } from './volume.ts';
 
@@ -48,12 +50,13 @@ export function readVolume(
   const dirs = { dataDir, dataLogDir };
   const reader = new Reader();
   // A running server updates the guard record after the logs, so the record is read first.
-  const guardRecord = readGuardRecord(dataLogDir);
+  const guardRecords = readGuardRecords(dataLogDir);
   const { data, misplaced, lacksLogDirectory } = listData(reader, dirs);
   const marker = readMarker(reader, dataLogDir);
   const snapshots = inspectSnapshots(data, inspection);
   const { newestValid, torn } = snapshots;
   const history = reader.text(historyPath(dataDir));
+  const guardRecord = selectGuardRecord(guardRecords, parseHistory(history));
   const myId = reader.text(myIdPath(dataDir));
   const parsesFiles = inspection === 'contents';
   // Compared with the time in the history, this reveals a copied volume.

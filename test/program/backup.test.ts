@@ -493,7 +493,7 @@ describe('zk-restore', () => {
     expect(await run('zk-restore', ['--replace=0x200000009', backup.file], settings)).toMatchObject({
       status: 0,
     });
-    expect(readdirSync(backup.dirs.dataLogDir)).not.toContain('zk-bootstrap.guard');
+    expect(readdirSync(backup.dirs.dataLogDir)).not.toContain('guard-record');
     const kept = readdirSync(backup.dirs.dataDir).find((name) => name.startsWith('version-2.before-'));
     expect(readdirSync(join(backup.dirs.dataDir, kept ?? ''))).toContain('snapshot.200000001');
   });

@@ -5,7 +5,7 @@ import { appendFileSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFile
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
-import { readGuardRecord } from '../../src/volume/records/guard-record.ts';
+import { readGuardRecords } from '../../src/volume/records/guard-record.ts';
 import { logName } from '../../src/volume/records/recorded-logs.ts';
 import { listDataFiles } from '../../src/zookeeper/data/files.ts';
 import { supportsGuard } from '../../src/zookeeper/guard.ts';
@@ -89,7 +89,7 @@ describe.runIf(process.getuid?.() === 0)('a full log volume', () => {
   );
 
   it.each(releaseMatrix().filter(supportsGuard))(
-    'stops a standalone server of ZooKeeper %s without the guard',
+    'halts a standalone server of ZooKeeper %s',
     async (release) => {
       await using pods = await Pods.create(1, {}, release);
       await using _volumes = mountLogVolumes(pods);
@@ -101,13 +101,11 @@ describe.runIf(process.getuid?.() === 0)('a full log volume', () => {
       try {
         await writer.untilWritten(20);
         fillLogVolume(server);
-        // The exit code is not checked. It is usually 1, but ZooKeeper 3.8.0 has been seen to exit with code 0.
-        await server.untilExited();
+        expect(await server.untilExited()).toBe(74);
       } finally {
         await writer.stop();
       }
       expect(server.output).toContain('No space left on device');
-      expect(server.output).not.toContain(active);
 
       rmSync(join(server.dataLogDir, 'filler'));
       server.start();
@@ -134,8 +132,8 @@ describe('the guard', () => {
       await create(server.address, '/node');
       return logs().length >= 3;
     });
-    const recordedLog = () => logName(readGuardRecord(server.dataLogDir)?.newestLog ?? null);
-    const recordedZxid = () => readGuardRecord(server.dataLogDir)?.loggedZxid;
+    const recordedLog = () => logName(readGuardRecords(server.dataLogDir)[0]?.newestLog ?? null);
+    const recordedZxid = () => readGuardRecords(server.dataLogDir)[0]?.loggedZxid;
     await until('the newest log to be recorded', () => recordedLog() === logs().at(-1));
     await until('the last commit to be recorded', () => recordedZxid() === lastLoggedZxid(server));
     await server.stop();
@@ -163,7 +161,7 @@ describe('the guard', () => {
     for (const pod of pods.all) pod.start();
     const leader = pods.pod((await pods.untilAllServe()).indexOf('leader') + 1);
     const followers = pods.all.filter((pod) => pod !== leader);
-    const recordedZxid = () => readGuardRecord(leader.dataLogDir)?.loggedZxid ?? 0n;
+    const recordedZxid = () => readGuardRecords(leader.dataLogDir)[0]?.loggedZxid ?? 0n;
     await withSession(leader.address, async (client) => {
       await createWith(client, '/committed', '');
       await untilPersisted(pods.all, '/committed');
@@ -208,7 +206,7 @@ describe('the guard', () => {
       /Starting without the server guard.*ZKDatabase has no matching method truncateLog/,
     );
     expect(server.output).not.toContain(active);
-    expect(readdirSync(server.dataLogDir)).not.toContain('zk-bootstrap.guard');
+    expect(readdirSync(server.dataLogDir)).not.toContain('guard-record');
   });
 
   it('runs with JMX, and leaves the JMX flags in effect', async () => {

@@ -49,9 +49,13 @@ async function restart(pod: Pod): Promise<readonly string[]> {
   return (await children(pod.address, '/')).toSorted();
 }
 
-it.for(['plaintext', 'TLS'])(
-  'holds a guarded single server with a cut log until it is salvaged or restored (%s)',
-  async (transport) => {
+it.for([
+  ['dynamic', 'plaintext'],
+  ['dynamic', 'TLS'],
+  ['static', 'TLS'],
+])(
+  'holds a guarded single server with a cut log until it is salvaged or restored (%s membership, %s)',
+  async ([membership, transport]) => {
     using directory = temporaryDirectory();
     const tls = transport === 'TLS' && {
       ZK_TLS_DIR: createTlsDirectory(directory.path),
@@ -59,7 +63,7 @@ it.for(['plaintext', 'TLS'])(
     };
     await using pods = await Pods.create(
       1,
-      { ZK_MEMBERSHIP: 'dynamic', ZK_HOLD_ON_VOLUME_ERROR: 'true', ...tls },
+      { ZK_MEMBERSHIP: membership, ZK_HOLD_ON_VOLUME_ERROR: 'true', ...tls },
       current,
     );
     const pod = pods.pod(1);
@@ -90,8 +94,8 @@ it.for(['plaintext', 'TLS'])(
   },
 );
 
-it('warns about the cut log of a standalone server, which has no record, and salvages it', async () => {
-  await using pods = await Pods.create(1, {}, current);
+it('warns about the cut log of an unguarded server, which has no record, and salvages it', async () => {
+  await using pods = await Pods.create(1, { ZK_GUARD: 'off' }, current);
   const pod = pods.pod(1);
   await restart(pod);
   for (const path of ['/kept', '/lost']) await create(pod.address, path);

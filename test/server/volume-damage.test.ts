@@ -24,6 +24,9 @@ type Loaded = { readonly error: string } | { readonly names: readonly string[] }
 const laterNames = Array.from({ length: 24 }, (_, index) => `later-${index}`);
 const lossWarnings = ['transactions-may-be-lost', 'transaction-log-empty'];
 
+/** As a share of the states. */
+const maxNeedlessRefusals = 0.02;
+
 type Outcome =
   | 'complete'
   | 'refused'
@@ -75,7 +78,7 @@ function isAllowed(outcome: Outcome, state: readonly Damage[], { server }: Setup
   if (outcome === 'complete') return true;
   if (state.every(({ isCrash }) => isCrash)) return false;
   const has = (pattern: RegExp) => state.some(({ name }) => pattern.test(name));
-  const hasRecord = server !== 'standalone server' && !has(/^guard record/);
+  const hasRecord = !has(/^guard record/);
   switch (outcome) {
     case 'lacks the last writes, with a warning':
       return !hasRecord || server === 'follower';
@@ -145,6 +148,10 @@ it.for(setups)(
     }
     await annotate(JSON.stringify(counts));
     expect(violations).toEqual([]);
+    const total = Object.values(counts).reduce((sum, count) => sum + count);
+    expect(counts['refused, although ZooKeeper loses nothing'] ?? 0).toBeLessThanOrEqual(
+      total * maxNeedlessRefusals,
+    );
 
     expect(toSalvage.size > 0).toBe(setup.server !== 'follower');
     for (const state of toSalvage.values()) await expectSalvage(trial, state);

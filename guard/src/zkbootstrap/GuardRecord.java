@@ -20,6 +20,7 @@ final class GuardRecord {
   private final boolean isCommitDurable = !"no".equals(System.getProperty("zookeeper.forceSync"));
 
   private final File path;
+  private final String runLine;
 
   /** Not a FileChannel, which closes if its thread is interrupted. */
   private RandomAccessFile file;
@@ -27,14 +28,19 @@ final class GuardRecord {
   private String logPath;
   private long loggedZxid;
 
-  GuardRecord(File dataLogDir) {
-    path = new File(dataLogDir, "zk-bootstrap.guard");
+  GuardRecord(File dataLogDir, LastStartup startup) {
+    path = new File(dataLogDir, "guard-record");
+    runLine = startup.time + "\n";
+    loggedZxid = startup.loggedZxid;
   }
 
-  /** Startup has scanned the logs of an unguarded run, so the next startup need not. A record of this log keeps its zxid. */
+  /**
+   * Claims the record for this run, which may never write. A JVM that restarts without the toolkit, as after an init
+   * container, continues the same run, and keeps its record of this log.
+   */
   synchronized void adoptLog(String name) {
     try {
-      if (new String(Files.readAllBytes(path.toPath()), US_ASCII).endsWith(name + "\n")) {
+      if (new String(Files.readAllBytes(path.toPath()), US_ASCII).endsWith(name + "\n" + runLine)) {
         return;
       }
     } catch (IOException ignored) {
@@ -58,7 +64,7 @@ final class GuardRecord {
   }
 
   synchronized void recordCommit(long zxid) {
-    if (file == null || !isCommitDurable || zxid == loggedZxid) {
+    if (file == null || !isCommitDurable || zxid == 0 || zxid == loggedZxid) {
       return;
     }
     loggedZxid = zxid;
@@ -90,7 +96,7 @@ final class GuardRecord {
       line.append(zxid).append(' ').append(toHex(checksum.getValue(), 8)).append(' ');
     }
     file.seek(0);
-    file.write(line.append(logPath).append('\n').toString().getBytes(US_ASCII));
+    file.write(line.append(logPath).append('\n').append(runLine).toString().getBytes(US_ASCII));
   }
 
   /** String.format is too slow for every commit. */

@@ -50,7 +50,7 @@ final class GuardedDatabase extends ZKDatabase {
   GuardedDatabase(FileTxnSnapLog files, File dataLogDir) {
     super(files);
     this.dataLogDir = dataLogDir;
-    record = new GuardRecord(dataLogDir);
+    record = new GuardRecord(dataLogDir, new LastStartup(files.getSnapDir().getParentFile()));
     // zookeeper.snapshotSizeFactor stays negative, so that a server without this class never syncs from its logs.
     if (Boolean.getBoolean("zkbootstrap.guard.logSync")) {
       setSnapshotSizeFactor(DEFAULT_SNAPSHOT_SIZE_FACTOR);

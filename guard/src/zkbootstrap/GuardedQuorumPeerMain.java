@@ -26,11 +26,11 @@ public final class GuardedQuorumPeerMain extends QuorumPeerMain {
     String[] zooCfg = {arguments[arguments.length - 1]};
     Optional<String> incompatibility = findIncompatibility();
     if (incompatibility.isPresent()) {
-      LoggerFactory.getLogger(GuardedQuorumPeerMain.class)
-          .warn("Starting without the server guard, which does not fit this ZooKeeper build: {}", incompatibility.get());
+      warnUnguarded(incompatibility.get());
       QuorumPeerMain.main(zooCfg);
       return;
     }
+    StandaloneHook.install(zooCfg[0]);
     try {
       new GuardedQuorumPeerMain().initializeAndRun(zooCfg);
     } catch (Exception error) {
@@ -41,6 +41,11 @@ public final class GuardedQuorumPeerMain extends QuorumPeerMain {
       System.exit(exitCodeFor(error).getValue());
     }
     System.exit(ExitCode.EXECUTION_FINISHED.getValue());
+  }
+
+  static void warnUnguarded(String reason) {
+    LoggerFactory.getLogger(GuardedQuorumPeerMain.class)
+        .warn("Starting without the server guard, which does not fit this ZooKeeper build: {}", reason);
   }
 
   /** A partial guard is worse than none: it would enable log sync, and let the next startup skip the scan of the logs. */
@@ -88,6 +93,7 @@ public final class GuardedQuorumPeerMain extends QuorumPeerMain {
   /** Not called for a standalone server. */
   @Override
   public void runFromConfig(QuorumPeerConfig config) throws IOException, AdminServerException {
+    StandaloneHook.disable();
     dataLogDir = config.getDataLogDir();
     super.runFromConfig(config);
   }

@@ -1,4 +1,4 @@
-// Decides whether the server runs with the server guard, a small Java class that prevents two kinds of data loss from inside
+// Decides whether the server runs with the server guard, a small Java add-on that prevents data loss from inside
 // ZooKeeper's JVM (docs/guard.md). The guard stops the server when a transaction log write fails. It also makes "log sync"
 // safe: a leader updates a lagging server from its transaction logs only if they have no gap, and otherwise sends a snapshot.
 import type { Ensemble } from '../../settings/members.ts';
@@ -22,16 +22,14 @@ export function chooseGuard(context: ConfigContext, ensemble: Ensemble | undefin
   const { version } = installation;
   const off = (reason: string): GuardChoice => ({ directory: undefined, flags: [], reason });
   if (settings.values.guard === 'off') return off('disabled');
-  const isSingleServer = context.mode === 'static' && ensemble?.members.length === 1;
-  // ZooKeeper runs a single server in standalone mode unless standaloneEnabled=false. A standalone server needs no
-  // guard, because it has no followers and already exits after a failed write.
-  if (isSingleServer && !disablesStandalone(settings.values.extraConfig ?? []))
-    return off('a standalone server');
   if (version === undefined) return off('no ZooKeeper release found');
   if (!supportsGuard(version)) return off(`not tested with ZooKeeper ${version}`);
   if (directory === undefined) return off('the toolkit was built without it');
   // The guard is activated by pointing JAVA_HOME at its launcher, which a distribution's own zkEnv.sh may not honor.
   if (installation.packagedEnv) return off(`${installation.packagedEnv.path} is not ZooKeeper's own script`);
+  const isSingleServer = context.mode === 'static' && ensemble?.members.length === 1;
+  if (isSingleServer && !disablesStandalone(settings.values.extraConfig ?? []))
+    return { directory, flags: [], reason: 'a standalone server' };
   return { directory, ...chooseLogSync(context, version) };
 }
 

@@ -5,11 +5,13 @@ import type { GuardRecord } from './guard-record.ts';
 import type { History } from './history.ts';
 import { hasCopyResetTimes } from './last-served.ts';
 
+export const liveCopyHint = 'a likely cause is a file copy that was made while the server was running';
+
 /** Returns the evidence as a clause for a message, or undefined if there is none. */
 export function describeLostLog(history: History, volume: Volume): string | undefined {
   const { fingerprint } = volume;
   const { before, members } = history.started;
-  if (isLogLost(before.newestLog, fingerprint))
+  if (isLogLost(before.newestLog, history, fingerprint))
     return `${logName(before.newestLog)} existed at the last startup`;
   // The remaining evidence concerns logs that were created during the last run, and holds only without peers. In that run, a
   // leader may have removed such a log by truncation, or sent a snapshot of writes that this server never logged.
@@ -18,8 +20,8 @@ export function describeLostLog(history: History, volume: Volume): string | unde
   const hasRunOnThisVolume = history.volumeId !== null;
   if (!hasRunOnThisVolume) return undefined;
   const record = findCurrentRecord(history, volume);
-  if (record && wasLogCommitted(record) && isLogLost(record.newestLog, fingerprint))
-    return `the server last wrote to ${logName(record.newestLog)}`;
+  if (record && wasLogCommitted(record) && isLogLost(record.newestLog, history, fingerprint))
+    return `the server last wrote to ${logName(record.newestLog)} (${liveCopyHint})`;
   // rules/history.ts detects deleted logs in a separate log directory, from its modification time.
   const hasSeparateLogDir = fingerprint.logDirModifiedMs !== null;
   if (hasSeparateLogDir) return undefined;
@@ -44,23 +46,62 @@ export function findLastLoggedZxid(history: History, volume: Volume): bigint | u
   const wasConfirmedAtStartup = zxid === history.started.before.loggedZxid;
   if (!wasConfirmedAtStartup && !findCurrentRecord(history, volume)) return undefined;
   // The guard may have been turned off since it wrote the record, and a later epoch's leader may then have truncated the log.
-  const hasEnteredLaterEpoch = (volume.fingerprint.epoch?.value ?? 0) > epochOf(zxid);
-  return hasEnteredLaterEpoch ? undefined : zxid;
+  return hasFollowedLaterLeader(zxid, history, volume.fingerprint) ? undefined : zxid;
+}
+
+/**
+ * Selects the record of the last run. The record of an earlier run is dropped unless the last startup confirmed it, because
+ * another release may since have replaced or truncated the logs without knowing of the record.
+ */
+export function selectGuardRecord(
+  records: readonly GuardRecord[],
+  history: History | undefined,
+): GuardRecord | undefined {
+  const mayStillApply = ({ runStartedAt, loggedZxid = 0n }: GuardRecord): boolean =>
+    runStartedAt === undefined || loggedZxid === history?.started.before.loggedZxid;
+  return records.find((record) => history && isFromLastRun(record, history)) ?? records.find(mayStillApply);
 }
 
 /** A guard record from before the last startup may describe data that has since been replaced. */
-function findCurrentRecord({ started }: History, { guardRecord }: Volume): GuardRecord | undefined {
-  return guardRecord && guardRecord.writtenMs > Date.parse(started.time) ? guardRecord : undefined;
+function findCurrentRecord(history: History, { guardRecord }: Volume): GuardRecord | undefined {
+  return guardRecord && isFromLastRun(guardRecord, history) ? guardRecord : undefined;
+}
+
+function isFromLastRun({ runStartedAt, writtenMs }: GuardRecord, { started }: History): boolean {
+  return runStartedAt === undefined ? writtenMs > Date.parse(started.time) : runStartedAt === started.time;
+}
+
+/**
+ * True if the guard watched the last run, and saw the logs end where they do now. A record that is merely below that end, as
+ * after a power failure, says nothing about later writes.
+ */
+export function isEndRecorded(
+  history: History,
+  volume: Volume,
+  newestLog: bigint,
+  lastZxid: bigint,
+): boolean {
+  const record = findCurrentRecord(history, volume);
+  if (record?.loggedZxid === undefined || record.newestLog !== newestLog) return false;
+  // A run opens a new log at its first write.
+  const wasRunIdle = newestLog === history.started.before.newestLog;
+  return wasRunIdle || record.loggedZxid === lastZxid;
+}
+
+/** The leader of a later epoch truncates uncommitted transactions. */
+function hasFollowedLaterLeader(zxid: bigint, { started }: History, { epoch }: VolumeFingerprint): boolean {
+  // A former member keeps its epoch file when it runs standalone, and that epoch can be above the epoch in its zxids.
+  const hasRunStandalone = started.members.servers.size === 0 && epoch?.value === started.before.epoch?.value;
+  return !hasRunStandalone && (epoch?.value ?? 0) > epochOf(zxid);
 }
 
 export function logName(zxid: bigint | null): string {
   return zxid === null ? 'none' : `log.${zxidToHex(zxid)}`;
 }
 
-function isLogLost(log: bigint | null, now: VolumeFingerprint): boolean {
-  // The leader of a later epoch truncates uncommitted transactions. That can remove the newest log, but never all logs.
-  const hasFollowedLaterLeader = now.epoch !== null && now.epoch.value > epochOf(log ?? 0n);
-  const mayBeTruncated = hasFollowedLaterLeader && now.newestLog !== null;
+function isLogLost(log: bigint | null, history: History, now: VolumeFingerprint): boolean {
+  // A truncation can remove the newest log, but never all logs.
+  const mayBeTruncated = hasFollowedLaterLeader(log ?? 0n, history, now) && now.newestLog !== null;
   return compareZxids(now.newestLog, log) < 0 && !mayBeTruncated;
 }
 

@@ -3,7 +3,7 @@ import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path';
 import { guardRecordPath } from '../../../src/volume/paths.ts';
 import { readLastWrite } from '../../../src/volume/read.ts';
-import { readGuardRecord, renderGuardRecord } from '../../../src/volume/records/guard-record.ts';
+import { readGuardRecords, renderGuardRecord } from '../../../src/volume/records/guard-record.ts';
 import { blockBytes } from './disk.ts';
 import { first, running, type Step, stopped } from './history.ts';
 import type { Member } from './member.ts';
@@ -81,7 +81,7 @@ export function tornFlush(lost: 'one block' | 'the last blocks', target: 'a foll
           const block = (Math.floor(flushStart / blockBytes) + 1) * blockBytes;
           writeFileSync(path, bytes.fill(0, block, lost === 'one block' ? block + blockBytes : bytes.length));
           // The guard records a flush only after it has completed.
-          if (readGuardRecord(dataLogDir)?.loggedZxid)
+          if (readGuardRecords(dataLogDir)[0]?.loggedZxid)
             writeFileSync(guardRecordPath(dataLogDir), renderGuardRecord(name, zxidBefore));
         }
         disk.sync();

@@ -10,7 +10,6 @@ import type { Depth } from '../../../zookeeper/data/log.ts';
 import type { DataState } from '../../../zookeeper/data/state.ts';
 import { findZxidExpectedInLogs, listUnusedLogs } from '../../changes/unused-logs.ts';
 import type { VolumeProblem } from '../../problems.ts';
-import { wasGuarded } from '../../records/guard-record.ts';
 import { hasServedSinceStart } from '../../records/last-served.ts';
 import { replayVolume, type VolumeReplay, withoutLogs } from '../../replay.ts';
 import { lostWritesFixes, replaceDataFixes } from '../redundancy.ts';
@@ -114,8 +113,9 @@ function hasDataAfterEnd({ path, validBytes }: Log): boolean {
  * After a failed write, an ensemble member keeps appending after the incomplete record, which leaves a hole in the log. A
  * standalone server exits instead. So does a guarded member.
  */
-function mayHaveHole({ isStandalone, dataLogDir }: DiagnosedServer, data: DataSet): boolean {
-  return !isStandalone && !wasGuarded(dataLogDir, data.logs);
+function mayHaveHole({ isStandalone, volume: { guardRecord } }: DiagnosedServer, data: DataSet): boolean {
+  const wasNewestLogGuarded = guardRecord !== undefined && guardRecord.newestLog === data.logs.at(-1)?.zxid;
+  return !isStandalone && !wasNewestLogGuarded;
 }
 
 /** True if ZooKeeper loaded its data in its previous run, which is the last startup that the volume history records. */

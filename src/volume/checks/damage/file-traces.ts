@@ -5,6 +5,7 @@ import { maxZxid, zxidText } from '../../../zookeeper/data/zxid.ts';
 import type { VolumeProblem } from '../../problems.ts';
 import { wasLastChangeDeletion } from '../../read.ts';
 import { isJustRestored } from '../../records/history.ts';
+import { isEndRecorded } from '../../records/recorded-logs.ts';
 import type { VolumeReplay } from '../../replay.ts';
 import { compareMembersFix } from '../redundancy.ts';
 import type { DiagnosedServer } from './diagnosed-server.ts';
@@ -50,17 +51,23 @@ function findSignAtEnd(replay: VolumeReplay, server: DiagnosedServer): Sign | un
   // `statZxid` is the latest change to any znode in the snapshot.
   if (snapshot && snapshot.statZxid > lastLogged)
     return [snapshot.path, `has later changes than the logs, which end at zxid ${zxidText(lastLogged)}`];
-  const newestLogZxidAtLastStartup = server.state.history?.started.before.newestLog ?? 0n;
+  const { history } = server.state;
+  const newestLog = logs.at(-1);
+  const isEndConfirmed =
+    history && newestLog && isEndRecorded(history, server.volume, newestLog.zxid, lastLogged);
+  const newestLogZxidAtLastStartup = history?.started.before.newestLog ?? 0n;
   for (const [index, log] of logs.entries()) {
     const end = log.runs.at(-1)?.last.zxid ?? 0n;
     const isContinuedByNextLog = logs[index + 1]?.zxid === end + 1n;
     // A server without peers takes a snapshot at startup, so it no longer needs the logs that existed then.
     const isCoveredBySnapshot = log.zxid <= newestLogZxidAtLastStartup && end <= (snapshot?.zxid ?? 0n);
-    if (isContinuedByNextLog || isCoveredBySnapshot) continue;
+    const endsAtRecord =
+      isEndConfirmed && log === newestLog && log.partialRecordBytes === 0 && log.skipped.length === 0;
+    if (isContinuedByNextLog || isCoveredBySnapshot || endsAtRecord) continue;
     const description = describeEnd(log, end);
     if (description) return [log.path, description];
   }
-  return findSignOfDeletedLog(replay, server);
+  return isEndConfirmed ? undefined : findSignOfDeletedLog(replay, server);
 }
 
 /**
@@ -81,15 +88,13 @@ function describeEnd(
   return isPadded ? undefined : `ends without its padding ${after}, as if it was cut short`;
 }
 
-/** Looks for a log that was created and deleted since the last startup. Only a volume without a guard record needs this. */
+/** Looks for a log that was created and deleted since the last startup. */
 function findSignOfDeletedLog(
   { snapshot, logs, last }: VolumeReplay,
-  { volume, state: { history }, dataLogDir }: DiagnosedServer,
+  { state: { history }, dataLogDir }: DiagnosedServer,
 ): Sign | undefined {
   const log = logs.at(-1);
-  // `loggedZxid` is the guard record's zxid, and is set only if the logs have that transaction.
-  const hasConfirmedGuardRecord = volume.fingerprint.loggedZxid !== undefined;
-  if (!snapshot || !log || !history || hasConfirmedGuardRecord) return undefined;
+  if (!snapshot || !log || !history) return undefined;
   const { before, time } = history.started;
   const isLogNewSinceLastStartup = log.zxid > (before.newestLog ?? 0n);
   if (isLogNewSinceLastStartup && seemsClosedForSnapshot(log, snapshot.zxid, last.zxid))

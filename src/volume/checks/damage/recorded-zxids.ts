@@ -5,7 +5,7 @@ import type { Log } from '../../../zookeeper/data/files.ts';
 import { compareZxids, counterOf, epochOf, maxZxid, zxidText } from '../../../zookeeper/data/zxid.ts';
 import type { VolumeProblem } from '../../problems.ts';
 import type { History } from '../../records/history.ts';
-import { findLastLoggedZxid } from '../../records/recorded-logs.ts';
+import { findLastLoggedZxid, liveCopyHint } from '../../records/recorded-logs.ts';
 import type { VolumeReplay } from '../../replay.ts';
 import type { Volume } from '../../volume.ts';
 import { compareMembersFix, lostWritesFixes } from '../redundancy.ts';
@@ -45,7 +45,7 @@ export function checkLoggedTransactions(
       id: 'transactions-missing',
       severity: 'error',
       subject,
-      message: `${message}, and ZooKeeper would silently start without them`,
+      message: `${message}, and ZooKeeper would silently start without them${gap ? '' : `; ${liveCopyHint}`}`,
       fix: isOnlySign
         ? `a leader may have truncated them, so check the application's data on the other members; if it is complete, ${lostWritesFixes[redundancy]}`
         : `put the intact logs back, or ${lostWritesFixes[redundancy]}`,

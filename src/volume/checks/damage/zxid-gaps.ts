@@ -4,7 +4,7 @@ import { shell } from '../../../base/shell.ts';
 import type { DataFile, Log } from '../../../zookeeper/data/files.ts';
 import type { DataState } from '../../../zookeeper/data/state.ts';
 import { counterOf, maxZxid, zxidText } from '../../../zookeeper/data/zxid.ts';
-import { asidePath, guardRecordPath } from '../../paths.ts';
+import { asidePath, guardRecordPath, legacyGuardRecordPath } from '../../paths.ts';
 import type { VolumeProblem } from '../../problems.ts';
 import type { VolumeReplay } from '../../replay.ts';
 import { lostWritesFixes, type Redundancy } from '../redundancy.ts';
@@ -119,7 +119,7 @@ function commandsToCutAtHole(
     shell`mkdir ${aside}`,
     shell`cp ${log.path} ${aside}`,
     ...laterFiles.map(({ path }) => shell`mv ${path} ${aside}`),
-    shell`rm -f ${guardRecordPath(dataLogDir)}`,
+    shell`rm -f ${guardRecordPath(dataLogDir)} ${legacyGuardRecordPath(dataLogDir)}`,
     shell`truncate -s ${log.validBytes} ${log.path}`,
   ];
 }

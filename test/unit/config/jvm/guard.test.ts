@@ -29,6 +29,7 @@ describe('the server guard', () => {
   });
 
   it.each<[string, Environment, Machine]>([
+    ['a standalone server', { ZK_REPLICAS: '1' }, {}],
     ['no log sync on ZooKeeper 3.9.3', {}, { version: '3.9.3' }],
     ['log sync follows snapshotSizeFactor', { ZK_EXTRA_CONFIG: 'snapshotSizeFactor=-1' }, {}],
     ['log sync follows snapshotSizeFactor', { ZK_JVM_FLAGS: '-Dzookeeper.snapshotSizeFactor=0.5' }, {}],
@@ -38,7 +39,6 @@ describe('the server guard', () => {
 
   it.each<[string | undefined, Environment, Machine]>([
     [undefined, { ZK_GUARD: 'off' }, {}],
-    ['a standalone server', { ZK_REPLICAS: '1' }, {}],
     ['not tested with ZooKeeper 3.5.10', {}, { version: '3.5.10' }],
     ['not tested with ZooKeeper 3.11.0', {}, { version: '3.11.0' }],
     ['no ZooKeeper release found', {}, { version: undefined }],
@@ -47,8 +47,10 @@ describe('the server guard', () => {
     expect(outcome(environment, machine)).toEqual({ isOn: false, enablesLogSync: false, reason });
   });
 
-  it('runs on a single voter that is not standalone', () => {
-    expect(outcome({ ZK_REPLICAS: '1', ZK_EXTRA_CONFIG: 'standaloneEnabled=false' }, {}).isOn).toBe(true);
+  it('enables log sync on a single voter that is not standalone', () => {
+    expect(outcome({ ZK_REPLICAS: '1', ZK_EXTRA_CONFIG: 'standaloneEnabled=false' }, {}).enablesLogSync).toBe(
+      true,
+    );
   });
 
   // `kept` is static membership on the stored list of a formerly dynamic ensemble. Neither mode is standalone.

@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { guardRecordPath } from '../../../../src/volume/paths.ts';
-import { forgetRecordedLog, readGuardRecord } from '../../../../src/volume/records/guard-record.ts';
+import { forgetRecordedLog, readGuardRecords } from '../../../../src/volume/records/guard-record.ts';
 import { parseFileName } from '../../../../src/zookeeper/data/files.ts';
 import { temporaryDirectory } from '../../../support/process/run.ts';
 
@@ -12,7 +12,7 @@ const record = '000000020000004a 19db0338 version-2/log.20000003a\n';
 function read(text: string) {
   using directory = temporaryDirectory();
   writeFileSync(guardRecordPath(directory.path), text);
-  return readGuardRecord(directory.path);
+  return readGuardRecords(directory.path)[0];
 }
 
 it.each([
@@ -49,5 +49,5 @@ it('removes a record without a zxid along with its unused log', () => {
   writeFileSync(guardRecordPath(directory.path), 'log.20000003a\n');
   const log = parseFileName('log.20000003a');
   if (log) forgetRecordedLog(directory.path, log, parseFileName('log.200000030'));
-  expect(readGuardRecord(directory.path)).toBeUndefined();
+  expect(readGuardRecords(directory.path)[0]).toBeUndefined();
 });

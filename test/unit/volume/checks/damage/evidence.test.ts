@@ -4,7 +4,9 @@ import { utimesSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { openSalvage } from '../../../../../src/tools/backup/restore/salvage.ts';
 import { listUnusedLogs } from '../../../../../src/volume/changes/unused-logs.ts';
-import { guardRecordPath, historyPath } from '../../../../../src/volume/paths.ts';
+import { compareMembersFix } from '../../../../../src/volume/checks/redundancy.ts';
+import { guardRecordPath, historyPath, legacyGuardRecordPath } from '../../../../../src/volume/paths.ts';
+import { justifyResync } from '../../../../../src/volume/problems.ts';
 import { readVolume } from '../../../../../src/volume/read.ts';
 import { renderGuardRecord } from '../../../../../src/volume/records/guard-record.ts';
 import { parseHistory, renderHistory } from '../../../../../src/volume/records/history-json.ts';
@@ -20,6 +22,10 @@ interface Case {
   /** The zxid in the guard record. */
   readonly logged?: bigint;
   readonly isRecordOld?: boolean;
+  /** The log that the record names. */
+  readonly recordedLog?: string;
+  /** The run that the record names. */
+  readonly run?: 'last' | 'earlier';
   /** What the history recorded at the last startup. */
   readonly before?: Partial<VolumeFingerprint>;
 }
@@ -28,7 +34,11 @@ const padded = (...records: readonly (bigint | LogRecord)[]) => Buffer.concat([l
 const inEpoch2 = (...counters: number[]) => counters.map((counter) => zxidOf(2, counter));
 const epoch3 = { currentEpoch: '3', acceptedEpoch: '3' };
 
-function prepare(dirs: DataDirs, size: number, { files = {}, logged, isRecordOld, before }: Case): void {
+function prepare(
+  dirs: DataDirs,
+  size: number,
+  { files = {}, logged, isRecordOld, recordedLog = 'log.200000005', run, before }: Case,
+): void {
   withFiles(files)(dirs);
   const history = parseHistory(historyOf(size === 1 ? [] : servers(size)));
   if (!history) throw new Error('invalid history');
@@ -38,7 +48,8 @@ function prepare(dirs: DataDirs, size: number, { files = {}, logged, isRecordOld
   };
   writeFileSync(historyPath(dirs.dataDir), renderHistory({ ...history, started }));
   if (logged === undefined) return;
-  writeFileSync(guardRecordPath(dirs.dataLogDir), renderGuardRecord('log.200000005', logged));
+  const runStartedAt = run && { last: started.time, earlier: '2001-01-01T00:00:00.000Z' }[run];
+  writeFileSync(guardRecordPath(dirs.dataLogDir), renderGuardRecord(recordedLog, logged, runStartedAt));
   if (isRecordOld) utimesSync(guardRecordPath(dirs.dataLogDir), 1, 1);
 }
 
@@ -79,6 +90,24 @@ describe('the guard record and the history', () => {
       { logged: zxidOf(2, 20), files: { 'snapshot.200000014': snapshotOf() } },
       [],
       [],
+    ],
+    [
+      'a record of the last run, although the clock went back',
+      { logged: zxidOf(2, 10), run: 'last', isRecordOld: true },
+      error,
+      warning,
+    ],
+    [
+      'a record of an earlier run, although a copy has renewed its time',
+      { logged: zxidOf(2, 10), run: 'earlier' },
+      [],
+      [],
+    ],
+    [
+      'a record of an earlier run that the last startup confirmed',
+      { logged: zxidOf(2, 20), run: 'earlier', before: atLastStartup },
+      error,
+      warning,
     ],
     ['a record from before the last startup', { logged: zxidOf(2, 10), isRecordOld: true }, [], []],
     [
@@ -165,6 +194,53 @@ describe('the guard record and the history', () => {
     using dirs = volumeWithData();
     prepare(dirs, 1, change);
     expect(openSalvage(dirs).target).toMatchObject({ lastIntactZxid: zxidOf(2, 11) });
+  });
+
+  it.each<[string, Case, boolean]>([
+    ['a record beyond the logs', { logged: zxidOf(2, 10) }, true],
+    [
+      'a record beyond a log that was cut',
+      { logged: zxidOf(2, 11), files: { 'log.20000000a': logOf(zxidOf(2, 10)) } },
+      true,
+    ],
+    ['a shorter previous epoch', { before: atLastStartup, files: acrossEpochs(6n) }, true],
+    ['a changed digest', { files: acrossEpochs(6n) }, false],
+    ['a changed digest and a corrupt epoch file', { files: { ...acrossEpochs(6n), currentEpoch: '' } }, true],
+    ['a truncation', { before: atLastStartup, files: { ...acrossEpochs(undefined), ...truncated } }, false],
+    [
+      'a truncation and a changed digest',
+      { before: atLastStartup, files: { ...acrossEpochs(6n), ...truncated } },
+      false,
+    ],
+  ])('decides whether %s justifies an automatic resync', (_name, change, expected) => {
+    const problems = diagnoseIn(3, change);
+    expect(problems).not.toEqual([]);
+    expect(justifyResync(problems)).toBe(expected);
+  });
+
+  it('advises a comparison of the members after a changed digest', () => {
+    expect(diagnoseIn(3, { files: acrossEpochs(6n) })).toMatchObject([{ fix: compareMembersFix }]);
+  });
+
+  it.each<[string, Case, string[]]>([
+    ['is at its end', { logged: zxidOf(2, 11) }, []],
+    ['is behind its end', { logged: zxidOf(2, 10) }, warning],
+    ['names an earlier log', { logged: zxidOf(2, 11), recordedLog: 'log.200000005' }, warning],
+    [
+      'predates an unguarded run',
+      { logged: zxidOf(2, 11), run: 'earlier', before: { loggedZxid: zxidOf(2, 11) } },
+      warning,
+    ],
+  ])('decides whether to warn of a log without padding if the record %s', (_name, change, expected) => {
+    const files = { 'log.20000000a': logOf(...inEpoch2(10, 11)) };
+    expect(idsIn(1, { files, recordedLog: 'log.20000000a', run: 'last', ...change })).toEqual(expected);
+  });
+
+  it('prefers the legacy record after a rollback', () => {
+    using dirs = volumeWithData();
+    prepare(dirs, 1, { logged: zxidOf(2, 7), run: 'earlier', before: { loggedZxid: zxidOf(2, 7) } });
+    writeFileSync(legacyGuardRecordPath(dirs.dataLogDir), renderGuardRecord('log.200000005', zxidOf(2, 10)));
+    expect(diagnosisOf(dirs, { redundancy: 'none' }).map(({ id }) => id)).toEqual(error);
   });
 
   it('counts the missing transactions, and offers a restore and a salvage', () => {
