@@ -1,8 +1,9 @@
 // The zk-ok command: checks whether a ZooKeeper server or ensemble is alive, ready or in sync. Container probes run it every
 // few seconds, so it loads each optional part on demand.
 
+import { duration } from './base/duration.ts';
 import { runCommand } from './base/exit.ts';
-import { wholeNumber } from './base/parsers.ts';
+import { ignoreErrors } from './base/files.ts';
 import { exitCodes, OperationalError, quote } from './base/problem.ts';
 import {
   type CheckLevel,
@@ -15,6 +16,7 @@ import {
 import { now, pause, startTime } from './health/clock.ts';
 import type { LocalDeployment } from './health/ensemble/deployment.ts';
 import type { EnsembleCheck } from './health/ensemble/run.ts';
+import { findNeededFollowers } from './health/leader-quorum.ts';
 import { type Attempt, checkLocalServer } from './health/local-server.ts';
 import {
   type ProbeFlags,
@@ -35,7 +37,7 @@ const options = {
     group: 'Checks',
     value: 'SECONDS',
     about: "For a liveness probe: also pass from the JVM's start until its first answer, for at most SECONDS",
-    parser: wholeNumber(1, 86_400, 'seconds'),
+    parser: duration(1, 86_400, 'seconds'),
     example: '--startup-seconds=300',
     excludes: ['ready', 'synced', 'session', 'certificates', 'all', 'host', 'watch'],
   },
@@ -67,7 +69,7 @@ const options = {
     group: 'Checks',
     value: 'DAYS',
     about: 'With --certificates, fail if a certificate expires within DAYS',
-    parser: wholeNumber(0, 36_500, 'days'),
+    parser: duration(0, 36_500, 'days'),
     default: '7',
     needs: ['certificates'],
   },
@@ -86,7 +88,7 @@ const options = {
   wait: {
     value: 'SECONDS',
     about: 'Retry until the check passes, for at most SECONDS',
-    parser: wholeNumber(1, 86_400, 'seconds'),
+    parser: duration(1, 86_400, 'seconds'),
     example: '--wait 60',
   },
   watch: { about: 'Refresh every second until Ctrl-C; --timeout then defaults to 1000' },
@@ -106,7 +108,7 @@ const help = {
   epilogue: [
     'Without PORT, zk-ok uses ZK_CLIENT_PORT, or tries 2181 and then the port in zoo.cfg. TLS files default to the stores in zoo.cfg.',
     'The result starts with ok or a failure reason: refused, timeout, unreachable, silent, unexpected, not-serving, read-only or not-synced. An ensemble is ok, degraded or down.',
-    'Exit codes: 0 check passed, 1 check failed, 64 usage error, 70 internal error.',
+    'Exit codes: 0 check passed, 1 check failed, 64 usage error, 70 internal error, 74 I/O error.',
   ].join('\n\n'),
 };
 
@@ -139,7 +141,8 @@ async function checkServer(plan: ProbePlan, flags: Flags): Promise<number> {
   const { result, attempts } = await probeUntilHealthy(plan);
   const level = plan.session === 'none' ? plan.level : 'session';
   const text = flags.json ? JSON.stringify(encodeCheckResult(level, result, attempts)) : result.text;
-  if (!flags.quiet) print(`${text}\n`);
+  // A full disk must not change a probe's exit code.
+  if (!flags.quiet) ignoreErrors(() => print(`${text}\n`));
   return result.reason === 'ok' ? exitCodes.done : exitCodes.unhealthy;
 }
 
@@ -168,9 +171,9 @@ function planProbe(flags: Flags, port: string | undefined): ProbePlan {
   };
 }
 
-function selectLevel({ synced, ready, session }: Flags): CheckLevel {
+function selectLevel({ synced, ready, session, strict }: Flags): CheckLevel {
   if (synced) return 'synced';
-  return ready || session ? 'ready' : 'alive';
+  return ready || session || strict ? 'ready' : 'alive';
 }
 
 function selectSession({ write, session }: Flags): ProbePlan['session'] {
@@ -213,7 +216,9 @@ async function probe(plan: ProbePlan, target: Target, deadline: number): Promise
   const attempt = async (): Promise<Attempt> => {
     const response = await queryTarget(plan, target, commandForLevel[level], deadline);
     const { host, port, reply } = response;
-    return { response, result: evaluateReply({ host, port, level, allowReadOnly }, reply) };
+    const neededFollowers =
+      level === 'synced' ? await findNeededFollowers(plan, response, deadline) : undefined;
+    return { response, result: evaluateReply({ host, port, level, allowReadOnly, neededFollowers }, reply) };
   };
   const { response, result } = await (plan.flags.host === undefined
     ? checkLocalServer(plan, attempt)

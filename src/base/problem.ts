@@ -55,6 +55,11 @@ export class OperationalError extends Error {
     this.status = exitCode;
     this.problems = all;
   }
+
+  /** Each lazily loaded bundle has its own copy of this class, so `instanceof` must not compare prototypes. */
+  static override [Symbol.hasInstance](value: unknown): value is OperationalError {
+    return value instanceof Error && value.name === 'OperationalError';
+  }
 }
 
 /** Formats a problem as `program: severity[id]: message`, with the fix on the next line. */

@@ -35,6 +35,8 @@ export interface CheckRequest {
   readonly port: number;
   readonly level: CheckLevel;
   readonly allowReadOnly?: boolean;
+  /** The synced followers that a leader needs, if its quorum is not a simple majority. */
+  readonly neededFollowers?: number | undefined;
 }
 
 /** The command that checks each level. A server answers ruok even without a quorum, so readiness needs srvr. */
@@ -88,14 +90,17 @@ function classifyReply(request: CheckRequest, reply: Reply): Outcome {
 }
 
 /** Like the functions that it calls, returns undefined if it does not recognize the answer. */
-function classifyAnswer({ level, allowReadOnly = false }: CheckRequest, answer: string): Outcome | undefined {
+function classifyAnswer(
+  { level, allowReadOnly = false, neededFollowers }: CheckRequest,
+  answer: string,
+): Outcome | undefined {
   switch (level) {
     case 'alive':
       return evaluateLiveness(answer);
     case 'ready':
       return explainRejection(commandForLevel.ready, answer) ?? evaluateReadiness(answer, allowReadOnly);
     case 'synced':
-      return explainRejection(commandForLevel.synced, answer) ?? evaluateSyncState(answer);
+      return explainRejection(commandForLevel.synced, answer) ?? evaluateSyncState(answer, neededFollowers);
   }
 }
 
@@ -158,10 +163,10 @@ function evaluateReadiness(answer: string, allowReadOnly: boolean): Outcome | un
   return { ...pass(`is ready, ${mode}`), serverStatus };
 }
 
-function evaluateSyncState(answer: string): Outcome | undefined {
+function evaluateSyncState(answer: string, neededFollowers: number | undefined): Outcome | undefined {
   const metrics = parseMntr(answer);
   if (!metrics) return undefined;
-  const notSyncedReason = explainNotSynced(metrics);
+  const notSyncedReason = explainNotSynced(metrics, neededFollowers);
   const mode = metrics.get('zk_server_state') ?? 'unknown';
   if (notSyncedReason === undefined) return pass(`is synced, ${mode}`);
   if (mode === 'read-only') return fail('read-only', 'serves only reads because it has no quorum');
@@ -173,7 +178,10 @@ function whitelistFix(command: string): string {
 }
 
 /** Explains from the mntr metrics why a server is not in sync. Returns undefined if it is in sync. */
-function explainNotSynced(metrics: ReadonlyMap<string, string>): string | undefined {
+function explainNotSynced(
+  metrics: ReadonlyMap<string, string>,
+  neededFollowers: number | undefined,
+): string | undefined {
   const mode = metrics.get('zk_server_state');
   const state = metrics.get('zk_peer_state');
   if (mode === 'standalone') return undefined;
@@ -182,13 +190,12 @@ function explainNotSynced(metrics: ReadonlyMap<string, string>): string | undefi
   if (state !== undefined && !state.endsWith(' - broadcast')) return `zk_peer_state is ${quote(state)}`;
   if (mode === 'follower' || mode === 'observer') return undefined;
   if (mode !== 'leader') return `zk_server_state is ${quote(mode ?? '')}`;
-  // A leader is in sync if it and its synced followers are a majority of the voters.
   const followers = Number(metrics.get('zk_synced_followers'));
   // Servers before 3.6 do not report zk_quorum_size, so count the connected followers plus the leader instead.
   const voters = Number(metrics.get('zk_quorum_size') ?? Number(metrics.get('zk_followers')) + 1);
-  if (followers + 1 > voters / 2) return undefined;
-  const neededFollowers = Math.floor(voters / 2);
-  return `${followers} synced followers, a quorum of ${voters} servers needs ${neededFollowers}`;
+  const needed = neededFollowers ?? Math.floor(voters / 2);
+  if (followers >= needed) return undefined;
+  return `${followers} synced followers, a quorum of ${voters} servers needs ${needed}`;
 }
 
 function explainTimeout(command: string, { isConnected, text }: Reply & { kind: 'timeout' }): string {

@@ -1,7 +1,5 @@
-// Parses the command lines of zk-ok and zk-metrics, and prints their output.
-
-import { ignoreErrors } from '../base/files.ts';
-import { invalidValue, wholeNumber } from '../base/parsers.ts';
+import { duration } from '../base/duration.ts';
+import { invalidValue } from '../base/parsers.ts';
 import { exitCodes, OperationalError } from '../base/problem.ts';
 import type { ProblemId } from '../base/problem-ids.ts';
 import { writeStdout } from '../base/streams.ts';
@@ -21,8 +19,8 @@ export const targetOptions = {
   timeout: {
     group,
     value: 'MS',
-    about: 'Timeout in milliseconds',
-    parser: wholeNumber(1, 3_600_000, 'milliseconds'),
+    about: 'Timeout in milliseconds, or with a unit such as 5s',
+    parser: duration(1, 3_600_000, 'milliseconds'),
     default: '4000',
   },
   tls: { group, about: 'Connect with TLS' },
@@ -88,8 +86,8 @@ export function usageError(id: ProblemId, subject: string, message: string, fix:
   return new OperationalError(exitCodes.usage, { id, severity: 'error', subject, message, fix });
 }
 
-/** Prints to stdout and ignores write errors, because a full disk must not change a probe's exit code. */
+/** @throws {OperationalError} if stdout cannot be written */
 export function print(text: string): number {
-  ignoreErrors(() => writeStdout(text));
+  writeStdout(text);
   return exitCodes.done;
 }

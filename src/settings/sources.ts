@@ -2,6 +2,7 @@
 // file that ZK_NAME_FILE names. "Translated" values come from another ZooKeeper image's variables or from a user-supplied
 // zoo.cfg, and normally rank below native values. This module does no I/O; the caller reads the files.
 
+import { convertDuration, isTimeUnit } from '../base/duration.ts';
 import { isServiceLink } from '../base/parsers.ts';
 import { isProblem, type Problem, quote } from '../base/problem.ts';
 import { flagNames, type SettingDefinition, variableNames } from './definition.ts';
@@ -94,13 +95,19 @@ function findFlagOrVariable(
 ): Origin | Problem | undefined {
   for (const flag of flagNames(definition)) {
     const text = sources.flags.get(flag)?.at(-1)?.trim();
-    if (text) return { source: 'flag', displayName: `--${flag}`, text };
+    if (text) return { source: 'flag', displayName: `--${flag}`, text: inSettingUnit(text, definition) };
   }
   for (const env of variableNames(definition)) {
     const origin = findVariableOrFile(env, definition, sources);
     if (origin) return origin;
   }
   return undefined;
+}
+
+/** Converts a duration, as in --tick-time=2s. Text that would not be valid stays as typed, for the error message. */
+function inSettingUnit(text: string, { unit, parser }: SettingDefinition): string {
+  const value = isTimeUnit(unit) ? convertDuration(text, unit) : undefined;
+  return value !== undefined && parser.parse(String(value)).ok ? String(value) : text;
 }
 
 /** Reads NAME, or else NAME_FILE. Values are trimmed, but a secret loses only its trailing newline. */

@@ -99,6 +99,19 @@ export function hasQuorum(config: QuorumConfig, ids: readonly number[]): boolean
   return failuresUntilQuorumLoss(voters, present) > 0;
 }
 
+/** Returns the smallest number of followers with which this leader can have a quorum. */
+export function minFollowers(config: QuorumConfig, leaderId: number): number {
+  const followersPerGroup = [...groupsOf(weightedVoters(config)).values()].map((group) => {
+    const half = sum(group.map(({ weight }) => weight)) / 2;
+    const weights = ascending(group.filter(({ id }) => id !== leaderId).map(({ weight }) => weight));
+    // The heaviest followers join first, until the absent followers have less than half of the weight.
+    let joined = 0;
+    for (; sum(weights) >= half; joined += 1) weights.pop();
+    return joined;
+  });
+  return sum(ascending(followersPerGroup).slice(0, majorityOf(followersPerGroup.length)));
+}
+
 function weightedVoters({ voters, quorumLines }: QuorumConfig): readonly (Voter & { readonly id: number })[] {
   // The lines are `group.GROUP=ID:ID:...` and `weight.ID=WEIGHT`.
   const parseEntries = (prefix: 'group' | 'weight') =>

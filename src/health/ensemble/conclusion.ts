@@ -1,11 +1,39 @@
-// Defines the result of an ensemble check, and decides it for --synced.
+// Defines the result of an ensemble check, and decides it for --synced and --strict.
 
-import type { MemberState } from './status.ts';
+import { distinctIds } from '../../zookeeper/ensemble-id.ts';
+import type { EnsembleHealth } from './health.ts';
+import { type MemberState, modeOf } from './status.ts';
 
 /** Whether the check passes, and the last line of the output. */
 export interface Conclusion {
   readonly isHealthy: boolean;
   readonly text: string;
+}
+
+export interface Strictness {
+  /** Set by --synced: the check requires every server to be in sync. Otherwise a serving quorum is enough. */
+  readonly requireSync: boolean;
+  /** Set by --strict: the check requires every voter to be serving, and all servers to have the same data. */
+  readonly isStrict: boolean;
+}
+
+/** Invariant: a stricter check never passes servers that do not form one ensemble, although each may be in sync. */
+export function evaluateAvailability(
+  { requireSync, isStrict }: Strictness,
+  { condition, text, serving, voters }: EnsembleHealth,
+  states: readonly MemberState[],
+): Conclusion {
+  if (!requireSync) return { isHealthy: condition !== 'down' && (!isStrict || serving >= voters), text };
+  const sync = evaluateSync(states);
+  const isOneEnsemble = condition === 'ok' || (!isStrict && omitsLeader(states));
+  return sync.isHealthy && !isOneEnsemble ? { isHealthy: false, text } : sync;
+}
+
+/** True if --host lists only followers and observers of one ensemble. A host from that flag has no configured role. */
+function omitsLeader(states: readonly MemberState[]): boolean {
+  const isListedLearner = (state: MemberState): boolean =>
+    state.member.role === undefined && ['follower', 'observer'].includes(modeOf(state) ?? '');
+  return states.every(isListedLearner) && distinctIds(states.map(({ identity }) => identity)).length <= 1;
 }
 
 /** Evaluates --synced, which requires every server to be in sync. */

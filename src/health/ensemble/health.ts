@@ -165,10 +165,10 @@ function formatDetails({ voters, observers, leader }: Votes): string {
 
 /** Explains why a voter that reports a mode does not count toward the quorum. */
 function explainExcludedVoter(state: MemberState, leader: MemberState | undefined): readonly string[] {
+  if (state === leader) return [];
   const mode = modeOf(state);
   const name = nameOf(state);
-  if (mode === 'leader' && leader && state !== leader)
-    return [`${name} leads too, in the older epoch ${comparableEpoch(state)}`];
+  if (mode === 'leader' && leader) return [`${name} leads too, in the older epoch ${comparableEpoch(state)}`];
   const isBehind = leader !== undefined && mode === 'follower' && !servesWith(leader, state);
   return isBehind || state.synced.reason === 'not-synced' ? [`${name} is not in sync`] : [];
 }

@@ -8,7 +8,7 @@ import { now, pause } from '../clock.ts';
 import type { TargetResponse } from '../query.ts';
 import type { Target } from '../targets.ts';
 import { compareReplicas } from './compare-replicas.ts';
-import { type Conclusion, evaluateSync } from './conclusion.ts';
+import { type Conclusion, evaluateAvailability, type Strictness } from './conclusion.ts';
 import { compareWithDesired, type DesiredState } from './desired.ts';
 import { type EnsembleHealth, evaluateEnsemble } from './health.ts';
 import { checkLeaderInitLimit } from './init-limit.ts';
@@ -25,15 +25,11 @@ export { createTopologyReader, describePendingRequest, queryDesiredState } from 
 export { membersFromTargets } from './members.ts';
 
 /** All times are on the clock of `now()`. */
-export interface EnsembleCheck extends OutputOptions {
+export interface EnsembleCheck extends OutputOptions, Strictness {
   readonly commandName: string;
   /** Called before each poll, because the members can change during --watch. */
   readonly currentTopology: () => Topology;
   readonly query: (target: Target, command: string, deadline: number) => Promise<TargetResponse>;
-  /** Set by --synced: the check requires every server to be in sync. Otherwise a serving quorum is enough. */
-  readonly requireSync: boolean;
-  /** Set by --strict: the check requires every voter to be serving, and all servers to have the same data. */
-  readonly isStrict: boolean;
   /** Returns the desired members with dynamic membership, or undefined if they are unknown. */
   readonly desiredState: () => Promise<DesiredState | undefined>;
   /** Describes a pending request that would replace the local server's data, if there is one. */
@@ -114,11 +110,11 @@ async function pollEnsemble(check: EnsembleCheck, last?: PollResult): Promise<Po
 /** Decides whether the check passes, according to --synced and --strict. */
 async function conclude(
   check: EnsembleCheck,
-  { condition, text, serving, voters, leader }: EnsembleHealth,
+  health: EnsembleHealth,
   states: readonly MemberState[],
 ): Promise<Conclusion> {
-  const hasEnoughVoters = condition !== 'down' && (!check.isStrict || serving >= voters);
-  const availability = check.requireSync ? evaluateSync(states) : { isHealthy: hasEnoughVoters, text };
+  const { leader } = health;
+  const availability = evaluateAvailability(check, health, states);
   if (!check.isStrict) return availability;
 
   const request = check.pendingRequest();

@@ -1,8 +1,8 @@
 // Defines the interface of a zk-member subcommand, and the parts that several subcommands share.
 
 import { dropPrivileges } from '../../base/accounts.ts';
+import { duration } from '../../base/duration.ts';
 import { logInfo } from '../../base/log.ts';
-import { wholeNumber } from '../../base/parsers.ts';
 import { quoteForShell } from '../../base/shell.ts';
 import type { MemberServer, Server } from '../../server/server.ts';
 import type { CommandOptions, CommandSpec } from '../../settings/cli/command.ts';
@@ -45,9 +45,9 @@ export function log(text: string): void {
 
 export function timeoutOption(defaultSeconds: number) {
   return {
-    about: 'Timeout in seconds',
+    about: 'Timeout in seconds, or with a unit such as 2m',
     value: 'SECONDS',
-    parser: wholeNumber(1, 86_400),
+    parser: duration(1, 86_400, 'seconds'),
     default: String(defaultSeconds),
     example: `--timeout=${defaultSeconds}`,
   };

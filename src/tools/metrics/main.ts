@@ -28,7 +28,7 @@ const help = {
   ],
   epilogue: [
     'With --prometheus, metrics keep their mntr names. The version and mode become labels on zk_info and zk_mode. zk_up is 0 if the server returns no metrics.',
-    'Exit codes: 0 success, 1 no metrics, 64 usage error, 70 internal error.',
+    'Exit codes: 0 success, 1 no metrics, 64 usage error, 70 internal error, 74 I/O error.',
   ].join('\n\n'),
 };
 
