@@ -1,4 +1,5 @@
 // Runs a Java source file from test/server/java that answers each line of input with one line of JSON.
+import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { current, zookeeperJars } from './zookeeper-jars.ts';
@@ -10,8 +11,19 @@ export interface JavaHelper<Answer> extends Disposable {
 export async function startJavaHelper<Answer>(
   name: string,
   properties: readonly string[] = [],
+  { release = current, jars = [] }: { readonly release?: string; readonly jars?: readonly string[] } = {},
 ): Promise<JavaHelper<Answer>> {
-  const classPath = `${await zookeeperJars(current)}/*:/usr/share/java/metrics-core.jar:/usr/share/java/snappy-java.jar`;
+  const directory = await zookeeperJars(release);
+  // Without a logging backend, ZooKeeper prints nothing between the answers.
+  const releaseJars = readdirSync(directory)
+    .filter((jar) => !/logback|log4j|reload4j/.test(jar))
+    .map((jar) => join(directory, jar));
+  const classPath = [
+    ...releaseJars,
+    '/usr/share/java/metrics-core.jar',
+    '/usr/share/java/snappy-java.jar',
+    ...jars,
+  ].join(':');
   const flags = ['-Xmx256m', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', ...properties, '-cp', classPath];
   const jvm = execa('java', [...flags, join(import.meta.dirname, '../../server/java', `${name}.java`)], {
     buffer: { stdout: false },
