@@ -2,6 +2,8 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { openDataSet } from '../../src/zookeeper/data/files.ts';
+import { loadState } from '../../src/zookeeper/data/state.ts';
 import { children, create, untilRead } from '../support/client/clients.ts';
 import { until } from '../support/process/poll.ts';
 import { run } from '../support/process/run.ts';
@@ -76,4 +78,37 @@ it('replaces the data of a newer survivor that keeps running, and treats it as a
     const { stderr } = await run('zk-restore', ['--dry-run', backup], pod.environment());
     expect(stderr).toMatch(new RegExp(`--replace-ensemble=${ensembleId}(?! --replace=)`));
   }
+}, 300_000);
+
+it('recovers after a return to static membership, with one survivor that keeps running and one that returns late', async () => {
+  await using pods = await Pods.create(4, { ZK_MEMBERSHIP: 'static' });
+  for (const pod of pods.all) pod.start({ ZK_MEMBERSHIP: 'dynamic' });
+  await pods.untilAllServe();
+  await create(pods.pod(1).address, '/foo', 'bar');
+  await untilPersisted(pods.all, '/foo');
+  await pods.killAll();
+  // A survivor with newer data than the source's would be rejected.
+  const lastZxid = (pod: Pod) => loadState(openDataSet(pod.dataDir, pod.dataLogDir)).last.zxid;
+  const newestFirst = pods.all.toSorted((a, b) => Number(lastZxid(b) - lastZxid(a)));
+  const [source, running, emptied, late] = newestFirst as [Pod, Pod, Pod, Pod];
+  emptied.loseVolume();
+  emptied.start();
+  running.start({ ZK_WAIT_FOR_QUORUM: 'false' });
+  await running.untilPrinted('launching zkServer.sh');
+  await running.untilAlive();
+
+  const recovered = await run(
+    'zk-member',
+    ['recover', '--discard-newer', `--lost=${late.id}`],
+    source.environment(),
+  );
+  expect(recovered).toMatchObject({ status: 0, stderr: expect.stringContaining('then restart') });
+  source.start();
+  await source.untilPrinted('is running with the stored member list');
+  await running.stop();
+  running.start();
+  await pods.untilAllServe(source.id, running.id, emptied.id);
+  late.start();
+  await pods.untilAllServe();
+  for (const pod of pods.all) await untilRead(pod.address, '/foo', 'bar');
 }, 300_000);

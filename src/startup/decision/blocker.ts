@@ -38,6 +38,8 @@ export type BlockCause =
   | 'may-have-newer-data'
   | 'running-observer'
   | 'running-quorum'
+  | 'running-with-stored-list'
+  | 'not-starting-over'
   | 'elected-without-source'
   | 'not-declared-lost'
   | 'on-hold-during-restore'

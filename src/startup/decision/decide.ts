@@ -13,7 +13,7 @@ import { adoptJoinedEnsemble, decideByIdentity } from './identity.ts';
 import { hideIgnoredPeers } from './ignored-peers.ts';
 import { rejectIncompatiblePeers } from './incompatible-peers.ts';
 import { decideAsMember } from './member.ts';
-import { alignMembershipMode } from './membership-mode.ts';
+import { alignMembershipMode, dropStoredListAfterRecovery } from './membership-mode.ts';
 import { waitForOwnQuorum } from './own-quorum.ts';
 import { expectedPeerIds, type PeerStates } from './peer-state.ts';
 import { decideRecovery } from './recovery.ts';
@@ -38,6 +38,8 @@ export function decide(self: LocalState, allPeers: PeerStates): Decision {
     // 3. Wait for every peer's first reply, so that a fast reply cannot start the server before a slow reply forbids it.
     waitForFirstReplies(self, peers, expectedPeerIds(self, peers)) ??
     // 4. Keep away from other ensembles, before group 5 could adopt their mode. A later ensemble may be among the hidden peers.
+    //    A server may vote for a recovery that has kept its writes, but first needs that ensemble's mode.
+    dropStoredListAfterRecovery(self, peers) ??
     decideByIdentity(self, peers) ??
     yieldToLaterEnsemble(self, allPeers) ??
     // 5. Match the peers' membership mode, which determines the member list whose quorums the last rules count.

@@ -116,11 +116,10 @@ function startedEmptyToVoteFor(self: LocalState, peer: WaitingPeer): boolean {
 
 function canFormQuorumWith(self: LocalState, peer: WaitingPeer): boolean {
   if (isSameEnsemble(self, peer)) return true;
-  // A recovered static ensemble may need the votes of the old members whose writes it has inherited. A member with
-  // a stored list cannot vote in it, because static and stored lists do not mix in an election (membership-mode.ts).
-  return (
-    self.membershipMode === 'static' && !peer.hasStoredList && hasInheritedAllWrites(self.identity, peer)
-  );
+  // A recovered static ensemble may need the votes of the old members whose writes it has inherited. A member must
+  // first drop its stored list, because static and stored lists do not mix in an election (membership-mode.ts).
+  const usesStoredList = peer.hasStoredList && peer.membershipMode !== 'static';
+  return self.membershipMode === 'static' && !usesStoredList && hasInheritedAllWrites(self.identity, peer);
 }
 
 /** True if the peer's data may have made this volume obsolete: by a recovery, a restore, or a reinstall as a single server. */

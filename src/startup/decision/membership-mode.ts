@@ -5,12 +5,14 @@
 // election forever when its peers have a versioned list, and a dynamic server cannot be added to a static ensemble.
 
 import { maxZxid } from '../../zookeeper/data/zxid.ts';
+import { descendsFrom } from '../../zookeeper/ensemble-id.ts';
 import type { MembershipMode } from '../../zookeeper/membership-mode.ts';
 import { distance } from '../../zookeeper/quorum.ts';
 import type { StartupOutcome } from '../../zookeeper/startup-outcome.ts';
 import type { Decision } from './decision.ts';
-import { type PeerState, type PeerStates, reportedVoterIds } from './peer-state.ts';
-import { hasAcceptedRecovery, type LocalState, wasStandalone } from './state.ts';
+import { hasInheritedAllWrites } from './lineage.ts';
+import { identityOf, type PeerState, type PeerStates, reportedVoterIds } from './peer-state.ts';
+import { hasAcceptedRecovery, hasWrites, type LocalState, wasStandalone } from './state.ts';
 
 type ListFormat = 'unversioned' | 'versioned';
 
@@ -22,8 +24,29 @@ export function alignMembershipMode(self: LocalState, peers: PeerStates): Decisi
   return mode === self.membershipMode ? undefined : { kind: 'switch-mode', mode };
 }
 
+/**
+ * A recovery with static membership drops the stored list, so a surviving member must drop it too. Otherwise, its version would
+ * keep the recovered members restarting their election, and their leader would reject it as a follower.
+ */
+export function dropStoredListAfterRecovery(self: LocalState, peers: PeerStates): Decision | undefined {
+  const mustDrop = self.membershipMode === 'kept' && entersStaticSuccessor(self, [...peers.values()]);
+  return mustDrop ? { kind: 'switch-mode', mode: 'static' } : undefined;
+}
+
+/** True if an ensemble with an unversioned list has replaced this volume's ensemble, and lacks none of its writes. */
+function entersStaticSuccessor(self: LocalState, states: readonly PeerState[]): boolean {
+  const formats = states
+    .filter((state) => descendsFrom(identityOf(state), self.identity))
+    .filter((state) => !hasWrites(self) || hasInheritedAllWrites(identityOf(state), self))
+    .map((state) => detectListFormat(self, state));
+  return formats.includes('unversioned') && !formats.includes('versioned');
+}
+
 function chooseMode(self: LocalState, states: readonly PeerState[]): MembershipMode {
   const { initial, withUnversionedPeers = initial, withVersionedPeers = initial } = self.modes;
+  if (self.membershipMode === 'static' && entersStaticSuccessor(self, states)) return 'static';
+  // In its own ensemble, a server never gives up a stored list.
+  if (initial === 'kept') return initial;
   // Serving peers, if there are any, determine the format. If the peers disagree, the versioned format wins.
   const serving = states.filter(({ kind }) => kind === 'serving');
   const formats = (serving.length > 0 ? serving : states).map((state) => detectListFormat(self, state));

@@ -13,7 +13,14 @@ import { isNewer } from '../../zookeeper/data/zxid.ts';
 import { descendsFrom } from '../../zookeeper/ensemble-id.ts';
 import { hasQuorum } from '../../zookeeper/quorum.ts';
 import { type Blocker, describeBlocker } from './blocker.ts';
-import { expectedPeerIds, idsWhere, isUnidentified, type PeerState, type PeerStates } from './peer-state.ts';
+import {
+  expectedPeerIds,
+  idsWhere,
+  isUnidentified,
+  type PeerState,
+  type PeerStates,
+  runsZooKeeper,
+} from './peer-state.ts';
 import { isCoveredByAcceptance, isReplacedBy } from './restore.ts';
 import { type LocalState, lastServedOrConfiguredList, type WaitingPeer, wasStandalone } from './state.ts';
 
@@ -62,7 +69,14 @@ function whyWaitForRunningPeer(self: LocalState, id: number, peers: PeerStates):
   const runningIds = idsWhere(peers, (state) => isRunningInOldEnsemble(self, state));
   if (hasQuorum(lastServedOrConfiguredList(self), runningIds))
     return { reason: 'is running with enough other servers to elect a leader', cause: 'running-quorum' };
+  // Only a startup can drop a stored list, which would stall the election of a static recovery (membership-mode.ts).
+  if (self.membershipMode !== 'dynamic' && runsWithStoredList(peers.get(id)))
+    return { reason: 'is running with the stored member list', cause: 'running-with-stored-list' };
   return self.discardsNewer ? undefined : whyNewerDataCouldBeLost(self, id);
+}
+
+function runsWithStoredList(state: PeerState | undefined): boolean {
+  return runsZooKeeper(state) && (state.membershipMode === 'kept' || state.membershipMode === 'dynamic');
 }
 
 function whyNewerDataCouldBeLost(self: LocalState, runningId: number): ReasonToWait {

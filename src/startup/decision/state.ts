@@ -43,6 +43,8 @@ interface BootstrapProgress {
   readonly isPrepared: boolean;
   /** The other voters that the server knows to have agreed too. */
   readonly preparedVoters: readonly number[] | undefined;
+  /** True while the served record may forbid a bootstrap: the record is unread, or suggests that an ensemble has served. */
+  readonly mayHaveServed?: boolean | undefined;
 }
 
 /** See recovery.ts. */
@@ -89,8 +91,8 @@ export interface LocalState extends WaitingPeer, KnownPeers {
   readonly isVotingForPeer?: boolean | undefined;
   /** True if ZK_RESTORE_FROM names a backup to restore instead of bootstrapping. */
   readonly isRestoreFromSet?: boolean | undefined;
-  /** True while the served record may forbid a bootstrap: the record is unread, or suggests that an ensemble has served. */
-  readonly mayHaveServed?: boolean | undefined;
+  /** True after `zk-member record --start-over` on this server. */
+  readonly isStartingOver?: boolean | undefined;
   /** True if the data is a restored backup, and the deadline of that restore has passed. */
   readonly isRestoreOverdue?: boolean | undefined;
   /** True if this ZooKeeper release cannot parse a server line that has a TLS client port. */

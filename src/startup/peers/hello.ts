@@ -38,6 +38,7 @@ export interface Hello {
   readonly hasStoredList?: boolean | undefined;
   /** The version of the stored list in `kept` mode, in hexadecimal. */
   readonly keptVersion?: string | undefined;
+  readonly mayHaveServed?: boolean | undefined;
   readonly isRestored?: boolean | undefined;
   readonly discardsNewer?: boolean | undefined;
   /** The IDs of the members that a recovery does not wait for (`--lost`). */
@@ -80,6 +81,7 @@ export function buildHello(lists: MemberLists, self: WaitingPeer): EveryField<He
     epoch: self.epoch,
     hasStoredList: optionalFlag(self.hasStoredList),
     keptVersion: self.keptVersion ? zxidToHex(self.keptVersion) : undefined,
+    mayHaveServed: optionalFlag(self.mayHaveServed),
     isRestored: optionalFlag(self.holdsRestoredBackup),
     discardsNewer: optionalFlag(self.discardsNewer),
     lost: self.declaredLostIds,
@@ -107,6 +109,7 @@ export function toWaitingPeer(hello: Hello): EveryField<Omit<WaitingPeer, 'start
     epoch: hello.epoch,
     hasStoredList: hello.hasStoredList,
     keptVersion: hello.keptVersion ? zxidFromHex(hello.keptVersion) : undefined,
+    mayHaveServed: hello.mayHaveServed,
     holdsRestoredBackup: hello.isRestored,
     discardsNewer: hello.discardsNewer,
     declaredLostIds: hello.lost,
@@ -146,6 +149,7 @@ export function decodeHello(line: string): EveryField<Hello> | undefined {
       epoch: optionalNumber(json.epoch),
       hasStoredList: optionalFlag(json.hasStoredList),
       keptVersion: isHexZxid(json.keptVersion) ? json.keptVersion : undefined,
+      mayHaveServed: optionalFlag(json.mayHaveServed),
       isRestored: optionalFlag(json.isRestored),
       discardsNewer: optionalFlag(json.discardsNewer),
       lost: optionalIds(json.lost),

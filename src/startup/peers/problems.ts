@@ -42,6 +42,9 @@ const fixes: Readonly<Record<BlockCause, string>> = {
     'check that these servers are below ZK_MAX_CLIENT_CNXNS, list this server as a member, and accept its certificate; or restart them, so that they report their data',
   'running-quorum':
     'wait for an election; if there is none, restart these servers, so that they report their data',
+  'running-with-stored-list':
+    'restart these servers together, because a recovery with static membership replaces that list',
+  'not-starting-over': 'to start over with no data, run zk-member record --start-over on these servers too',
   'may-have-newer-data':
     'restart these servers, so that they report their last write; or, to discard any newer writes, run zk-member recover --discard-newer here',
   'running-observer':

@@ -61,7 +61,7 @@ async function startOver(server: MemberServer): Promise<number> {
   becomeServerUser(server);
   await beginUninterruptibleWork('the request');
   requestStartOver(server.settings);
-  log('this server agrees to start over; an empty ensemble starts once every server has agreed');
+  log('this server agrees to start over; an empty ensemble starts once every reachable server has agreed');
   return exitCodes.done;
 }
 

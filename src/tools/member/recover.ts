@@ -78,7 +78,7 @@ export const recover = defineSubcommand({
     writeFile(markerPath(server.settings.values.dataLogDir), renderRequest(request));
     log(`recovery requested; ${restartAdvice(server)}`);
     if (request.expiry) log(`a startup after ${expiry.deadline} ignores --lost and --discard-newer`);
-    adviseOnAbsentMembers(blockers, overrides.lost, otherMembers);
+    adviseOnAwaitedMembers(blockers, overrides.lost, otherMembers);
     return exitCodes.done;
   },
 });
@@ -165,13 +165,18 @@ async function withdrawRequest(server: Server, self: LocalState): Promise<number
 }
 
 /** @param blockers the peers that startup would wait for, each with the cause */
-function adviseOnAbsentMembers(
+function adviseOnAwaitedMembers(
   blockers: readonly Blocker[],
   lostIds: readonly number[],
   otherMembers: readonly Member[],
 ): void {
   const names = (ids: readonly number[]) => ids.map((id) => serverName(id, otherMembers)).join(', ');
-  const absentIds = blockers.filter(({ cause }) => cause === 'not-declared-lost').map(({ id }) => id);
+  const idsWith = (cause: Blocker['cause']): readonly number[] =>
+    blockers.filter((blocker) => blocker.cause === cause).map(({ id }) => id);
+  const runningIds = idsWith('running-with-stored-list');
+  if (runningIds.length > 0)
+    log(`then restart ${names(runningIds)} too, because the recovery replaces the stored member list`);
+  const absentIds = idsWith('not-declared-lost');
   if (absentIds.length > 0)
     log(
       `startup will wait for ${names(absentIds)}; if their volumes are lost, give up the writes that only they have: add --lost=${[...lostIds, ...absentIds]}`,

@@ -1,6 +1,7 @@
 // Tests which membership mode a server adopts from its peers. Each kind of peer leads to a different mode here.
 
 import { describe } from 'vitest';
+import { decide } from '../../../../src/startup/decision/decide.ts';
 import { alignMembershipMode, inheritKeptVersion } from '../../../../src/startup/decision/membership-mode.ts';
 import type { PeerStates } from '../../../../src/startup/decision/peer-state.ts';
 import type { LocalState } from '../../../../src/startup/decision/state.ts';
@@ -16,7 +17,7 @@ import {
   waiting,
   waitingWithData,
 } from '../../../support/fixtures/peer-states.ts';
-import { dynamic, testRule } from '../../../support/fixtures/rule-cases.ts';
+import { dynamic, testRule, waitsFor } from '../../../support/fixtures/rule-cases.ts';
 
 const modes = { initial: 'dynamic', withUnversionedPeers: 'static', withVersionedPeers: 'kept' } as const;
 const modeAfter = (self: LocalState, peers: PeerStates) => {
@@ -98,5 +99,84 @@ describe('inheritKeptVersion', () => {
       [waitingWithData(kept)],
       0n,
     ],
+  ]);
+});
+
+describe('a recovery after a return to static membership', () => {
+  const writtenUpTo = (zxid: bigint) => ({ lastWrite: { zxid, time: null } });
+  const { forkZxid = 0n } = recoveredIdentity;
+  const survivor = {
+    ...intactMember,
+    ...writtenUpTo(forkZxid),
+    membershipMode: 'kept',
+    modes: { initial: 'kept' },
+    hasStoredList: true,
+    memberStatus: 'in-stored-list',
+  } as const;
+  const recovered = {
+    ...intactMember,
+    ...switched,
+    identity: recoveredIdentity,
+    epoch: recoveredIdentity.epoch + 1,
+  };
+  const electing = runningMember(recoveredIdentity, switched);
+  const elected = leader(recoveredIdentity, { configuration: undefined });
+  const dropsList = { kind: 'switch-mode', mode: 'static' };
+  testRule(decide, survivor, [
+    ['drops the stored list before it votes', {}, [electing, absent], dropsList],
+    ['votes without the list', switched, [electing, absent], { kind: 'start' }],
+    ['drops the list if it returns late', {}, [elected, absent], dropsList],
+    ['joins without the list', switched, [elected, absent], { kind: 'join' }],
+    [
+      'drops the list for a recovered member that is waiting',
+      {},
+      [waitingWithData(recovered), absent],
+      dropsList,
+    ],
+    [
+      'drops the list if it has no writes',
+      { hasOnlyInitialSnapshot: true, lastWrite: undefined },
+      [elected, absent],
+      dropsList,
+    ],
+    [
+      'keeps the list if it has newer writes',
+      writtenUpTo(forkZxid + 1n),
+      [elected, absent],
+      { kind: 'reject-identity' },
+    ],
+    [
+      'keeps the list if a recovered member has one',
+      {},
+      [leader(recoveredIdentity), electing],
+      { kind: 'join' },
+    ],
+    [
+      'keeps the list in its own ensemble',
+      { hasOnlyInitialSnapshot: true },
+      [runningMember(survivor.identity, switched), absent],
+      { kind: 'start' },
+    ],
+    [
+      'returns to the list if the recovery disappears',
+      switched,
+      [absent, absent],
+      { kind: 'switch-mode', mode: 'kept' },
+    ],
+    [
+      'waits for a running survivor to restart, even with --discard-newer',
+      { isRecoverySource: true, discardsNewer: true },
+      [runningMember(survivor.identity, { membershipMode: 'kept', startedAs: 'new' }), waiting()],
+      waitsFor('running-with-stored-list', 2),
+    ],
+  ]);
+  testRule(decide, recovered, [
+    [
+      'counts a survivor that has dropped the list',
+      {},
+      [waitingWithData({ ...survivor, ...switched }), absent],
+      { kind: 'start' },
+    ],
+    ['does not count a survivor before that', {}, [waitingWithData(survivor), absent], { kind: 'wait' }],
   ]);
 });

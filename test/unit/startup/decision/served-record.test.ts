@@ -2,17 +2,19 @@
 
 import { describe } from 'vitest';
 import { decide } from '../../../../src/startup/decision/decide.ts';
+import { allowStartOver } from '../../../../src/startup/decision/served-record.ts';
 import {
   absent,
   intactMember,
   leader,
+  list,
   prepared,
   runningAs,
   start,
   waiting,
   waitingWithData,
 } from '../../../support/fixtures/peer-states.ts';
-import { testRule, waitsForIds } from '../../../support/fixtures/rule-cases.ts';
+import { dynamic, testRule, waitsFor, waitsForIds } from '../../../support/fixtures/rule-cases.ts';
 
 const needsRecord = { kind: 'wait', waitingFor: [], needsServedRecord: true };
 const hasAgreed = { isPrepared: true, preparedVoters: [2, 3] };
@@ -47,6 +49,28 @@ describe('a server whose ensemble may have served', () => {
       { isRestoreFromSet: true },
       [waiting(), waiting()],
       { kind: 'restore-backup' },
+    ],
+  ]);
+});
+
+describe('a server that starts over in an ensemble grown from one', () => {
+  const undecided = waiting({ mayHaveServed: true });
+  const first = {
+    ...dynamic,
+    modes: { initial: 'dynamic' },
+    configuredList: list(1),
+    mayHaveServed: true,
+  } as const;
+  testRule((self, peers) => decide(allowStartOver(self), peers), first, [
+    ['waits for an added server to agree', {}, [waiting(), undecided], waitsFor('not-starting-over', 3)],
+    ['bootstraps once all have agreed', {}, [waiting(), waiting()], { kind: 'prepare-bootstrap' }],
+  ]);
+  testRule(decide, first, [
+    [
+      'needs no agreement if the record is clear',
+      { mayHaveServed: false },
+      [undecided, undecided],
+      { kind: 'prepare-bootstrap' },
     ],
   ]);
 });
