@@ -15,14 +15,15 @@ import { loadServer } from './server/load.ts';
 import { needsEntrypoint } from './server/membership-problems.ts';
 import { findListMismatch, resolveAllMembers, resolveOrdinal } from './server/other-members.ts';
 import { reportDifferences, reportFiles, reportSettings } from './server/preview.ts';
-import { compatibilityNotes, requirePlan, selectBySeverity } from './server/report.ts';
+import { compatibilityNotes, requirePlan, selectBySeverity, selectErrors } from './server/report.ts';
 import type { Server } from './server/server.ts';
-import { buildPlan } from './server/validate.ts';
+import { buildPlan, type PlanResult } from './server/validate.ts';
 import { renewCertificates, writeFiles } from './server/write.ts';
 import type { CommandSpec } from './settings/cli/command.ts';
 import { readCommandLine } from './settings/cli/command-line.ts';
 import { acquireVolume } from './startup/acquire-volume.ts';
 import { configure } from './startup/configure.ts';
+import { inspectVolume } from './startup/inspect.ts';
 import { prepareServer } from './startup/pipeline.ts';
 import { rejectRestoreFrom } from './startup/restore-from.ts';
 import { rejectUnprotectedEmptyStart } from './startup/root-acl.ts';
@@ -44,7 +45,7 @@ const options = {
     excludes: ['print'],
   },
   check: {
-    about: 'Compare with the files on disk and exit with code 1 if they differ; write nothing',
+    about: 'Diagnose the volume, and exit with code 1 if the files on disk differ; write nothing',
     excludes: ['print', 'explain'],
   },
   json: {
@@ -183,14 +184,24 @@ function customConfigProblems({ customConfig }: Server): readonly Problem[] {
 }
 
 /** Implements --print, --explain and --check, for the local server or for the members that the options select. */
-function runReport(reportKind: ReportKind, localServer: Server, options: GivenOptions): number {
+async function runReport(
+  reportKind: ReportKind,
+  localServer: Server,
+  options: GivenOptions,
+): Promise<number> {
   const servers = selectServers(reportKind === 'check' ? localServer : forPreview(localServer), options);
   const isRemote = selectsMembers(options);
   const members = servers.map((server) => ({ server, result: buildPlan(server), isRemote }));
-  const report = reporters[reportKind](members);
   const results = members.map(({ result }) => result);
+  const diagnosis = reportKind === 'check' && !isRemote ? await inspectVolume(localServer) : [];
+  const report = reporters[reportKind](
+    members.map((member) => ({ ...member, result: withProblems(member.result, diagnosis) })),
+  );
   const throwConfigurationErrors = (): void => {
-    for (const result of results) requirePlan(name, result, localServer.settings);
+    // As at startup, ZK_STRICT does not apply to the warnings of the diagnosis.
+    logProblems(name, selectBySeverity(diagnosis, 'warning'));
+    for (const result of results)
+      requirePlan(name, withProblems(result, selectErrors(diagnosis)), localServer.settings);
   };
   // --explain and --json help to diagnose configuration errors, so their output comes before the errors are thrown.
   const printThenValidate = (): void => {
@@ -212,6 +223,12 @@ function runReport(reportKind: ReportKind, localServer: Server, options: GivenOp
   if (reportKind === 'explain' || options.has('json')) printThenValidate();
   else validateThenPrint();
   return report.isDifferent ? exitCodes.different : exitCodes.done;
+}
+
+/** Adds the problems that validation has not already found. */
+function withProblems(result: PlanResult, problems: readonly Problem[]): PlanResult {
+  const added = problems.filter(({ message }) => !result.problems.some((known) => known.message === message));
+  return { ...result, problems: [...result.problems, ...added] };
 }
 
 /** All lists derive from the same settings, so a mismatch is a bug. */

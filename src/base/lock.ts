@@ -28,7 +28,7 @@ export function lockFile(path: string): Lock {
   } catch (error) {
     return { kind: 'impossible', reason: errorCode(error) };
   }
-  const { status, error, stderr } = flock(descriptor);
+  const { status, error, stderr } = flock(descriptor, 'exclusive');
   if (status === 0) {
     writeHolder(descriptor);
     return { kind: 'acquired' };
@@ -38,11 +38,23 @@ export function lockFile(path: string): Lock {
   return { kind: 'impossible', reason: error ? `flock: ${errorCode(error)}` : stderr.trim() };
 }
 
+/** True if another process is known to hold the lock. This neither creates nor writes the file. */
+export function isLocked(path: string): boolean {
+  const descriptor = ignoreErrors(() =>
+    openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK),
+  );
+  if (descriptor === undefined) return false;
+  // NFS grants only a shared lock on a read-only descriptor.
+  const { status } = flock(descriptor, 'shared');
+  closeSync(descriptor);
+  return status === busyExitCode;
+}
+
 /**
  * Tries to lock the file without waiting. The child gets the file as descriptor 3 for flock(1), and as stdin for the Perl
  * fallback, which macOS needs because it has no flock command. bin/internal/run-server has the same fallback.
  */
-function flock(descriptor: number): SpawnSyncReturns<string> {
+function flock(descriptor: number, mode: 'shared' | 'exclusive'): SpawnSyncReturns<string> {
   const run = (command: string, ...args: readonly string[]): SpawnSyncReturns<string> => {
     const result = spawnSync(command, args, {
       stdio: [descriptor, 'ignore', 'pipe', descriptor],
@@ -51,13 +63,14 @@ function flock(descriptor: number): SpawnSyncReturns<string> {
     // Ctrl-C kills the child, but this process may continue. Retry, or the failure would look like a file system without locks.
     return isTerminationSignal(result.signal) ? run(command, ...args) : result;
   };
-  const result = run('flock', '-n', '-E', String(busyExitCode), '3');
+  const result = run('flock', mode === 'shared' ? '-s' : '-x', '-n', '-E', String(busyExitCode), '3');
   if (!result.error) return result;
-  // 6 is LOCK_EX | LOCK_NB.
+  // LOCK_SH or LOCK_EX, with LOCK_NB.
+  const operation = mode === 'shared' ? 5 : 6;
   return run(
     'perl',
     '-e',
-    `flock(STDIN, 6) and exit; $!{EWOULDBLOCK} and exit ${busyExitCode}; warn "$!\\n"; exit 1`,
+    `flock(STDIN, ${operation}) and exit; $!{EWOULDBLOCK} and exit ${busyExitCode}; warn "$!\\n"; exit 1`,
   );
 }
 

@@ -23,8 +23,10 @@ const changesNoData: readonly ProblemId[] = [
   'invalid-value',
   'join-servers-left-over',
   'managed-key',
+  'only-copy-in-memory',
   'undelete-memory-insufficient',
   'unknown-variable',
+  'volume-not-diagnosed',
 ];
 
 /** The first alternative changes nothing that is stored: it starts a server, selects a backup or keeps a setting. */

@@ -25,7 +25,7 @@ export interface CollectedFile extends DataFile {
   readonly modifiedMs: number;
 }
 
-interface CollectOptions {
+export interface CollectOptions {
   /** Whether to add the files before the newest valid snapshot, as --all does. */
   readonly includeOlder: boolean;
 }

@@ -1,6 +1,8 @@
 // Defines the problems that zk-backup reports when it creates a backup.
 import type { Problem } from '../../../base/problem.ts';
 import { quoteForShell } from '../../../base/shell.ts';
+import type { MissingRange } from '../../../volume/checks/damage/recorded-zxids.ts';
+import { zxidText } from '../../../zookeeper/data/zxid.ts';
 
 export function logsMissing(dataDir: string, dataLogDir: string, actual = 'DIR'): Problem {
   return {
@@ -9,6 +11,26 @@ export function logsMissing(dataDir: string, dataLogDir: string, actual = 'DIR')
     subject: dataLogDir,
     message: `${dataLogDir} does not hold the transaction logs of ${dataDir}; a backup would lack every write since the last snapshot`,
     fix: `mount the server's log volume, and pass its directory with --data-log-dir=${quoteForShell(actual)}`,
+  };
+}
+
+export function loggedTransactionsMissing(subject: string, { reached, lastLogged }: MissingRange): Problem {
+  return {
+    id: 'backup-of-damaged-data',
+    severity: 'error',
+    subject,
+    message: `the data in ${subject} is incomplete: it lacks transactions after zxid ${zxidText(reached)}, and the server had logged up to zxid ${zxidText(lastLogged)}`,
+    fix: 'back up another member, and then run zk-member resync here; if there is none and the server has stopped, zk-restore --salvage keeps what remains',
+  };
+}
+
+export function onlyCopyInMemory(dataDir: string): Problem {
+  return {
+    id: 'only-copy-in-memory',
+    severity: 'warning',
+    subject: dataDir,
+    message: `if the server is still running, do not restart it: it has no peer, so only its memory may have the writes that ${dataDir} lacks`,
+    fix: "check that its version-2 directories exist and have free space; then repeat this, which makes it write a snapshot, until zk-backup succeeds: yes 'delete /zookeeper/none' | head -n 100000 | CLIENT_JVMFLAGS=-Xmx32m zkCli.sh -server HOST:PORT > /dev/null 2>&1",
   };
 }
 

@@ -25,13 +25,13 @@ import { findMaxBuffer } from '../max-buffer.ts';
 import { backupSpec } from '../options.ts';
 import { rejection, unreadable } from '../problems.ts';
 import type { SurveyPeers } from '../survey.ts';
-import { collect } from './collect.ts';
 import { readCurrentHistory } from './current-ensemble.ts';
 import { type Archive, type Output, openOutput, saveArchive } from './output.ts';
 import { readApiAccess } from './pod-exec.ts';
 import { backUpPods } from './pods.ts';
 import { noApiAccess } from './problems.ts';
-import { findSourceWarnings, readSourceVolume } from './source-volume.ts';
+import { readSource } from './read-source.ts';
+import { findSourceWarnings } from './source-volume.ts';
 import { writeArchive } from './write.ts';
 
 declare const TOOLKIT_VERSION: string;
@@ -62,9 +62,8 @@ async function backUpVolume(
   // The time is taken before the logs are read, so the backup contains everything that was logged up to this time.
   const time = new Date();
   const dirs = resolveSourceDirs(settings);
-  const volume = readSourceVolume(dirs, settings);
-  using collected = await collect(dirs, { includeOlder: options.has('all') });
-  const { state, files } = collected;
+  using source = await readSource(dirs, settings, { includeOlder: options.has('all') });
+  const { volume, state, files } = source;
   const maxBuffer = findMaxBuffer(settings);
   logProblems(name, findDataWarnings(formatDirs(dirs), state, maxBuffer));
   logProblems(name, findSourceWarnings(volume, dirs.dataDir, state.last.timeMs));

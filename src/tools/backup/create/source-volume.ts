@@ -4,6 +4,7 @@ import { ignoreErrors } from '../../../base/files.ts';
 import type { Problem } from '../../../base/problem.ts';
 import type { Settings } from '../../../settings/resolve.ts';
 import { isPartlyApplied } from '../../../volume/changes/staged-restore.ts';
+import { findRedundancy } from '../../../volume/checks/redundancy.ts';
 import { checkMisplaced, checkPendingRestore } from '../../../volume/checks/rules/files.ts';
 import { checkOlderLogs, checkVolumeId } from '../../../volume/checks/rules/history.ts';
 import type { VolumeRuleInput } from '../../../volume/checks/rules/rule.ts';
@@ -73,6 +74,12 @@ function toRuleInput(volume: Volume, dirs: DataDirs, settings: Settings): Volume
     mode: 'static',
     version: undefined,
   };
+}
+
+/** True if a server has started on this volume, and has no other voter. */
+export function isSoleVoter(dirs: DataDirs, settings: Settings): boolean {
+  const input = toRuleInput(readVolume(dirs.dataDir, dirs.dataLogDir, 'names').volume, dirs, settings);
+  return typeof input.state.history?.volumeId === 'string' && findRedundancy(input) === 'none';
 }
 
 /** Warns if the volume may be out of date, because its server was removed or has been inactive. */

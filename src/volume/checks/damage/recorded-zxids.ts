@@ -5,6 +5,7 @@ import type { Log } from '../../../zookeeper/data/files.ts';
 import { compareZxids, counterOf, epochOf, maxZxid, zxidText } from '../../../zookeeper/data/zxid.ts';
 import type { VolumeProblem } from '../../problems.ts';
 import type { History } from '../../records/history.ts';
+import { parseHistory } from '../../records/history-json.ts';
 import { findLastLoggedZxid, liveCopyHint } from '../../records/recorded-logs.ts';
 import type { VolumeReplay } from '../../replay.ts';
 import type { Volume } from '../../volume.ts';
@@ -57,7 +58,18 @@ export function checkLoggedTransactions(
   return { id: 'transactions-may-be-lost', severity: 'warning', subject, message, fix, isOnlySign };
 }
 
-interface MissingRange {
+/** Returns the first missing range that a leader's truncation cannot explain. */
+export function findProvenLoss(
+  replay: VolumeReplay,
+  volume: Volume,
+  isOnlyVoter: boolean,
+): MissingRange | undefined {
+  const history = parseHistory(volume.history);
+  const ranges = history ? listMissingRanges(replay, history, volume, 0n) : [];
+  return ranges.find((range) => isOnlyVoter || !mayBeTruncation(range, replay));
+}
+
+export interface MissingRange {
   /** The last transaction that is present before the range. */
   readonly reached: bigint;
   /** The last transaction of the range that the server is known to have logged. */
