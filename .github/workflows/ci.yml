@@ -57,6 +57,7 @@ jobs:
     env:
       COMMAND: ${{ matrix.command }}
       ZK_TEST_RELEASES: ${{ (github.event_name == 'schedule' || github.ref_type == 'tag') && 'all' || '' }}
+      LONG: ${{ github.event_name == 'schedule' && contains(matrix.command, 'test:server') && '1' || '' }}
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:

@@ -5,10 +5,12 @@ import { findDataWarnings, loadCompleteState } from '../../../src/tools/backup/c
 import {
   changedDuringBackup,
   ensembleUnconfirmed,
+  loggedTransactionsMissing,
   logsMissing,
   noApiAccess,
   noPodBackedUp,
   notRotated,
+  onlyCopyInMemory,
   outputIsTerminal,
   podSkipped,
   sourceRemoved,
@@ -145,6 +147,11 @@ export const backupProblems: readonly ProblemCase[] = [
   warningCase('backup-large-record', { ...complete, 'snapshot.2': snapshotOf('x'.repeat(1_100_000)) }),
   { id: 'znode-not-found', problems: () => [znodeNotFound(file, '/app')] },
   { id: 'transaction-logs-missing', problems: () => [logsMissing(dataDir, '/var/lib/zookeeper/log')] },
+  {
+    id: 'backup-of-damaged-data',
+    problems: () => [loggedTransactionsMissing(dataDir, { reached: 10n, lastLogged: 110n })],
+  },
+  { id: 'only-copy-in-memory', problems: () => [onlyCopyInMemory(dataDir)] },
   { id: 'backup-source-stale', problems: () => [sourceRemoved(dataDir), sourceStale(dataDir, timeMs)] },
   { id: 'backup-not-rotated', problems: () => [notRotated(file, 'it is a backup of a different volume')] },
   {

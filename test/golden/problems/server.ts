@@ -3,6 +3,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { resolveOrdinal } from '../../../src/server/other-members.ts';
 import { hasEnsemble } from '../../../src/server/server.ts';
 import { buildPlan } from '../../../src/server/validate.ts';
+import { volumeInUse } from '../../../src/startup/inspect.ts';
 import { verifyVolume } from '../../../src/startup/verify-volume.ts';
 import { choosePorts } from '../../../src/tools/local/servers/ports.ts';
 import { checkNotBootstrapped } from '../../../src/volume/changes/without-wait.ts';
@@ -94,6 +95,7 @@ export const serverProblems: readonly ProblemCase[] = [
       return 'problem' in lock ? [lock.problem] : [];
     },
   },
+  { id: 'volume-not-diagnosed', problems: () => [volumeInUse('/var/lib/zookeeper/data')] },
   { id: 'lock-not-kept', problems: () => [lockReleasedOnExit('/var/lib/zookeeper/data/zk-bootstrap.lock')] },
   { id: 'volume-changed-while-waiting', problems: () => problemsThrown(changeVolumeWhileWaiting) },
   { id: 'secret-on-volume', problems: () => [secretExposed('/data/membership', 0o2775)] },
