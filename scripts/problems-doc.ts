@@ -1,6 +1,6 @@
 // Generates the ID types and the index of docs/problems.md from the entries in that document. With --check, only compares.
 import { readFileSync } from 'node:fs';
-import { parseEntries, problemEntries, problemIds } from '../src/base/problem-reference.ts';
+import { problemEntries, problemIds } from '../src/base/problem-reference.ts';
 import { writeOrCheck } from './document.ts';
 
 const documentPath = 'docs/problems.md';
@@ -20,16 +20,19 @@ export type ProblemId =
 `;
 }
 
-/** Returns the document with one line of links per `## Area` section after the marker. */
+/** Returns the document with a link to each `## Area` section after the marker. */
 function updateIndex(markdown: string): string {
   const [preamble = '', ...areas] = markdown.split(/^(?=## )/m);
   const [introduction] = preamble.split(indexMarker);
   const index = areas.map((area) => {
     const title = area.slice('## '.length, area.indexOf('\n'));
-    const links = parseEntries(area).map(({ id }) => `[${id}](#${id})`);
-    return `**${title}**: ${links.join(', ')}\n\n`;
+    const anchor = title
+      .toLowerCase()
+      .replaceAll(/[^\w -]/g, '')
+      .replaceAll(' ', '-');
+    return `- [${title}](#${anchor})\n`;
   });
-  return [introduction, indexMarker, '\n', ...index, ...areas].join('');
+  return [introduction, indexMarker, '\n', ...index, '\n', ...areas].join('');
 }
 
 const duplicate = problemIds.find((id, index) => id === problemIds[index + 1]);

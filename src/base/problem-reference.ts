@@ -17,7 +17,7 @@ export interface ProblemEntry {
 const titleLine = /^\*\*(.+)\*\* \((error|warning|note|reason)(?:, data fix)?\)$/;
 
 /** Parses each `### ID` section of the Markdown text into plain text. Throws if a section has no title line. */
-export function parseEntries(markdown: string): readonly ProblemEntry[] {
+function parseEntries(markdown: string): readonly ProblemEntry[] {
   const sections = markdown.split(/^(?=##+ )/m).filter((section) => section.startsWith('### '));
   return sections.map((section) => {
     const [heading = '', firstLine = '', ...paragraphs] = section.trim().split('\n\n');
