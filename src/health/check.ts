@@ -5,6 +5,7 @@ import type { Reason } from '../base/problem-ids.ts';
 import { addressText } from '../zookeeper/address.ts';
 import { zxidText } from '../zookeeper/data/zxid.ts';
 import {
+  isDnsFailure,
   noDataZxid,
   parseMntr,
   parseSrvr,
@@ -22,6 +23,8 @@ interface Outcome {
   readonly explanation: string;
   /** The parsed reply to srvr, such as the mode and the zxid. Present only if the reply was complete. */
   readonly serverStatus?: ServerStatus;
+  /** Set if the server's state is unknown, because DNS gave no answer. */
+  readonly isUnresolved?: true;
 }
 
 export interface CheckResult extends Outcome {
@@ -50,7 +53,8 @@ const whitelistRejection = /^[a-z]{4} is not executed because it is not in the w
 const notServingReply = /^This ZooKeeper instance is not currently serving requests\n?$/;
 
 export function evaluateReply(request: CheckRequest, reply: Reply): CheckResult {
-  return toCheckResult(addressText(request), classifyReply(request, reply));
+  const result = toCheckResult(addressText(request), classifyReply(request, reply));
+  return isDnsFailure(reply) ? { ...result, isUnresolved: true } : result;
 }
 
 export function toCheckResult(address: string, outcome: Outcome): CheckResult {
@@ -198,7 +202,11 @@ function explainNotSynced(
   return `${followers} synced followers, a quorum of ${voters} servers needs ${needed}`;
 }
 
-function explainTimeout(command: string, { isConnected, text }: Reply & { kind: 'timeout' }): string {
+function explainTimeout(
+  command: string,
+  { isResolving, isConnected, text }: Reply & { kind: 'timeout' },
+): string {
+  if (isResolving) return 'was not queried: the DNS lookup did not finish in time';
   if (!isConnected)
     return 'did not accept the connection in time: the server is frozen, or packets are dropped';
   return text

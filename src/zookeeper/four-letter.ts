@@ -1,5 +1,5 @@
 // Sends a four-letter command to a ZooKeeper server, with or without TLS.
-import { connect, type LookupFunction, type Socket } from 'node:net';
+import { connect, isIP, type LookupFunction, type Socket } from 'node:net';
 import type { ConnectionOptions } from 'node:tls';
 import type { Reply } from './status.ts';
 
@@ -42,6 +42,7 @@ export function sendCommand({
   return new Promise((resolve) => {
     const chunks: Buffer[] = [];
     let length = 0;
+    let isResolving = lookup === undefined && isIP(host) === 0;
     let isConnected = false;
     const text = () => Buffer.concat(chunks).toString('latin1');
     const finish = (reply: Reply) => {
@@ -51,7 +52,8 @@ export function sendCommand({
       resolve(reply);
     };
     const onClose = () => finish(length > 0 ? { kind: 'answer', text: text() } : { kind: 'closed' });
-    const onTimeout = () => finish({ kind: 'timeout', isConnected, text: text() });
+    const onTimeout = () =>
+      finish({ kind: 'timeout', isConnected, text: text(), ...(isResolving && { isResolving }) });
     const onConnectTimeout = () => {
       if (!isConnected) onTimeout();
     };
@@ -65,6 +67,9 @@ export function sendCommand({
     const socket: Socket = tls
       ? process.getBuiltinModule('node:tls').connect({ ...tls, host, port, lookup }, onConnect)
       : connect({ host, port, noDelay: true, lookup }, onConnect);
+    socket.once('lookup', () => {
+      isResolving = false;
+    });
     socket.on('data', (chunk) => {
       chunks.push(chunk);
       length += chunk.length;

@@ -8,11 +8,23 @@ export type Reply =
   /** The server accepted the connection, then closed or reset it without sending a byte. */
   | { readonly kind: 'closed' }
   /** The reply was not complete in time. `text` is the part that arrived. */
-  | { readonly kind: 'timeout'; readonly isConnected: boolean; readonly text: string }
+  | {
+      readonly kind: 'timeout';
+      readonly isConnected: boolean;
+      readonly text: string;
+      /** Set if the DNS lookup had not finished, so that no connection was attempted. */
+      readonly isResolving?: true;
+    }
   /** The host does not exist, or there is no route to it. */
   | { readonly kind: 'unreachable'; readonly code: string }
   /** The handshake failed or the certificate was rejected. `code` comes from OpenSSL or Node. */
   | { readonly kind: 'tls-failed'; readonly code: string };
+
+/** True if DNS gave no answer, which says nothing about the server. ENOTFOUND is an answer: a deleted pod has no record. */
+export function isDnsFailure(reply: Reply): boolean {
+  if (reply.kind === 'timeout') return reply.isResolving === true;
+  return reply.kind === 'unreachable' && reply.code.startsWith('EAI_');
+}
 
 /** The contents of a srvr reply. */
 export interface ServerStatus {

@@ -1,9 +1,9 @@
-// Tests how bootstrap reports a DNS failure. A preload script replaces the DNS lookup of the built command.
+// Tests how bootstrap and zk-ok report a DNS failure. A preload script replaces the DNS lookup of the built command.
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, it } from 'vitest';
-import { closedPort } from '../support/fakes/fake-server.ts';
+import { closedPort, frozenServer } from '../support/fakes/fake-server.ts';
 import { until } from '../support/process/poll.ts';
 import { temporaryDirectory, withNodeFlags } from '../support/process/run.ts';
 import { serverEnvironment } from '../support/server/one-shot-server.ts';
@@ -44,4 +44,23 @@ it.each([
   expect(output).toContain('fix: check DNS');
   child.kill('SIGTERM');
   expect((await child).exitCode).toBe(143);
+});
+
+it.each([
+  ['DNS if the lookup does not finish', '() => {}', 'the DNS lookup did not finish'],
+  [
+    'the server if the lookup succeeds',
+    '(_host, _options, done) => process.nextTick(done, null, [{ address: "127.0.0.1", family: 4 }])',
+    'the server is frozen',
+  ],
+])('makes zk-ok blame a timeout on %s', async (_label, lookup, explanation) => {
+  using directory = temporaryDirectory();
+  await using server = await frozenServer();
+  const preload = join(directory.path, 'lookup.cjs');
+  writeFileSync(preload, `require('node:dns').lookup = ${lookup};\n`);
+  const [node, ...args] = withNodeFlags('zk-ok', '--require', preload);
+  const result = await execa(node, [...args, `--host=zk-0.zk:${server.port}`, '--timeout=500'], {
+    reject: false,
+  });
+  expect(result).toMatchObject({ exitCode: 1, stdout: expect.stringContaining(explanation) });
 });

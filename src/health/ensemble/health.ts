@@ -18,8 +18,8 @@ import { estimateWithUnqueried } from './unqueried.ts';
 
 /**
  * - ok: every voter is serving, or is presumed to because it is running on an unknown client port.
- * - degraded: a leader is serving with a quorum, but at least one voter is not serving.
- * - down: no quorum is serving, or the servers do not form a single ensemble.
+ * - degraded: a leader is serving with a quorum, but at least one voter is not serving or cannot be resolved.
+ * - down: no quorum is known to be serving, or the servers do not form a single ensemble.
  */
 export type EnsembleCondition = 'ok' | 'degraded' | 'down';
 
@@ -65,6 +65,7 @@ export function evaluateEnsemble(states: readonly MemberState[], hasGroups: bool
     evaluateSingleServer(states) ??
     findSplitBrain(states, votes) ??
     estimateWithUnqueried(voters, leader) ??
+    evaluateWithoutDns(votes) ??
     evaluateQuorum(votes);
   return {
     condition: finding.condition,
@@ -139,12 +140,34 @@ function findSplitBrain(states: readonly MemberState[], { voters, leader }: Vote
   return undefined;
 }
 
+/**
+ * Applies if the quorum depends on voters for which DNS gave no answer. Established connections need no DNS, and a member
+ * serves only as part of a quorum, so one serving voter shows that the ensemble is up.
+ */
+function evaluateWithoutDns({ voters, leader, serving }: Votes): Finding | undefined {
+  const unresolved = voters.filter(({ ready }) => ready.isUnresolved);
+  const isQuorum = (states: readonly MemberState[]) =>
+    failuresUntilQuorumLoss(membersOf(voters), membersOf(states)) > 0;
+  if (unresolved.length === 0 || isQuorum(serving)) return undefined;
+  const advice = `the DNS lookup failed for ${formatNames(unresolved)}: check DNS before you restart anything`;
+  const confirmed = leader ? serving : voters.filter(isFollowing);
+  if (confirmed.length === 0 || !isQuorum([...confirmed, ...unresolved]))
+    return down(`no quorum is confirmed; ${advice}`);
+  const text = `a quorum serves, according to ${formatNames(confirmed)}; ${advice}`;
+  return { condition: 'degraded', text, serving: confirmed.length };
+}
+
 function evaluateQuorum(votes: Votes): Finding {
   const { voters, observers, leader, serving, groupCount, needed } = votes;
   const total = groupCount === undefined ? voters.length : `${groupCount} groups`;
   const requirement = `a quorum needs ${needed} of ${total}`;
   const details = formatDetails(votes);
-  if (!leader) return down(`no leader, ${requirement}${details}`);
+  if (!leader) {
+    const followers = voters.filter(isFollowing);
+    const finding =
+      followers.length > 0 ? `the leader of ${formatNames(followers)} is not confirmed` : 'no leader';
+    return down(`${finding}, ${requirement}${details}`);
+  }
   const count = formatServingCount(serving.length, voters.length, observers.length > 0 ? ' voters' : '');
   const failuresLeft = failuresUntilQuorumLoss(membersOf(voters), membersOf(serving));
   if (failuresLeft === 0) return down(`${count}, ${requirement}${details}`);
@@ -154,7 +177,7 @@ function evaluateQuorum(votes: Votes): Finding {
   return { condition: 'degraded', text: `${count}: ${failures} writes${details}` };
 }
 
-/** Names the voters that reply but do not count, and reports failed observers. Each item starts with a semicolon. */
+/** Names the voters that may be running but do not count, and reports failed observers. Each item starts with a semicolon. */
 function formatDetails({ voters, observers, leader }: Votes): string {
   const details = voters.flatMap((state) => explainExcludedVoter(state, leader));
   const servingObservers = observers.filter(acceptsWrites).length;
@@ -163,8 +186,9 @@ function formatDetails({ voters, observers, leader }: Votes): string {
   return details.map((detail) => `; ${detail}`).join('');
 }
 
-/** Explains why a voter that reports a mode does not count toward the quorum. */
+/** Explains why a voter that may be running does not count toward the quorum. */
 function explainExcludedVoter(state: MemberState, leader: MemberState | undefined): readonly string[] {
+  if (state.ready.isUnresolved) return [`the DNS lookup failed for ${name}`];
   if (state === leader) return [];
   const mode = modeOf(state);
   const name = nameOf(state);

@@ -56,7 +56,7 @@ describe('evaluateEnsemble with three voters', () => {
     ['leader follower -', 'degraded: 2 of 3 serve: one more failure stops writes'],
     ['leader follower read-only', 'degraded: 2 of 3 serve: one more failure stops writes'],
     ['leader - -', 'down: 1 of 3 serves, a quorum needs 2 of 3'],
-    ['follower follower -', 'down: no leader, a quorum needs 2 of 3'],
+    ['follower follower -', 'down: the leader of zk-0, zk-1 is not confirmed, a quorum needs 2 of 3'],
     ['read-only - -', 'down: no leader, a quorum needs 2 of 3'],
     ['- - -', 'down: no leader, a quorum needs 2 of 3'],
   ])('summarizes the modes "%s" as "%s"', (notation, text) => {
@@ -72,6 +72,21 @@ describe('evaluateEnsemble with five voters', () => {
     ['leader follower - - -', 'down: 2 of 5 serve, a quorum needs 3 of 5'],
   ])('summarizes the modes "%s" as "%s"', (notation, text) => {
     expect(summarize(notation)).toBe(text);
+  });
+});
+
+describe('evaluateEnsemble with failing DNS lookups (?)', () => {
+  it.each([
+    ['follower ? ?', 'degraded: a quorum serves, according to zk-0', 1],
+    ['leader ? ?', 'degraded: a quorum serves, according to zk-0', 1],
+    ['follower follower ?', 'degraded: a quorum serves, according to zk-0, zk-1', 2],
+    ['leader follower ?', 'degraded: 2 of 3 serve: one more failure stops writes', 2],
+    ['? ? ?', 'down: no quorum is confirmed', 0],
+    ['read-only ? ?', 'down: no quorum is confirmed', 0],
+    ['follower ? - - -', 'down: no quorum is confirmed', 0],
+  ])('summarizes the modes "%s" as "%s"', (notation, summary, serving) => {
+    const text = expect.stringContaining(`${summary}; the DNS lookup failed for zk-`);
+    expect(evaluateEnsemble(memberStates(notation), false)).toMatchObject({ text, serving });
   });
 });
 
@@ -155,7 +170,7 @@ describe('evaluateEnsemble across epochs', () => {
     [
       'ignores a leader if a follower has seen a newer epoch',
       'leader@0x100000009 follower@0x200000001 -',
-      'down: no leader, a quorum needs 2 of 3',
+      'down: the leader of zk-1 is not confirmed, a quorum needs 2 of 3',
     ],
     [
       'reports a deposed leader',
@@ -198,7 +213,7 @@ describe('ensemble checks with servers that are not in sync', () => {
     [
       'ignores a leader without synced followers',
       'leader!zk_server_state=leader,zk_quorum_size=3,zk_synced_followers=0 follower follower',
-      'down: no leader, a quorum needs 2 of 3; zk-0 is not in sync',
+      'down: the leader of zk-1, zk-2 is not confirmed, a quorum needs 2 of 3; zk-0 is not in sync',
     ],
   ])('%s', (_title, notation, text) => {
     expect(summarize(notation)).toBe(text);
