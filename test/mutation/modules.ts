@@ -14,6 +14,26 @@ export const safetyModules: Readonly<Record<string, SafetyModule>> = {
     tests: ['test/unit/startup/decision/*.test.ts'],
   },
 
+  repair: {
+    sources: ['src/startup/choose-repair.ts', 'src/volume/problems.ts'],
+    tests: ['test/unit/startup/choose-repair.test.ts', 'test/unit/volume/problems.test.ts'],
+  },
+
+  damage: {
+    sources: ['src/volume/checks/damage/*.ts'],
+    tests: ['test/unit/volume/checks/damage/*.test.ts'],
+  },
+
+  'recorded-logs': {
+    sources: ['src/volume/records/recorded-logs.ts'],
+    tests: ['test/unit/volume/records/recorded-logs.test.ts'],
+  },
+
+  'next-state': {
+    sources: ['src/volume/changes/next-state.ts'],
+    tests: ['test/unit/volume/changes/next-state.test.ts'],
+  },
+
   expiry: {
     sources: ['src/volume/records/expiry.ts'],
     tests: ['test/unit/volume/records/expiry.test.ts'],

@@ -5,16 +5,19 @@
 // marker was made by hand.
 import { describe, expect, it } from 'vitest';
 import { renderVolume } from '../../../../src/server/render.ts';
+import { hasEnsemble } from '../../../../src/server/server.ts';
 import { buildPlan } from '../../../../src/server/validate.ts';
-import type { WaitProgress } from '../../../../src/volume/changes/next-state.ts';
+import { planVolumeFiles, type WaitProgress } from '../../../../src/volume/changes/next-state.ts';
 import { checkNotBootstrapped } from '../../../../src/volume/changes/without-wait.ts';
 import { buildRestoredHistory } from '../../../../src/volume/records/history.ts';
 import { parseHistory, renderHistory } from '../../../../src/volume/records/history-json.ts';
+import { parseRequest, renderRequest } from '../../../../src/volume/records/marker.ts';
 import { emptyFingerprint, emptyVolume, type Volume } from '../../../../src/volume/volume.ts';
+import { renderIdentity } from '../../../../src/zookeeper/ensemble-id.ts';
 import { buildMemberList } from '../../../../src/zookeeper/member-list.ts';
-import { recoveredIdentity } from '../../../support/fixtures/peer-states.ts';
+import { originalIdentity, recoveredIdentity } from '../../../support/fixtures/peer-states.ts';
 import { buildHost, buildServer } from '../../../support/fixtures/settings.ts';
-import { historyOf, servers } from '../../../support/fixtures/volume.ts';
+import { buildHistory, historyOf, servers } from '../../../support/fixtures/volume.ts';
 
 const host = buildHost('zk-0.zk');
 const data: Partial<Volume> = { myId: '1\n', hasValidSnapshot: true, hasTransactionLogs: true };
@@ -214,6 +217,21 @@ describe('planVolumeFiles', () => {
       { kind: 'joined' },
       { [logIdFile]: volumeIdText, [historyFile]: 'adopted' },
     ],
+    ['writes no request that the operator has not made', {}, data, { kind: 'requested' }, {}],
+    [
+      'keeps an attaching volume from bootstrapping',
+      {},
+      { marker: 'new\n' },
+      { kind: 'attaching' },
+      { [markerFile]: false, [historyFile]: 'joined' },
+    ],
+    [
+      'records no agreement when a single server bootstraps',
+      { ZK_REPLICAS: '1' },
+      {},
+      { kind: 'bootstrapped' },
+      { [markerFile]: 'new\n', [logIdFile]: volumeIdText, [historyFile]: 'bootstrapped' },
+    ],
   ])('%s', (_name, environment, volume, progress, files) => {
     expect(plannedFiles(environment, volume, progress)).toEqual(files);
   });
@@ -278,10 +296,70 @@ describe('checkNotBootstrapped', () => {
   });
 });
 
-it('raises acceptedEpoch on an empty volume that votes for a recovery', () => {
-  expect(plannedFiles({}, {}, { kind: 'voting-for-peer', identity: recoveredIdentity })).toMatchObject({
-    '/var/lib/zookeeper/data/version-2/acceptedEpoch': String(recoveredIdentity.epoch),
+describe('the ensemble identity', () => {
+  const [original, recovered] = [originalIdentity, recoveredIdentity].map(renderIdentity);
+  const memberOf = (ensemble: string | undefined, epoch = 2): Partial<Volume> => ({
+    ...data,
+    history: renderHistory({ ...buildHistory(servers(3)), ensemble }),
+    fingerprint: { ...emptyFingerprint, epoch: { value: epoch, writtenMs: 1 } },
   });
+  const identity = recoveredIdentity;
+
+  it.each<[string, Partial<Volume>, WaitProgress, boolean]>([
+    ['an empty volume that votes for a recovery', {}, { kind: 'voting-for-peer', identity }, true],
+    ['the source of a recovery', memberOf(original), { kind: 'recovered', identity }, true],
+    [
+      'a volume that has reached that epoch',
+      memberOf(original, identity.epoch),
+      { kind: 'joined', identity },
+      false,
+    ],
+    ['a member of the recovered ensemble', memberOf(recovered), { kind: 'joined', identity }, false],
+    ['a new ensemble', {}, { kind: 'bootstrapped', identity: { ...identity, forkZxid: undefined } }, false],
+  ])('decides whether to raise acceptedEpoch for %s', (_name, volume, progress, isRaised) => {
+    const accepted = plannedFiles({}, volume, progress)[epochFile.replace('current', 'accepted')];
+    expect(accepted).toBe(isRaised ? String(identity.epoch) : undefined);
+  });
+
+  it.each<[WaitProgress, object]>([
+    [{ kind: 'joined' }, { ensemble: original, volumeId: 'b2b7' }],
+    [{ kind: 'recovered', identity }, { ensemble: recovered }],
+    [
+      { kind: 'identity-updated', identity },
+      { ensemble: recovered, started: { before: emptyFingerprint } },
+    ],
+    [
+      { kind: 'superseded', peerId: 2, successor: identity },
+      { ensemble: original, supersededByServer: 2, supersededByEnsemble: identity.id },
+    ],
+  ])('updates the history after $kind', (progress, expected) => {
+    const { volumeFiles } = planFor({}, memberOf(original), progress);
+    expect(parseHistory(volumeFiles.find(({ path }) => path === historyFile)?.text)).toMatchObject(expected);
+  });
+});
+
+it('adds the progress to a recovery request, and keeps it across a restart', () => {
+  const progress = { proposedIdentity: recoveredIdentity, replacedEpoch: 7, authorizedVoters: [2] };
+  const requested = { ...data, marker: renderRequest({ lost: [3] }) };
+  const marker = planFor({}, requested, { kind: 'requested', ...progress }).volumeFiles[0]?.text;
+  expect(parseRequest(marker)).toMatchObject({ ...progress, lost: [3] });
+  expect(plannedFiles({}, { ...data, marker })).toEqual({ [markerFile]: marker });
+});
+
+it('records dynamic membership and the stored member list', () => {
+  const server = buildServer({ ZK_REPLICAS: '3' }, host);
+  if (!hasEnsemble(server)) throw new Error('expected an ensemble');
+  const { first } = buildHistory(servers(5));
+  const files = planVolumeFiles('consult-peers', { kind: 'joined' }, server, {
+    ...first,
+    newVolumeId: 'a',
+    membership: 'dynamic',
+  });
+  expect(parseHistory(files.at(-1)?.text)).toMatchObject({ membership: 'dynamic', started: first });
+});
+
+it('assumes that an unknown ZooKeeper version supports the marker', () => {
+  expect(buildPlan(buildServer({ ZK_REPLICAS: '3' }, host)).plan?.prerequisite).toBe('consult-peers');
 });
 
 it('keeps the request of a restored backup when the member list changes', () => {

@@ -1,15 +1,17 @@
 // Tests the diagnosis of damaged data files. Each case changes a healthy volume in epoch 2, which has snapshots at
 // transactions 1 and 6, and logs with transactions 2 to 9. In a file table, null removes the file.
-import { writeFileSync } from 'node:fs';
+import { utimesSync, writeFileSync } from 'node:fs';
 import { gzipSync } from 'node:zlib';
 import { describe, expect, it } from 'vitest';
 import { historyPath } from '../../../../../src/volume/paths.ts';
-import { allCorruptions, recordGuardedRun } from '../../../../support/data-files/damage.ts';
+import { readVolume } from '../../../../../src/volume/read.ts';
+import { renderHistory } from '../../../../../src/volume/records/history-json.ts';
+import { allCorruptions, corruptions, recordGuardedRun } from '../../../../support/data-files/damage.ts';
 import { flipped } from '../../../../support/data-files/data-set.ts';
 import { type Change, diagnosisAfter, withFiles } from '../../../../support/data-files/diagnosis.ts';
 import { snapshotOf } from '../../../../support/data-files/snapshot.ts';
 import { logOf, operations } from '../../../../support/data-files/transaction-log.ts';
-import { historyOf, servers } from '../../../../support/fixtures/volume.ts';
+import { buildHistory, historyOf, servers } from '../../../../support/fixtures/volume.ts';
 
 type Files = Parameters<typeof withFiles>[0];
 
@@ -68,6 +70,28 @@ it.each<[string, Files, string]>([
     { ...noData, 'snapshot.200000007.gz': gzipSync(snapshotOf()).subarray(0, 20) },
     'snapshot-corrupt',
   ],
+  [
+    'a truncated snappy snapshot',
+    { ...noData, 'snapshot.200000007.snappy': Buffer.from('\x82SNAPPY\0', 'latin1') },
+    'snapshot-corrupt',
+  ],
+  [
+    'the shortest snapshot that looks complete',
+    { ...noData, 'snapshot.200000007': 'ZKSN\0\0\0\0\x01/' },
+    'snapshot-corrupt',
+  ],
+  ['text before an epoch', { currentEpoch: 'x2' }, 'epoch-file-corrupt'],
+  ['text in currentEpoch.tmp', { ...intoEpoch3, 'currentEpoch.tmp': 'x3' }, 'current-epoch-stale'],
+  [
+    'an epoch behind the logs, without a snapshot',
+    { 'snapshot.200000001': null, 'snapshot.200000006': null, currentEpoch: '1' },
+    'current-epoch-stale',
+  ],
+  [
+    'an epoch behind the initial snapshot',
+    { ...noData, 'snapshot.0': snapshotOf(), currentEpoch: '-1' },
+    'current-epoch-stale',
+  ],
 ])('detects %s even after a guarded run that served', (_name, files, id) => {
   expect(problemIdsAfter(afterServing(withFiles(files)))).toEqual([id]);
 });
@@ -87,6 +111,15 @@ it.each<[string, Files]>([
   ['an interrupted update of currentEpoch in ZooKeeper 3.4', { ...intoEpoch3, updatingEpoch: '' }],
   ['an interrupted first sync', { ...noData, 'snapshot.200000009': 'ZKSN', currentEpoch: '-1' }],
   ['a snapshot sync', { 'snapshot.200000020': snapshotOf(), 'log.200000021': logOf(0x200000021n) }],
+  [
+    'a flipped bit in a snapshot that the logs replace',
+    { 'snapshot.200000008': flipped(snapshotOf('x'), 60) },
+  ],
+  [
+    'only a snapshot without its end marker',
+    { ...noData, 'snapshot.200000007': snapshotOf().subarray(0, -1) },
+  ],
+  ['only an empty compressed snapshot', { ...noData, 'snapshot.200000007.gz': '' }],
 ])('accepts a volume with %s', (_name, files) => {
   expect(problemIdsAfter(withFiles(files))).toEqual([]);
 });
@@ -107,4 +140,62 @@ it('suggests a jute.maxbuffer that is large enough', () => {
   const recordLimit = Number(/-Djute\.maxbuffer=(\d+)/.exec(diagnosisAfter(change)[0]?.fix ?? '')?.[1]);
   expect(recordLimit).toBeGreaterThan(5000);
   expect(problemIdsAfter(change, { recordLimit })).toEqual([]);
+});
+
+it.each<[Files, string]>([
+  [{ currentEpoch: '' }, 'echo 2 > \\S+/currentEpoch'],
+  [{ currentEpoch: '1' }, 'echo 2 > \\S+/currentEpoch'],
+  [{ currentEpoch: '5' }, 'echo 5 > \\S+/acceptedEpoch'],
+  [
+    { ...noData, 'snapshot.200000009': '', currentEpoch: '0', acceptedEpoch: '' },
+    'echo -1 > \\S+/acceptedEpoch',
+  ],
+])('prints the correct epoch for %j, but prefers a resync', (files, command) => {
+  const fixWith = (redundancy: 'quorum' | 'minority') =>
+    diagnosisAfter(withFiles(files), { redundancy })[0]?.fix;
+  expect(fixWith('quorum')).toMatch(new RegExp(`zk-member resync.*${command}`));
+  expect(fixWith('minority')).toMatch(new RegExp(`^correct the file.*${command}`));
+});
+
+describe('the full scan', () => {
+  const { apply, id } = corruptions['a CRC error'];
+
+  it.each([
+    {
+      name: 'a standalone server that rewrote its snapshot',
+      size: 0,
+      snapshotDelayMs: 1000,
+      isScanned: false,
+    },
+    { name: 'a standalone server that changed nothing', size: 0, snapshotDelayMs: 0, isScanned: true },
+    { name: 'a guarded member that did not sync', size: 3, snapshotDelayMs: 1000, isScanned: true },
+  ])('decides whether to check every record of $name', ({ size, snapshotDelayMs, isScanned }) => {
+    const change: Change = (dirs) => {
+      apply(dirs);
+      withFiles({ 'snapshot.200000001': null })(dirs);
+      if (size > 0) recordGuardedRun(dirs);
+      const history = buildHistory(
+        servers(size),
+        readVolume(dirs.dataDir, dirs.dataLogDir).volume.fingerprint,
+      );
+      writeFileSync(historyPath(dirs.dataDir), renderHistory(history));
+      const written = new Date(Date.parse(history.started.time) + snapshotDelayMs);
+      utimesSync(`${dirs.dataDir}/version-2/snapshot.200000006`, written, written);
+    };
+    expect(problemIdsAfter(change, { isStandalone: size === 0 })).toEqual(isScanned ? [id] : []);
+  });
+
+  it('checks every record of a standalone server without a history', () => {
+    expect(problemIdsAfter(apply, { isStandalone: true })).toEqual([id]);
+  });
+
+  it.each([
+    ['the only log', { ...noData, 'snapshot.200000009': snapshotOf() }],
+    ['the last of several logs', {}],
+  ])('finds writes after megabytes of zeros in %s of a single server', (_name, files) => {
+    const later = logOf(0x20000000en, 0x300000001n).subarray(logOf().length);
+    const log = Buffer.concat([nextLog, Buffer.alloc(1.5 * 1024 ** 2), later]);
+    const change = afterServing(withFiles({ ...files, 'log.20000000a': log }));
+    expect(problemIdsAfter(change, { isStandalone: true })).toEqual(['transaction-log-hole']);
+  });
 });
