@@ -3,7 +3,13 @@
 import { describe, expect, it } from 'vitest';
 import { supportsGuard } from '../../src/zookeeper/guard.ts';
 import { isAtLeast } from '../../src/zookeeper/version.ts';
-import { defects, enumerateHistories, type History, sampleHistories } from '../support/replay/histories.ts';
+import {
+  cornerCases,
+  defects,
+  enumerateHistories,
+  type History,
+  sampleHistories,
+} from '../support/replay/histories.ts';
 import { describeTree } from '../support/replay/model.ts';
 import { formatHistory, startReplayer } from '../support/replay/replayer.ts';
 import { sampleSize } from '../support/rotation.ts';
@@ -16,7 +22,12 @@ describe.each(releases.filter(supportsGuard))('the replay of ZooKeeper %s', (rel
 
   it('agrees with the model only with the guard', async () => {
     using replayer = await startReplayer(release);
-    for (const history of [...Object.values(defects), ...enumerateHistories(maxOperations), ...samples]) {
+    for (const history of [
+      ...Object.values(defects),
+      ...cornerCases,
+      ...enumerateHistories(maxOperations),
+      ...samples,
+    ]) {
       const { outcomes } = await replayer.replay(history, 'guarded');
       expect(outcomes, formatHistory(history)).toEqual([describeTree(history.model)]);
     }

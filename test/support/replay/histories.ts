@@ -103,3 +103,23 @@ export const defects = {
   abortedReplay: historyOf([create('/a')], [setData('/a'), setAcl('/a', 'red')]),
   droppedAcl: historyOf([create('/a'), create('/d', 'red')], [setAcl('/d', 'red'), setAcl('/a', 'red')]),
 } as const;
+
+/** Histories beyond the default enumeration, each of which needs one condition of the guard. */
+export const cornerCases: readonly History[] = [
+  // The recreated znode has a grandchild.
+  historyOf([create('/a')], [remove('/a'), create('/a'), create('/a/b'), create('/a/b/c')]),
+  // The replay assigns the new ACL IDs in another order.
+  historyOf(
+    [create('/a'), create('/d', 'blue')],
+    [remove('/d'), create('/d', 'red'), create('/a/b', 'blue')],
+  ),
+  // A delete, and then a setACL, meets a later znode whose ACL reference was not counted.
+  historyOf(
+    [create('/a'), create('/d'), create('/e')],
+    [setAcl('/d', 'red'), remove('/a'), create('/a', 'red')],
+  ),
+  historyOf(
+    [create('/a'), create('/d')],
+    [setAcl('/d', 'red'), setAcl('/a', 'blue'), remove('/a'), create('/a', 'red')],
+  ),
+];
