@@ -254,7 +254,7 @@ describe.concurrent('--watch', () => {
     );
     await untilPrinted(/ leads, [\d.]+ requests\/s, 0 writes\/s$/m);
     servers.fail();
-    await untilPrinted(/Z 127\.0\.0\.1:\d+ not-serving: .*\n.*Z down: no leader/);
+    await untilPrinted(/Z 127\.0\.0\.1:\d+ not-serving: .*\n.*Z down: the leader of /);
     child.kill('SIGINT');
     const { exitCode, stdout } = await child;
     expect(exitCode).toBe(1);

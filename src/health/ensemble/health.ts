@@ -188,7 +188,7 @@ function formatDetails({ voters, observers, leader }: Votes): string {
 
 /** Explains why a voter that may be running does not count toward the quorum. */
 function explainExcludedVoter(state: MemberState, leader: MemberState | undefined): readonly string[] {
-  if (state.ready.isUnresolved) return [`the DNS lookup failed for ${name}`];
+  if (state.ready.isUnresolved) return [`the DNS lookup failed for ${nameOf(state)}`];
   if (state === leader) return [];
   const mode = modeOf(state);
   const name = nameOf(state);
