@@ -16,6 +16,7 @@ import { newestFileZxid } from '../volume/volume.ts';
 import { maxZxid } from '../zookeeper/data/zxid.ts';
 import { isAtLeast } from '../zookeeper/version.ts';
 import { decideResync, type ResyncDecision, type ResyncRequest } from './decision/resync.ts';
+import { dnsFix } from './peers/problems.ts';
 import type { Network } from './peers/query.ts';
 import { surveyMembers } from './survey.ts';
 
@@ -130,6 +131,8 @@ export function toResyncProblem(server: Server, decision: ResyncDecision): Probl
     case 'electing':
     case 'no-quorum':
       return refuseWithoutQuorum(server, decision.reason);
+    case 'dns-failure':
+      return resyncRefused(server, decision.reason, dnsFix);
     case 'other-data': {
       const fix = `to give up the writes that only this volume has, run: zk-member resync --ensemble=${decision.ensemble}`;
       return resyncRefused(server, decision.reason, fix);

@@ -59,8 +59,10 @@ function hasDataOfEnsemble(self: LocalState, peer: WaitingPeer): boolean {
   return isSameEnsemble(self, peer) || hasInheritedAllWrites(self.identity, peer);
 }
 
-/** A peer that is on hold prints its own fix. Every other reason gets the advice that lists all ways to end this wait. */
+/** A hold and a DNS failure have their own fixes. Every other reason gets the advice that lists all ways to end this wait. */
 function describeMissingMember(self: LocalState, id: number, state: PeerState | undefined): Blocker {
   const blocker = describeBlocker(self, id, state);
-  return blocker.cause === 'on-hold' ? blocker : { ...blocker, cause: 'too-few-members' };
+  return blocker.cause === 'on-hold' || blocker.cause === 'dns-failure'
+    ? blocker
+    : { ...blocker, cause: 'too-few-members' };
 }

@@ -27,6 +27,8 @@ export type ResyncDecision =
   | { readonly kind: 'resync' }
   /** No quorum is serving. `electing` means that enough peers are running, so the result may change shortly. */
   | { readonly kind: 'electing' | 'no-quorum'; readonly reason: string }
+  /** DNS gave no answer for some peers, which may be serving. */
+  | { readonly kind: 'dns-failure'; readonly reason: string }
   /** The serving ensemble, whose ID is `ensemble`, may lack writes that this volume has. */
   | { readonly kind: 'other-data'; readonly reason: string; readonly ensemble: string };
 
@@ -40,10 +42,7 @@ interface ServingQuorum {
 export function decideResync(self: LocalState, peers: PeerStates, request: ResyncRequest): ResyncDecision {
   if (request.force) return { kind: 'resync' };
   const quorum = findServingQuorum(self, peers);
-  if (!quorum) {
-    const canElect = hasQuorum(lastServedOrConfiguredList(self), idsWhere(peers, runsZooKeeper));
-    return { kind: canElect ? 'electing' : 'no-quorum', reason: 'no quorum is serving without this server' };
-  }
+  if (!quorum) return explainMissingQuorum(self, peers);
 
   const ensemble = idOf(quorum.ensemble.identity);
   if (request.ensemble === ensemble) return { kind: 'resync' };
@@ -52,6 +51,17 @@ export function decideResync(self: LocalState, peers: PeerStates, request: Resyn
       ? whyWritesMayBeLost(self, quorum)
       : `the peers serve ensemble ${ensemble}, not ${request.ensemble}`;
   return reason ? { kind: 'other-data', reason, ensemble } : { kind: 'resync' };
+}
+
+function explainMissingQuorum(self: LocalState, peers: PeerStates): ResyncDecision {
+  const list = lastServedOrConfiguredList(self);
+  const runningIds = idsWhere(peers, runsZooKeeper);
+  const reason = 'no quorum is serving without this server';
+  if (hasQuorum(list, runningIds)) return { kind: 'electing', reason };
+  const unresolvedIds = idsWhere(peers, (state) => state.kind === 'absent' && state.cause === 'dns-failure');
+  if (hasQuorum(list, [...runningIds, ...unresolvedIds]))
+    return { kind: 'dns-failure', reason: 'no quorum is confirmed, because DNS lookups of its peers failed' };
+  return { kind: 'no-quorum', reason };
 }
 
 /** Counts the serving peers against the leader's member list, or against this server's if the leader reports none. */

@@ -10,6 +10,10 @@ import { findStandaloneData } from '../decision/evidence.ts';
 import type { PeerStates } from '../decision/peer-state.ts';
 import type { WaitingPeer } from '../decision/state.ts';
 
+/** Docker forwards the name of a stopped container, so without an upstream DNS server, its lookup fails in the same way. */
+export const dnsFix =
+  'check DNS: the nameserver lines in /etc/resolv.conf, and on Kubernetes the DNS pods in kube-system and the network policies; if DNS works, start the servers that do not resolve';
+
 /** The fix for each cause of waiting, in order of priority. A note shows only the first fix that applies. */
 const fixes: Readonly<Record<BlockCause, string>> = {
   'source-standalone': 'move its data with zk-backup and zk-restore instead of attaching to it',
@@ -38,6 +42,8 @@ const fixes: Readonly<Record<BlockCause, string>> = {
     'choose the server whose data to keep, and run zk-member resync --force on the others, which discards their writes',
   'has-newer-data':
     'run zk-member recover on that server instead; or, to discard the writes that only it has, run zk-member recover --discard-newer here',
+  // Precedes the advice to restart or recover, because the unresolved peers may be serving.
+  'dns-failure': dnsFix,
   unidentified:
     'check that these servers are below ZK_MAX_CLIENT_CNXNS, list this server as a member, and accept its certificate; or restart them, so that they report their data',
   'running-quorum':
@@ -52,14 +58,12 @@ const fixes: Readonly<Record<BlockCause, string>> = {
   'on-hold-during-restore':
     'run zk-member resync --force on these servers; the restore replaces their data anyway',
   'not-declared-lost':
-    'start these servers, because they may have newer data; if their volumes are lost, discard the writes that only they had: zk-member recover --lost=IDS',
+    'start these servers or repair their DNS, because they may have newer data; if their volumes are lost, discard the writes that only they had: zk-member recover --lost=IDS',
   'different-last-config':
     'wait until the ensemble is serving; if it cannot, run zk-member recover on the server with the newest data, which discards the writes that it lacks',
   'on-hold': 'run the fix that these servers print in their logs',
   'may-have-data':
     'wait for an election; if a majority of the volumes is lost, run zk-member recover on the server with the newest data and restart it, which discards the writes that it lacks',
-  'dns-failure':
-    'check DNS: the nameserver lines in /etc/resolv.conf, and on Kubernetes the DNS pods in kube-system and the network policies',
   'name-not-found':
     "start these servers; on Kubernetes, check that the headless Service exists, is the StatefulSet's serviceName and has publishNotReadyAddresses: true",
   'unexpected-process':

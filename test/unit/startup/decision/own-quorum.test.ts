@@ -11,6 +11,7 @@ import {
   list,
   standalone,
   unrelatedIdentity,
+  unresolved,
   waitingWithData,
 } from '../../../support/fixtures/peer-states.ts';
 import { testRule, waitsForIds } from '../../../support/fixtures/rule-cases.ts';
@@ -52,6 +53,12 @@ describe('waitForOwnQuorum', () => {
       { lastServedList: fiveVoters, pendingList: fourVoters },
       [member(), absent],
       waitsForIds(3),
+    ],
+    [
+      'blames DNS for an unresolved peer',
+      {},
+      [unresolved, absent],
+      { waitingFor: [{ cause: 'dns-failure' }, { cause: 'too-few-members' }] },
     ],
     [
       'refers to the log of a peer that is on hold',

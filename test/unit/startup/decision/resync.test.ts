@@ -15,6 +15,7 @@ import {
   runningMember,
   toPeerStates,
   unrelatedIdentity,
+  unresolved,
   writeAt,
 } from '../../../support/fixtures/peer-states.ts';
 
@@ -56,6 +57,14 @@ describe('decideResync', () => {
       {},
       'no-quorum',
     ],
+    [
+      'blames DNS if an unresolved peer could complete the quorum',
+      {},
+      [leader(originalIdentity), unresolved],
+      {},
+      'dns-failure',
+    ],
+    ['does not blame DNS if the quorum is missing anyway', {}, [absent, unresolved], {}, 'no-quorum'],
     [
       'reports an election in progress',
       {},
