@@ -35,6 +35,9 @@ const separatorPattern = /[\s,]+|;(?!;?(?:[\w.-]+:|\[[0-9a-f:.]+\]:)?\d{1,5}(?:[
 /** Captures the parts of `[server.ID=]QUORUM_ADDRESS[::ID][;CLIENT_PORTS]`. Several addresses (`|`) do not match. */
 const entryPattern = /^(?:server\.(\d{1,9})=)?([^;|]*?)(?:::(\d{1,9}))?(;.*)?$/i;
 
+/** config/rules explains why a list is too long, but compares all pairs of members, so a far longer list is rejected here. */
+const maxEntries = 512;
+
 export const memberList: Parser<readonly Member[]> = { expected, parse: parseMembers };
 
 /** Also accepts a whole `conf` reply or the text of /zookeeper/config, and keeps only the server lines. */
@@ -60,6 +63,8 @@ export function parseMembers(text: string): ParseResult<readonly Member[]> {
     .trim()
     .split(separatorPattern)
     .filter((entry) => entry !== '');
+  if (entries.length > maxEntries)
+    return { ok: false, expected: `at most 255 members instead of ${entries.length}` };
   const members: Member[] = [];
   for (const [index, entry] of entries.entries()) {
     const [, prefixId, quorum = '', suffixId, clients = ''] = entryPattern.exec(entry) ?? [];

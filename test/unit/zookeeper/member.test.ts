@@ -157,3 +157,10 @@ describe('reportedMemberList', () => {
     expect(reportedMemberList.parse(reply.replace('server.7', 'sever.7')).ok).toBe(false);
   });
 });
+
+it('rejects a list far above the limit before the rules compare its members', () => {
+  expect(parseMembers('zk:2888:3888 '.repeat(20_000))).toEqual({
+    ok: false,
+    expected: 'at most 255 members instead of 20000',
+  });
+});

@@ -109,7 +109,7 @@ class SeriesTracker {
   /** For each `seriesKey`, the series that the next delete may continue. */
   readonly #open = new Map<string, Series>();
   readonly #finished: Series[] = [];
-  readonly #keysWithLaterWrite = new Set<string>();
+  readonly #lastWrites = new Map<string, bigint>();
 
   constructor(isInPeriod: IncidentFilter['isInPeriod']) {
     this.#isInPeriod = isInPeriod;
@@ -129,13 +129,13 @@ class SeriesTracker {
     this.#open.set(key, series);
   }
 
-  addWrite({ session }: Transaction, path: string): void {
+  addWrite({ session, zxid }: Transaction, path: string): void {
     const key = seriesKey(session, path);
-    if (this.#open.has(key)) this.#keysWithLaterWrite.add(key);
+    if (this.#open.has(key)) this.#lastWrites.set(key, zxid);
   }
 
-  wroteAfterDeleting({ session, path }: Series): boolean {
-    return this.#keysWithLaterWrite.has(seriesKey(session, path));
+  wroteAfterDeleting({ session, path, last }: Series): boolean {
+    return (this.#lastWrites.get(seriesKey(session, path)) ?? -1n) >= last;
   }
 
   /** Returns the series in the period, oldest first. */

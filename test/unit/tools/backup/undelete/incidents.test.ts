@@ -176,3 +176,15 @@ it.each<[string, Transaction[], string | undefined, string[]]>([
     expect(advice.match(/(?<=a candidate.*--incident=)\S+/g) ?? []).toEqual(candidates);
   },
 );
+
+it('calls an incident routine only if its session wrote after that incident', async () => {
+  const incidents = await incidentsOf(
+    [
+      { ...remove('/app/old'), timeMs: 1_000 },
+      { ...create('/app/new'), timeMs: 2_000 },
+      { ...multi(remove('/app/new'), remove('/app')), timeMs: 300_000 },
+    ],
+    '/',
+  );
+  expect(incidents.map(({ isRoutine }) => isRoutine)).toEqual([true, false]);
+});
