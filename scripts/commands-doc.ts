@@ -16,7 +16,8 @@ const introduction = `# Commands
 
 This page has the same content as each command's \`--help\`. Run the commands in a server's container, or
 [on your workstation](README.md#names-in-the-examples). They all accept \`--version\`, and \`source <(COMMAND completion)\` enables
-completion in bash and zsh. For the image build script \`zk-class-archive\`, see [Java](java.md#the-class-archive).`;
+completion in bash and zsh. Duration flags accept a unit, such as \`5s\`. A setting flag that a command does not use gets a warning.
+For the image build script \`zk-class-archive\`, see [Java](java.md#the-class-archive).`;
 
 async function readDefinition(name: string): Promise<Definition> {
   const hook = import.meta.resolve('./print-command.ts');

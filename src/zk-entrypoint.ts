@@ -111,6 +111,7 @@ function buildServerCommand(
     mode === 'static' ? '' : zooCfgPath(values.dataDir),
     // There is no lock file if the file system does not support locks.
     lockFile ?? '',
+    values.dataLogDir,
     installation.zkServer ?? 'zkServer.sh',
     // A semicolon ends each command.
     ...backgroundCommands.flatMap((command) => (command ? [...command, ';'] : [])),

@@ -14,11 +14,12 @@ import {
   readSync,
   renameSync,
   rmSync,
+  type Stats,
   statSync,
   writeSync,
 } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { explainWriteFailure, notPrivateCode } from './permissions.ts';
+import { explainWriteFailure, notPrivateCode, suggestAccessFix } from './permissions.ts';
 import { errorCode, exitCodes, OperationalError, type Problem } from './problem.ts';
 
 /** The size limit for the files read here, such as setting values, myid, zoo.cfg and certificates. */
@@ -63,6 +64,10 @@ export function ignoreErrors<T>(operation: () => T): T | undefined {
   } catch {
     return undefined;
   }
+}
+
+export function isSameFile(a: Stats, b: Stats): boolean {
+  return a.dev === b.dev && a.ino === b.ino;
 }
 
 /** Returns the leading byte-order mark in hexadecimal, if there is one. */
@@ -267,7 +272,10 @@ export function writeFailure(path: string, error: unknown): OperationalError {
     message: `${path} cannot be written by user ${process.getuid?.()} (${code})${failure?.reason ?? ''}`,
     fix:
       failure?.fix ??
-      `make ${dirname(path)} writable by this user (the pod's fsGroup, or chown), or choose another directory`,
+      suggestAccessFix(
+        code,
+        `make ${dirname(path)} writable by this user (the pod's fsGroup, or chown), or choose another directory`,
+      ),
   };
   return new OperationalError(exitCodes.files, problem, { cause: error });
 }

@@ -38,6 +38,12 @@ export function lockFile(path: string): Lock {
   return { kind: 'impossible', reason: error ? `flock: ${errorCode(error)}` : stderr.trim() };
 }
 
+/** Locks a directory itself, which adds no file to it. Returns false only if another process holds the lock. */
+export function tryLockDirectory(path: string): boolean {
+  const descriptor = ignoreErrors(() => openSync(path, constants.O_RDONLY | constants.O_DIRECTORY));
+  return descriptor === undefined || flock(descriptor, 'exclusive').status !== busyExitCode;
+}
+
 /** True if another process is known to hold the lock. This neither creates nor writes the file. */
 export function isLocked(path: string): boolean {
   const descriptor = ignoreErrors(() =>

@@ -1,5 +1,5 @@
 // Explains why a path is not accessible, and suggests securityContext values that fit the directory's owner and mode.
-import { accessSync, constants, statSync } from 'node:fs';
+import { accessSync, constants, existsSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
 
 /** The ownership and mode of an existing directory. */
@@ -25,13 +25,27 @@ const groupWriteAndSearch = 0o030;
 /** Takes the place of an errno name if a file with a secret cannot be made private. */
 export const notPrivateCode = 'chmod failed';
 
-/** Explains the errno `code` of a failed write in a directory. Returns undefined unless permissions or space caused it. */
+const fixesByCode: Readonly<Record<string, string>> = {
+  EMFILE: 'raise the limit on open files: ulimit -n, or with Docker --ulimit nofile',
+  ENFILE: "raise the system's limit on open files, fs.file-max",
+  ENOTDIR: 'correct the path: one of its parents is not a directory',
+  EPIPE: 'find out why the reading command exited, and run both again',
+};
+
+/** Returns `fallback`, which may blame permissions, unless the errno `code` shows another cause. */
+export function suggestAccessFix(code: string, fallback: string): string {
+  return fixesByCode[code] ?? fallback;
+}
+
+/** Explains the errno `code` of a failed write in a directory. Returns undefined unless the directory caused it. */
 export function explainWriteFailure(directory: string, code: string): WriteFailure | undefined {
   if (code === notPrivateCode)
     return {
       reason: ': it contains a secret that other users could read',
       fix: `put ${directory} on a file system with private files, or mount the share with the options uid=${process.getuid?.()},file_mode=0600; if only the file is mounted, make user ${process.getuid?.()} its owner`,
     };
+  if (code === 'ENOENT' && !existsSync(directory))
+    return { reason: `: ${directory} does not exist`, fix: `create ${directory}, or correct the path` };
   if (code === 'EROFS')
     return { reason: '', fix: `mount a volume at ${directory}: its file system is read-only` };
   if (code === 'ENOSPC' || code === 'EDQUOT')

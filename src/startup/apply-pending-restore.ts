@@ -4,6 +4,7 @@ import { spawnSync } from 'node:child_process';
 import { exitCodes, OperationalError } from '../base/problem.ts';
 import { toolkitCommand } from '../base/toolkit-command.ts';
 import type { Server } from '../server/server.ts';
+import { forwardingEnvironment } from '../settings/cli/used-settings.ts';
 import type { StartupProcess } from './startup-process.ts';
 
 /**
@@ -17,7 +18,10 @@ export function applyPendingRestore(startup: StartupProcess, { volume, startsSer
   if (!volume.hasPendingRestore || !startsServer) return false;
   if (startup.hasAcquiredVolume || startup.hasRunRestore) return false;
   startup.hasRunRestore = true;
-  const { status } = spawnSync(toolkitCommand('zk-restore'), startup.flags, { stdio: 'inherit' });
+  const { status } = spawnSync(toolkitCommand('zk-restore'), startup.flags, {
+    env: { ...process.env, ...forwardingEnvironment },
+    stdio: 'inherit',
+  });
   if (status !== exitCodes.done) throw new OperationalError(status ?? exitCodes.bug, []);
   return true;
 }

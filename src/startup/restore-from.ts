@@ -11,6 +11,7 @@ import { exitCodes, formatProblem, OperationalError, type Problem } from '../bas
 import { deferCleanup } from '../base/signals.ts';
 import { toolkitCommand } from '../base/toolkit-command.ts';
 import type { MemberServer, Server } from '../server/server.ts';
+import { forwardingEnvironment } from '../settings/cli/used-settings.ts';
 import { displayName, type Settings } from '../settings/resolve.ts';
 import { finishRestore, isRestorePending } from '../volume/changes/staged-restore.ts';
 import { buildHello, encodeHello } from './peers/hello.ts';
@@ -68,7 +69,10 @@ async function stageBackup({ values }: Settings, flags: readonly string[]): Prom
   const target =
     values.restoreToTime === undefined ? [] : [`--to-time=${new Date(values.restoreToTime).toISOString()}`];
   const args = [...flags, '--for-startup', ...target, values.restoreFrom ?? ''];
-  const child = spawn(toolkitCommand('zk-restore'), args, { stdio: ['ignore', 'pipe', 'inherit'] });
+  const child = spawn(toolkitCommand('zk-restore'), args, {
+    env: { ...process.env, ...forwardingEnvironment },
+    stdio: ['ignore', 'pipe', 'inherit'],
+  });
   // A signal that stops startup must stop the restore too.
   using _ = deferCleanup(() => child.kill());
   const [output] = await Promise.all([child.stdout.toArray(), once(child, 'close')]);

@@ -74,7 +74,7 @@ export class StartupProcess {
   }
 
   #lockVolume({ settings }: Server): void {
-    const lock = lockVolume(settings.values.dataDir);
+    const lock = lockVolume(settings.values.dataDir, settings.values.dataLogDir);
     if ('problem' in lock) logProblems(this.program, [lock.problem]);
     else this.lockFile = lock.path;
   }

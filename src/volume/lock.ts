@@ -1,8 +1,8 @@
 // Locks a volume so that a second server cannot use it. A force-deleted pod may still be running, and a ReadWriteOnce volume
 // is exclusive to a node, not to a pod. The toolkit holds the lock during startup, and bin/internal/run-server then takes it
-// again for ZooKeeper.
+// again for ZooKeeper. The log directory has a lock of its own, because a command can pair it with another data directory.
 
-import { lockFile } from '../base/lock.ts';
+import { lockFile, tryLockDirectory } from '../base/lock.ts';
 import { exitCodes, OperationalError, type Problem } from '../base/problem.ts';
 import { lockPath } from './paths.ts';
 
@@ -10,20 +10,18 @@ import { lockPath } from './paths.ts';
  * Locks the volume until this process exits. Returns the lock file's path, or a warning if locking is not possible.
  * @throws {OperationalError} with `exitCodes.configuration` if another server is using the volume
  */
-export function lockVolume(dataDir: string): { readonly path: string } | { readonly problem: Problem } {
+export function lockVolume(
+  dataDir: string,
+  dataLogDir = dataDir,
+): { readonly path: string } | { readonly problem: Problem } {
   const path = lockPath(dataDir);
   const lock = lockFile(path);
   switch (lock.kind) {
     case 'acquired':
+      if (!tryLockDirectory(dataLogDir)) throw volumeInUse(dataLogDir, 'another process');
       return { path };
     case 'busy':
-      throw new OperationalError(exitCodes.configuration, {
-        id: 'volume-in-use',
-        severity: 'error',
-        subject: path,
-        message: `${path} is locked by ${lock.holder}: another server is using this volume`,
-        fix: 'stop the other server first; if its pod was force-deleted, wait for the container to exit',
-      });
+      throw volumeInUse(path, lock.holder);
     case 'impossible':
       return {
         problem: {
@@ -35,6 +33,16 @@ export function lockVolume(dataDir: string): { readonly path: string } | { reado
         },
       };
   }
+}
+
+function volumeInUse(path: string, holder: string): OperationalError {
+  return new OperationalError(exitCodes.configuration, {
+    id: 'volume-in-use',
+    severity: 'error',
+    subject: path,
+    message: `${path} is locked by ${holder}: another server is using this volume`,
+    fix: 'stop the other server first; if its pod was force-deleted, wait for the container to exit',
+  });
 }
 
 /** Warns that the lock does not protect the server, because zk-gen-config releases it by exiting before the server starts. */

@@ -21,7 +21,7 @@ it('does not trap SIGTERM in the zk-entrypoint launcher', async () => {
 
 it('does not trap SIGTERM in run-server', async () => {
   using directory = temporaryDirectory();
-  const args = ['text', directory.path, '', join(directory.path, 'zk.lock'), '/bin/true'];
+  const args = ['text', directory.path, '', join(directory.path, 'zk.lock'), directory.path, '/bin/true'];
   const environment = installTerminatingCommand(directory.path, 'flock');
   expect(await run('internal/run-server', args, environment)).toMatchObject({ signal: 'SIGTERM' });
 });

@@ -74,6 +74,7 @@ it('logs an error from the run-server script as JSON', async () => {
     directory.path,
     '',
     lock,
+    directory.path,
     '/bin/true',
   ]);
   expect(status).toBe(78);

@@ -12,6 +12,7 @@ it.each(commands)('%s prints the same help for -h and --help', async (name) => {
   const [short, long] = await Promise.all([run(name, ['-h']), run(name, ['--help'])]);
   expect(short).toMatchObject({ status: 0, stderr: '', stdout: expect.stringContaining(name) });
   expect(short.stdout).toBe(long.stdout);
+  expect(long.stdout).not.toMatch(/.{81}/);
 });
 
 it.each([...commands, 'zk-member settle'])(
@@ -42,7 +43,7 @@ it.each([
   // Simulate the Tab key: load the completion script, set bash's completion variables, call the function that the
   // script registered, and print its suggestions.
   const script = [
-    `PATH=${launcherPath('')}:$PATH`,
+    `PATH='${launcherPath('')}':$PATH`,
     `. <(${name} completion)`,
     `COMP_WORDS=(${name} ${args.map((word) => `'${word}'`).join(' ')})`,
     `COMP_CWORD=${args.length}`,

@@ -14,6 +14,6 @@ export function readCommandLine(
   command: CommandSpec,
   width?: number,
 ): Promise<CommandLine> {
-  const settings = command.takesSettings ? settingEntries.map(([, definition]) => definition) : [];
+  const settings = command.takesSettings ? settingEntries : [];
   return parseCommandLine(argv, command, settings, width);
 }

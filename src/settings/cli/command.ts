@@ -45,10 +45,16 @@ export interface CommandSpec {
   readonly positionalChoices?: readonly string[];
   /** True if the command also accepts a flag for each setting. */
   readonly takesSettings: boolean;
-  /** The settings that `--help` lists. `--help-all` lists every setting. */
+  /** The settings that the command reads; by default, all. Help, completion and hints offer no others. */
+  readonly usedSettings?: readonly SettingName[];
+  /** The settings that `--help` lists. `--help-all` lists every used setting. */
   readonly mainSettings?: readonly SettingName[];
   readonly examples?: readonly Example[] | undefined;
   readonly epilogue: string;
+}
+
+export function usesSetting({ takesSettings, usedSettings }: CommandSpec, name: SettingName): boolean {
+  return takesSettings && (usedSettings?.includes(name) ?? true);
 }
 
 /** The flag with which a yargs completion script calls the command. */

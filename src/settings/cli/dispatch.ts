@@ -1,10 +1,14 @@
 // Runs a command or one of its subcommands: parses the arguments, and either prints help or calls the handler.
+
+import { logProblems, setLogFormat } from '../../base/log.ts';
 import { exitCodes, OperationalError } from '../../base/problem.ts';
 import { writeStdout } from '../../base/streams.ts';
+import { settingsTable } from '../table.ts';
 import { type CommandSpec, completionFlag } from './command.ts';
 import { readCommandLine } from './command-line.ts';
 import type { ParsedArguments } from './parse.ts';
 import { unknownSubcommand } from './problems.ts';
+import { checkUnusedFlags, hasForwardedFlags } from './used-settings.ts';
 
 export interface Invocation extends ParsedArguments {
   /** The arguments after `--`, if the command sets `takesCommand`. Undefined if there is no `--`. */
@@ -20,8 +24,8 @@ export interface Command extends CommandSpec {
   readonly unknownSubcommandFix?: (name: string) => string | undefined;
   /** True if the arguments after `--` are another command, and must not be parsed. */
   readonly takesCommand?: boolean;
-  /** The width of `--help` in columns. Defaults to the terminal width. */
-  readonly helpWidth?: number;
+  /** Throws if the command would act on other data than the user's setting flags ask for. */
+  readonly checkFlags?: (line: ParsedArguments) => void;
   /** Returns the exit code, or nothing for success. */
   run(invocation: Invocation): Promise<number> | Promise<void>;
 }
@@ -70,10 +74,18 @@ async function execute(argv: readonly string[], command: Command): Promise<numbe
   const separator = command.takesCommand ? argv.indexOf('--') : -1;
   const args = separator < 0 ? argv : argv.slice(0, separator);
   const trailingArgs = separator < 0 ? undefined : argv.slice(separator + 1);
-  const line = await readCommandLine(args, command, command.helpWidth ?? process.stdout.columns);
+  const line = await readCommandLine(args, command, process.stdout.columns);
   if ('output' in line) {
     writeStdout(line.output);
     return exitCodes.done;
   }
+  if (!hasForwardedFlags(process.env)) checkSettingFlags(command, line);
   return (await command.run({ ...line, trailingArgs })) ?? exitCodes.done;
+}
+
+function checkSettingFlags(command: Command, line: ParsedArguments): void {
+  const logFormat = settingsTable.logFormat.parser.parse(line.flags.get('log-format')?.[0] ?? '');
+  if (logFormat.ok) setLogFormat(logFormat.value);
+  command.checkFlags?.(line);
+  logProblems(command.name.replace(/ .*/, ''), checkUnusedFlags(command, line.flags));
 }

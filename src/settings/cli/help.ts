@@ -4,7 +4,7 @@ import yargs, { type Argv, type FallbackCompletionFunction, type Options } from 
 import { describeDefault } from '../defaults.ts';
 import { flagName, flagNames, type SettingDefinition } from '../definition.ts';
 import { settingEntries } from '../table.ts';
-import type { CommandOption, CommandSpec } from './command.ts';
+import { type CommandOption, type CommandSpec, usesSetting } from './command.ts';
 
 /** A line in the help. The label is the flag as it is displayed, without the leading dashes. */
 type HelpEntry = readonly [label: string, options: Options];
@@ -27,7 +27,7 @@ export async function renderHelp(command: CommandSpec, format: HelpFormat): Prom
       .options(Object.fromEntries(entries));
   const parts = [
     await layout(optionHelpEntries(command)).usage(`Usage:\n${command.usage}`).getHelp(),
-    renderExamples(command),
+    renderExamples(command, format.width),
     await layout(settingHelpEntries(command, format)).epilogue(renderEpilogue(command, format)).getHelp(),
   ];
   return `${parts.filter((part) => part !== '').join('\n\n')}\n`;
@@ -50,19 +50,27 @@ function describeOption(option: CommandOption): string {
   return option.default ? `${option.about} [default ${option.default}]` : option.about;
 }
 
-/** Examples are never wrapped, so that the commands can be copied. */
-function renderExamples({ examples = [] }: CommandSpec): string {
-  const texts = examples.map((example) => `  # ${example.about}\n  ${example.command}`);
+/** A long command continues after a backslash, so that it can still be copied. */
+function renderExamples({ examples = [] }: CommandSpec, width: number): string {
+  const wrap = (line: string): string => {
+    const end = line.length > width ? line.lastIndexOf(' --', width - 2) : -1;
+    return line.slice(0, Math.max(end, 0)).trim()
+      ? `${line.slice(0, end)} \\\n${wrap(`   ${line.slice(end)}`)}`
+      : line;
+  };
+  const texts = examples.map((example) => `  # ${example.about}\n${wrap(`  ${example.command}`)}`);
   return texts.length === 0 ? '' : `Examples:\n${texts.join('\n\n')}`;
 }
 
-function settingHelpEntries(
-  { takesSettings, mainSettings = [] }: CommandSpec,
-  { listAllSettings }: HelpFormat,
-): readonly HelpEntry[] {
-  if (!takesSettings) return [];
-  return settingEntries
-    .filter(([name, setting]) => !setting.isSecret && (listAllSettings || mainSettings.includes(name)))
+function listUsedSettings(command: CommandSpec): typeof settingEntries {
+  return settingEntries.filter(([name]) => usesSetting(command, name));
+}
+
+function settingHelpEntries(command: CommandSpec, { listAllSettings }: HelpFormat): readonly HelpEntry[] {
+  return listUsedSettings(command)
+    .filter(
+      ([name, setting]) => !setting.isSecret && (listAllSettings || command.mainSettings?.includes(name)),
+    )
     .flatMap(([, setting]) => {
       const group = `${listAllSettings ? setting.group : 'Settings'}:`;
       const entries: HelpEntry[] = [
@@ -84,10 +92,12 @@ function describeSetting(setting: SettingDefinition): string {
 }
 
 function renderEpilogue(command: CommandSpec, { listAllSettings }: HelpFormat): string {
-  const secrets = settingEntries.filter(([, setting]) => setting.isSecret).map(([, setting]) => setting.env);
+  const secrets = listUsedSettings(command)
+    .filter(([, setting]) => setting.isSecret)
+    .map(([, setting]) => setting.env);
   const isSubcommand = command.name.includes(' ');
   const paragraphs = [command.epilogue];
-  if (listAllSettings && command.takesSettings)
+  if (listAllSettings && secrets.length > 0)
     paragraphs.unshift(`Secret settings have no flag: ${secrets.join(', ')}.`);
   if (!isSubcommand) paragraphs.push(`Shell completion (bash, zsh): source <(${command.name} completion)`);
   return paragraphs.join('\n\n');
@@ -110,7 +120,7 @@ export async function renderCompletion(argv: readonly string[], command: Command
     .scriptName(command.name.replace(/ .*/, ''))
     .detectLocale(false)
     .parserConfiguration({ 'boolean-negation': false })
-    .options(command.takesSettings ? completeSettings() : {})
+    .options(command.takesSettings ? completeSettings(command) : {})
     .options(await completeOptions(command))
     .completion('completion', 'Print a bash or zsh completion script', complete)
     .exitProcess(false)
@@ -141,9 +151,9 @@ async function completeOptions(command: CommandSpec): Promise<Record<string, Opt
   return options;
 }
 
-function completeSettings(): Record<string, Options> {
+function completeSettings(command: CommandSpec): Record<string, Options> {
   const options: Record<string, Options> = { 'help-all': { describe: 'Show help with every setting' } };
-  for (const [, setting] of settingEntries) {
+  for (const [, setting] of listUsedSettings(command)) {
     if (setting.isSecret) continue;
     const { choices } = setting.parser;
     options[flagName(setting)] = {

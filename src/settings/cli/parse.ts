@@ -5,13 +5,16 @@
 import { boolean, invalidValue } from '../../base/parsers.ts';
 import { exitCodes, OperationalError, type Problem } from '../../base/problem.ts';
 import { flagNames, type SettingDefinition } from '../definition.ts';
-import { type CommandSpec, completionFlag } from './command.ts';
+import type { SettingName } from '../table.ts';
+import { type CommandSpec, completionFlag, usesSetting } from './command.ts';
 import type { RawOptions } from './option-values.ts';
 import type { flagProblems as FlagProblems } from './problems.ts';
 
 declare const TOOLKIT_VERSION: string;
 
-export const maxHelpWidth = 110;
+const maxHelpWidth = 80;
+
+type SettingEntries = readonly (readonly [SettingName, SettingDefinition])[];
 
 export interface ParsedArguments {
   /** The values of each setting flag. Only a repeatable flag has more than one value. */
@@ -27,6 +30,8 @@ export type CommandLine = ParsedArguments | { readonly output: string };
 /** A flag's parsing rules. All aliases of a flag share one object. */
 interface Flag {
   readonly isSetting: boolean;
+  /** False for a setting that the command accepts but does not read. */
+  readonly isUsed: boolean;
   readonly isSwitch: boolean;
   readonly isRepeatable: boolean;
   /** A valid value or a placeholder, for error messages. */
@@ -54,13 +59,15 @@ interface ScannedArguments {
 export async function parseCommandLine(
   argv: readonly string[],
   command: CommandSpec,
-  settings: readonly SettingDefinition[],
+  settings: SettingEntries,
   width = maxHelpWidth,
 ): Promise<CommandLine> {
   if (requestsCompletion(argv)) {
     const { renderCompletion } = await import('./help.ts');
     return { output: await renderCompletion(argv, command) };
   }
+  const knownFlags = indexFlags(command, settings);
+  await throwIfAny(checkHelpAndVersion(argv, command, knownFlags));
   if (requestsHelp(argv)) {
     const { renderHelp } = await import('./help.ts');
     const format = { listAllSettings: argv.includes('--help-all'), width: Math.min(width, maxHelpWidth) };
@@ -68,10 +75,14 @@ export async function parseCommandLine(
   }
   if (argv.includes('--version')) return { output: `${TOOLKIT_VERSION}\n` };
 
-  const scanned = scanArguments(argv, command, indexFlags(command, settings));
+  const scanned = scanArguments(argv, command, knownFlags);
   const { flags, options } = collectValues(scanned);
-  const errors = [...scanned.errors, ...checkCombinations(command, options)];
-  if (errors.length === 0) return { flags, options, args: scanned.args };
+  await throwIfAny([...scanned.errors, ...checkCombinations(command, options)]);
+  return { flags, options, args: scanned.args };
+}
+
+async function throwIfAny(errors: readonly DeferredProblem[]): Promise<void> {
+  if (errors.length === 0) return;
   const { flagProblems } = await import('./problems.ts');
   throw new OperationalError(
     exitCodes.usage,
@@ -87,6 +98,24 @@ function requestsHelp(argv: readonly string[]): boolean {
   return argv.some((arg) => ['--help', '-h', '--help-all'].includes(arg));
 }
 
+/** Rejects `-h HOST` and `--version 3.9`, which would exit 0 although the command has not run. */
+function checkHelpAndVersion(
+  argv: readonly string[],
+  { positionalChoices = [] }: CommandSpec,
+  knownFlags: ReadonlyMap<string, Flag>,
+): readonly DeferredProblem[] {
+  return argv.flatMap((arg, index): readonly DeferredProblem[] => {
+    const [, flag, value = argv[index + 1]] = /^(-h|--version)(?:=(.+))?$/s.exec(arg) ?? [];
+    if (flag === undefined || value === undefined || value.startsWith('-')) return [];
+    if ([...positionalChoices, 'completion'].includes(value)) return [];
+    return [(problems) => problems.valueAfterHelpOrVersion(flag, value, listUsedFlags(knownFlags))];
+  });
+}
+
+function listUsedFlags(knownFlags: ReadonlyMap<string, Flag>): readonly string[] {
+  return [...knownFlags].filter(([, { isUsed }]) => isUsed).map(([name]) => name);
+}
+
 function scanArguments(
   argv: readonly string[],
   command: CommandSpec,
@@ -95,7 +124,7 @@ function scanArguments(
   const scanned: ScannedArguments = { occurrencesByFlag: new Map(), args: [], errors: [] };
   const { args, errors } = scanned;
   const maxArgs = command.positionals?.length ?? 0;
-  const flagNamesToSuggest = [...knownFlags.keys(), 'help', 'version'];
+  const flagNamesToSuggest = [...listUsedFlags(knownFlags), 'help', 'version'];
   const reject = (arg: string) =>
     errors.push((problems) => problems.unknownArgument(command.name, arg, flagNamesToSuggest));
 
@@ -154,7 +183,7 @@ function scanFlag(
 function takeValue(flag: Flag, rest: string[]): string | undefined {
   const [next] = rest;
   if (flag.isSwitch) return next === 'true' || next === 'false' ? rest.shift() : 'true';
-  return next?.startsWith('-') ? undefined : rest.shift();
+  return next?.startsWith('-') && next !== '-' ? undefined : rest.shift();
 }
 
 /** Separates the setting flags from the command's options. Adds an error for a duplicate flag or an invalid switch. */
@@ -188,11 +217,12 @@ function isDuplicate({ isRepeatable, isSwitch }: Flag, values: readonly string[]
   return isSwitch ? new Set(values).size > 1 : values.length > 1;
 }
 
-function indexFlags(command: CommandSpec, settings: readonly SettingDefinition[]): ReadonlyMap<string, Flag> {
+function indexFlags(command: CommandSpec, settings: SettingEntries): ReadonlyMap<string, Flag> {
   const flags = new Map<string, Flag>();
-  for (const setting of settings) {
+  for (const [settingName, setting] of settings) {
     const flag: Flag = {
       isSetting: true,
+      isUsed: usesSetting(command, settingName),
       isSwitch: setting.parser.isSwitch ?? false,
       isRepeatable: false,
       example: 'VALUE',
@@ -203,6 +233,7 @@ function indexFlags(command: CommandSpec, settings: readonly SettingDefinition[]
   for (const [name, { value }] of Object.entries(command.options))
     flags.set(name, {
       isSetting: false,
+      isUsed: true,
       isSwitch: value === undefined,
       isRepeatable: false,
       example: value ?? 'true',

@@ -21,6 +21,25 @@ function unknownArgument(command: string, arg: string, names: readonly string[])
   };
 }
 
+/** @param names the command's flags, without dashes */
+function valueAfterHelpOrVersion(flag: string, value: string, names: readonly string[]): Problem {
+  const [output, candidates] =
+    flag === '-h'
+      ? ['help', ['host', 'host-name', 'listen']]
+      : ['toolkit version', ['zookeeper', 'zookeeper-version']];
+  const intended = candidates.find((name) => names.includes(name));
+  return {
+    id: 'unexpected-argument',
+    severity: 'error',
+    subject: flag,
+    message: `unexpected argument ${quote(value)}: ${flag} takes no value, and only prints the ${output}`,
+    fix:
+      intended === undefined
+        ? `remove ${flag} or its value`
+        : `use ${formatAssignment(`--${intended}`, redact(value))}`,
+  };
+}
+
 /** @param next the argument after the flag, if that argument starts with a hyphen */
 function flagNeedsValue(name: string, example: string, next?: string): Problem {
   const value = next === undefined || next.startsWith('--') ? example : redact(next);
@@ -101,6 +120,7 @@ function flagNeedsFlag(name: string, needs: readonly string[]): Problem {
 /** The problems that parse.ts loads on demand, only for an invalid command line. */
 export const flagProblems = {
   unknownArgument,
+  valueAfterHelpOrVersion,
   flagNeedsValue,
   duplicateFlag,
   conflictingFlags,

@@ -1,11 +1,9 @@
 // Holds what the zk-backup and zk-restore commands share: running the command line, and loading the settings.
 
 import { exitOnSignals, runCommand } from '../../base/exit.ts';
-import { readHost } from '../../base/host.ts';
 import { setLogFormat } from '../../base/log.ts';
 import { deferCleanup } from '../../base/signals.ts';
-import { readSettings } from '../../server/load-settings.ts';
-import { inheritStartupVariables } from '../../server/startup-variables.ts';
+import { readToolSettings } from '../../server/target/settings.ts';
 import { type Command, dispatch, type Invocation } from '../../settings/cli/dispatch.ts';
 import type { Settings } from '../../settings/resolve.ts';
 import { clearProgress, setCommandName } from './diagnostics.ts';
@@ -19,16 +17,15 @@ export function runCli(command: Command): void {
       using _ = deferCleanup(clearProgress);
       return await dispatch(argv, command);
     } finally {
-      if (argv.includes('-')) await drainStdin();
+      const readsStdin = argv.some((arg, index) => arg === '-' && argv[index - 1] !== '--output');
+      if (readsStdin) await drainStdin();
     }
   });
 }
 
 /** Reads the settings, including the variables that the local server was started with, and applies their log format. */
 export function loadSettings(flags: Invocation['flags']): Settings {
-  const { settings } = readSettings(flags, process.env, readHost(process.env));
-  const hasEnvironmentChanged = inheritStartupVariables(settings, process.env);
-  if (hasEnvironmentChanged) return loadSettings(flags);
+  const settings = readToolSettings(flags);
   setLogFormat(settings.values.logFormat);
   return settings;
 }

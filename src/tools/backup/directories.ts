@@ -1,10 +1,8 @@
-// Locates the data and transaction log directories of the server to back up or restore.
-import { readText } from '../../base/files.ts';
+import { readGeneratedDirs } from '../../server/target/volume.ts';
 import type { Settings } from '../../settings/resolve.ts';
 import { zooCfgPath } from '../../volume/paths.ts';
 import type { DataDirs } from '../../volume/volume.ts';
 import { listDataFiles } from '../../zookeeper/data/files.ts';
-import { isGenerated, parseProperties } from '../../zookeeper/zoo-cfg.ts';
 import { logsMissing } from './create/problems.ts';
 import { attemptRead, rejection } from './problems.ts';
 
@@ -18,7 +16,7 @@ export function resolveDataDirs({ values, origins, invalid, problems }: Settings
   const explicitSetting = (name: keyof DataDirs): string | undefined =>
     (origins[name]?.source ?? 'default') === 'default' ? undefined : values[name];
   const dataDir =
-    explicitSetting('dataDir') ?? readZooCfg(`${values.confDir}/zoo.cfg`)?.dataDir ?? values.dataDir;
+    explicitSetting('dataDir') ?? readGeneratedDirs(`${values.confDir}/zoo.cfg`)?.dataDir ?? values.dataDir;
   return {
     dataDir,
     dataLogDir:
@@ -50,26 +48,8 @@ function hasLogs(directory: string): boolean {
  * mounts only the volume, which has a zoo.cfg if the ensemble uses dynamic membership.
  */
 function findServerLogDir(confDir: string, dataDir: string): string | undefined {
-  const candidates = [`${confDir}/zoo.cfg`, zooCfgPath(dataDir)].map(readZooCfg);
+  const candidates = [`${confDir}/zoo.cfg`, zooCfgPath(dataDir)].map(readGeneratedDirs);
   return candidates.find((dirs) => dirs?.dataDir === dataDir)?.dataLogDir;
-}
-
-/**
- * Reads the directories from a generated zoo.cfg. A user-supplied file is ignored, because its entries were already read
- * into the settings.
- */
-function readZooCfg(path: string): DataDirs | undefined {
-  try {
-    const text = readText(path);
-    const entries = new Map(parseProperties(text));
-    const dataDir = entries.get('dataDir');
-    // With dynamic membership, ZooKeeper rewrites the file without the header that `isGenerated` looks for.
-    const isFromToolkit = isGenerated(text) || entries.has('dynamicConfigFile');
-    if (!dataDir || !isFromToolkit) return undefined;
-    return { dataDir, dataLogDir: entries.get('dataLogDir') ?? dataDir };
-  } catch {
-    return undefined;
-  }
 }
 
 /** Formats the directories for a message, the data directory first. */

@@ -3,12 +3,22 @@ import { invalidValue, keywordOr, matching, type Parser, wholeNumber } from '../
 import { exitCodes, OperationalError } from '../../base/problem.ts';
 import { expectedTime, parseTime } from '../../base/time.ts';
 import type { CommandSpec } from '../../settings/cli/command.ts';
+import { peerSettings, sizeLimitSettings, volumeSettings } from '../../settings/cli/used-settings.ts';
 import { lifetimeOption } from '../../volume/records/expiry.ts';
 
 const exitCodeHelp = (rejectionReason: string): string =>
   `Exit codes: 0 success, 64 usage error, 69 unreachable store or pods, 70 internal error, 74 I/O error or corrupt archive, 78 ${rejectionReason}, 129 SIGHUP, 130 SIGINT, 143 SIGTERM.`;
 const epilogue = exitCodeHelp('missing or incomplete data, or access denied');
-export const directorySettings = { takesSettings: true, mainSettings: ['dataDir', 'dataLogDir'] } as const;
+export const directorySettings = {
+  takesSettings: true,
+  usedSettings: volumeSettings,
+  mainSettings: ['dataDir', 'dataLogDir'],
+} as const;
+
+const serverSettings = {
+  ...directorySettings,
+  usedSettings: [...volumeSettings, ...sizeLimitSettings, ...peerSettings],
+};
 
 /** Requires the 0x prefix, because bare digits are ambiguous: file names use hexadecimal, and metrics use decimal. */
 export const zxidPattern = /^0x[0-9a-f]{1,16}$/i;
@@ -51,7 +61,8 @@ export const backupSpec = {
     'zk-backup [flags] > FILE\nzk-backup SUBCOMMAND [flags]\n\nBacks up the latest snapshot and subsequent transaction logs to a tar archive. The server can be running.',
   options: {
     output: {
-      about: 'Write to this file, or to a timestamped file in this directory or under s3://BUCKET/PREFIX',
+      about:
+        'Write to this file (- is standard output), or to a timestamped file in this directory or under s3://BUCKET/PREFIX',
       value: 'PATH',
     },
     all: { about: 'Include every retained snapshot and log, for point-in-time recovery' },
@@ -80,7 +91,7 @@ export const backupSpec = {
     { about: 'Back up to object storage', command: 'zk-backup --output=s3://backups/zk --keep=7' },
     { about: 'Preview an undelete', command: 'zk-backup undelete --incident=0x200000009 --path=/app' },
   ],
-  ...directorySettings,
+  ...serverSettings,
   epilogue,
 } satisfies CommandSpec;
 
@@ -129,6 +140,7 @@ export const duSpec = {
   ],
   positionals: ['FILE'],
   takesSettings: true,
+  usedSettings: [...volumeSettings, ...sizeLimitSettings],
   mainSettings: [...directorySettings.mainSettings, 'maxBuffer'],
   epilogue,
 } satisfies CommandSpec;
@@ -214,7 +226,7 @@ export const restoreSpec = {
     { about: 'Test a restore point', command: 'zk-restore --dry-run --to-zxid=0x200000009 zookeeper.tar' },
   ],
   positionals: ['FILE'],
-  ...directorySettings,
+  ...serverSettings,
   epilogue: exitCodeHelp('restore refused'),
 } satisfies CommandSpec;
 

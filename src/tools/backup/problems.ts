@@ -1,5 +1,6 @@
 // Defines the problems that zk-backup and zk-restore report when they read data files and archives.
 
+import { suggestAccessFix } from '../../base/permissions.ts';
 import { errorCode, exitCodes, OperationalError, type Problem, quote } from '../../base/problem.ts';
 import { quoteForShell } from '../../base/shell.ts';
 import type { DataFile, Log } from '../../zookeeper/data/files.ts';
@@ -211,7 +212,10 @@ export function unreadable(path: string, error: unknown): OperationalError {
       code === 'ENOENT'
         ? `${path} does not exist`
         : `${path} cannot be read by user ${process.getuid?.()} (${code})`,
-    fix: "check the path, and run the command as the file's owner or as root",
+    fix:
+      code === 'ENOENT'
+        ? 'correct the path'
+        : suggestAccessFix(code, "check the path, and run the command as the file's owner or as root"),
   };
   return new OperationalError(exitCodes.files, problem, { cause: error });
 }

@@ -10,6 +10,7 @@ import type { Command, Invocation } from '../../settings/cli/dispatch.ts';
 import { renderManifest } from './archive/manifest.ts';
 import { openSource } from './archive/source.ts';
 import { findDataWarnings } from './check.ts';
+import { checkSourceFlags } from './check-flags.ts';
 import { loadSettings, runCli } from './cli.ts';
 import { backUp } from './create/run.ts';
 import { printUsage } from './du/run.ts';
@@ -24,13 +25,21 @@ import { listDeletes, undelete } from './undelete/commands.ts';
 import { deletesSpec, undeleteSpec } from './undelete/options.ts';
 import { verifyBackup } from './verify.ts';
 
+const readsLogs = { checkFlags: checkSourceFlags('logs') };
+const readsData = { checkFlags: checkSourceFlags('snapshots and logs') };
+
 const subcommands: Readonly<Record<string, Command & { readonly about: string }>> = {
   list: { ...listSpec, run: list, about: 'List the backups in a destination' },
   verify: { ...verifySpec, run: verify, about: 'Check that a backup can be restored' },
-  du: { ...duSpec, run: printUsage, about: 'Show the largest subtrees, values and child lists' },
-  log: { ...logSpec, run: printLog, about: 'List the logged transactions' },
-  deletes: { ...deletesSpec, run: listDeletes, about: 'List the deletes, grouped by incident' },
-  undelete: { ...undeleteSpec, run: undelete, about: 'Recreate deleted znodes' },
+  du: {
+    ...duSpec,
+    ...readsData,
+    run: printUsage,
+    about: 'Show the largest subtrees, values and child lists',
+  },
+  log: { ...logSpec, ...readsLogs, run: printLog, about: 'List the logged transactions' },
+  deletes: { ...deletesSpec, ...readsLogs, run: listDeletes, about: 'List the deletes, grouped by incident' },
+  undelete: { ...undeleteSpec, ...readsData, run: undelete, about: 'Recreate deleted znodes' },
 };
 
 const overview = formatColumns(
@@ -40,6 +49,7 @@ const overview = formatColumns(
 
 const zkBackup: Command = {
   ...backupSpec,
+  ...readsData,
   usage: `${backupSpec.usage}\n\n${overview}\nRun zk-backup SUBCOMMAND --help for details.`,
   run: create,
   subcommands,

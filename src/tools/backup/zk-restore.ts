@@ -1,7 +1,10 @@
 // The zk-restore command restores a backup onto a server's volume, completely or not at all.
 import { OperationalError } from '../../base/problem.ts';
 import { writeStdout } from '../../base/streams.ts';
+import { findMixedVolume } from '../../server/target/volume.ts';
 import type { Invocation } from '../../settings/cli/dispatch.ts';
+import { hasForwardedFlags } from '../../settings/cli/used-settings.ts';
+import { checkRestoreFlags } from './check-flags.ts';
 import { loadSettings, runCli } from './cli.ts';
 import { resolveDataDirs } from './directories.ts';
 import { restoreSpec } from './options.ts';
@@ -11,9 +14,11 @@ import { findEnsemble, surveyPeers } from './survey.ts';
 async function restore({ options, flags, args: [path] }: Invocation): Promise<void> {
   const settings = loadSettings(flags);
   const ensemble = findEnsemble(settings);
+  const dirs = resolveDataDirs(settings);
   await runRestore(path, options, {
     settings,
-    dirs: resolveDataDirs(settings),
+    dirs,
+    otherVolume: hasForwardedFlags(process.env) ? undefined : findMixedVolume(flags, dirs)?.server,
     ensemble,
     surveyPeers: () => surveyPeers(flags, ensemble),
   }).catch((error: unknown) => {
@@ -24,4 +29,4 @@ async function restore({ options, flags, args: [path] }: Invocation): Promise<vo
   });
 }
 
-runCli({ ...restoreSpec, run: restore });
+runCli({ ...restoreSpec, checkFlags: checkRestoreFlags, run: restore });

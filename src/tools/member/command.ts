@@ -7,6 +7,7 @@ import { quoteForShell } from '../../base/shell.ts';
 import type { MemberServer, Server } from '../../server/server.ts';
 import type { CommandOptions, CommandSpec } from '../../settings/cli/command.ts';
 import type { OptionValues } from '../../settings/cli/option-values.ts';
+import type { SettingName } from '../../settings/table.ts';
 import type { Network } from '../../startup/peers/query.ts';
 import type { LocalMember } from './local-member.ts';
 
@@ -21,6 +22,9 @@ export interface Subcommand<Options extends CommandOptions = CommandOptions>
   readonly supportsStaticMembership?: true;
   /** Saves the time to parse snapshots and transaction logs, for a subcommand that works through the running server. */
   readonly skipsDataParsing?: true;
+  readonly writesVolume?: true;
+  /** The settings that it reads, in addition to those that locate the volume and the peers. */
+  readonly extraSettings?: readonly SettingName[];
   /** Returns the exit code. */
   run(local: LocalMember, options: OptionValues<Options>, context: SubcommandContext): Promise<number>;
 }

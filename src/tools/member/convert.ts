@@ -31,7 +31,7 @@ import { throwUnlessRetryable } from './retry.ts';
 type Action = 'publish' | 'remove';
 
 export const convert = defineSubcommand({
-  about: 'Remove the client addresses from /zookeeper/config, or publish them',
+  about: 'Remove or publish client addresses in /zookeeper/config',
   details:
     'Removes the client addresses from /zookeeper/config, or publishes them. Curator replaces its connection string with published addresses, which breaks clients that use TLS, a load balancer or a forwarded port. Earlier toolkit releases need the addresses, so publish them again before a downgrade. Run this once, on any member, while all members are running. No server restarts. With ZooKeeper 3.10 and later, the addresses cannot be removed, because the servers would close their client ports.',
   examples: [

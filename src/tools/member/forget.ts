@@ -18,7 +18,7 @@ import type { LocalMember } from './local-member.ts';
 import { queryLocalServing } from './query.ts';
 
 export const forget = defineSubcommand({
-  about: 'Abort a scale-up from a single server after the new volumes are lost',
+  about: 'Abort a scale-up from one server whose new volumes are lost',
   details:
     'Aborts a scale-up from a single server. Run it on the original server if it is waiting for new servers whose volumes are lost. The server resumes serving after its next restart. In a larger ensemble, start the other members instead.',
   examples: [
@@ -29,6 +29,7 @@ export const forget = defineSubcommand({
     },
   ],
   options: {},
+  writesVolume: true,
   async run(local) {
     const { dataDir } = local.instance.settings.values;
     const rejection = (reason: string, fix: string) =>

@@ -18,7 +18,7 @@ import { watchForStop } from './stop.ts';
 const gracePeriodMs = 10_000;
 
 export const join = defineSubcommand({
-  about: 'Add this server to the ensemble once it has synced (run by zk-entrypoint)',
+  about: 'Add this server once it has synced (run by zk-entrypoint)',
   details:
     'Waits until this server is serving, adds it along with any other desired members that are serving, removes members that are no longer desired, and exits. It also exits if the server stops or leaves.',
   examples: [
@@ -27,6 +27,7 @@ export const join = defineSubcommand({
   ],
   options: {},
   skipsDataParsing: true,
+  extraSettings: ['servedRecord'],
   async run(local, _options, { server }) {
     const { settings } = local.instance;
     const shouldStop = watchForStop();

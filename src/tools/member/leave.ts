@@ -28,7 +28,7 @@ const apiServerTimeoutMs = 8_000;
 const scaleDownTimeoutMs = 20_000;
 
 export const leave = defineSubcommand({
-  about: 'Remove this server from the ensemble before it stops permanently (preStop hook)',
+  about: 'Remove this server from the ensemble (preStop hook)',
   details:
     'Removes this server from the ensemble. In a pod, the server leaves only if its ordinal is beyond the StatefulSet replicas. Otherwise it completes any scale-down in progress and stays a member. Outside Kubernetes, the server always leaves. It rejoins the next time it starts.',
   examples: [

@@ -9,10 +9,13 @@ import { membersAreStatic } from '../../server/membership-problems.ts';
 import { readStartupFlags } from '../../server/runtime-files.ts';
 import { hasEnsemble, type Server } from '../../server/server.ts';
 import { inheritStartupVariables } from '../../server/startup-variables.ts';
+import { rejectOtherHost } from '../../server/target/host.ts';
+import { readToolSettings } from '../../server/target/settings.ts';
+import { hasDirectoryFlag, rejectBlankDirectory, rejectMixedVolume } from '../../server/target/volume.ts';
 import { readCommandLine } from '../../settings/cli/command-line.ts';
 import { type Command, dispatch, type Invocation } from '../../settings/cli/dispatch.ts';
 import { parseOptionValues } from '../../settings/cli/option-values.ts';
-import { maxHelpWidth } from '../../settings/cli/parse.ts';
+import { peerSettings, volumeSettings } from '../../settings/cli/used-settings.ts';
 import { resolveHostname } from '../../settings/hostname.ts';
 import { displayName } from '../../settings/resolve.ts';
 import { createPeerIo } from '../../startup/survey.ts';
@@ -37,7 +40,6 @@ const zkMember: Command = {
   positionalChoices: Object.keys(subcommands),
   takesSettings: false,
   epilogue: `Run ${commandName} SUBCOMMAND --help for details.`,
-  helpWidth: maxHelpWidth,
   subcommands: Object.fromEntries(
     Object.entries(subcommands).map(([name, subcommand]) => [name, toCommand(name, subcommand)]),
   ),
@@ -52,10 +54,19 @@ function toCommand(name: string, subcommand: Subcommand): Command {
     options: subcommand.options,
     examples: subcommand.examples,
     takesSettings: true,
+    usedSettings: [...volumeSettings, ...peerSettings, ...(subcommand.extraSettings ?? [])],
+    checkFlags: ({ flags }) => checkTarget(flags, subcommand),
     epilogue:
       "The command uses the server's settings.\nExit codes: 0 success, 1 timeout or unexpected members, 64 usage error, 70 internal error, 74 I/O error, 78 refused, 129 SIGHUP, 130 SIGINT, 143 SIGTERM.",
     run: (invocation) => runSubcommand(name, subcommand, invocation),
   };
+}
+
+function checkTarget(flags: Flags, { writesVolume }: Subcommand): void {
+  rejectOtherHost(flags);
+  if (!writesVolume || !hasDirectoryFlag(flags)) return;
+  rejectBlankDirectory(flags);
+  rejectMixedVolume(flags, readToolSettings(flags).values);
 }
 
 async function runSubcommand(

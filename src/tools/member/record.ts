@@ -41,6 +41,7 @@ export const record = defineSubcommand({
   },
   supportsStaticMembership: true,
   skipsDataParsing: true,
+  extraSettings: ['servedRecord'],
   async run(local, options, { server }) {
     if (options['start-over']) return startOver(server);
     if (server.settings.values.servedRecord === undefined) {

@@ -29,7 +29,7 @@ import { becomeServerUser, defineSubcommand, log, restartAdvice } from './comman
 import { queryLocalServing } from './query.ts';
 
 export const recover = defineSubcommand({
-  about: 'Rebuild the ensemble from this volume after a majority of the volumes is lost',
+  about: 'Rebuild the ensemble from this volume if a majority is lost',
   details:
     'Shows the last write of each member that reports it, and records a request for the next startup. The writes that no surviving volume has are lost. The command fails if this volume has no data, if a member is serving or reports newer data, or if a running member must be restarted first. It cannot check unreachable members, so startup waits for them unless --lost names them. Startup drops the request if the ensemble can continue without it.',
   examples: [
@@ -54,6 +54,7 @@ export const recover = defineSubcommand({
     cancel: { about: 'Withdraw the request', excludes: ['lost', 'discard-newer'] },
   },
   supportsStaticMembership: true,
+  writesVolume: true,
   async run(local, options, { server, network }) {
     const survey = await surveyMembers(server, network);
     const { self, peers, otherMembers } = survey;

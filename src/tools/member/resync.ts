@@ -22,7 +22,7 @@ import { resolveVolumeState } from '../../volume/state.ts';
 import { becomeServerUser, defineSubcommand, log, restartAdvice } from './command.ts';
 
 export const resync = defineSubcommand({
-  about: "Set this volume's data aside and copy it from the other members",
+  about: 'Set the data aside and copy it from the other members',
   details:
     'Records a request for the next startup, which renames the version-2 directories to version-2.aside-TIME and rejoins with an empty volume. Nothing is deleted. A quorum of the same ensemble must be serving without this server, both now and at startup.',
   examples: [
@@ -46,6 +46,7 @@ export const resync = defineSubcommand({
     cancel: { about: 'Withdraw the request', excludes: ['ensemble', 'force'] },
   },
   supportsStaticMembership: true,
+  writesVolume: true,
   async run(_local, options, { server, network }) {
     if (options.cancel) return withdrawRequest(server);
     const { values } = server.settings;

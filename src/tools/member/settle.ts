@@ -11,7 +11,7 @@ import { defineSubcommand, log, timeoutOption } from './command.ts';
 import { reconcile } from './reconcile.ts';
 
 export const settle = defineSubcommand({
-  about: 'Reconcile the members now, or remove a permanently lost server',
+  about: 'Reconcile the members now, or remove a lost server',
   details:
     'Reconciles the members. Run it on any serving member. It adds desired members that are serving and removes members that are no longer desired, such as a pod that was killed before it could leave. If no StatefulSet or member list defines the desired members, only the IDs passed to --remove are removed.',
   examples: [

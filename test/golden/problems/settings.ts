@@ -47,7 +47,7 @@ export const settingsProblems: readonly ProblemCase[] = [
   {
     id: 'invalid-value',
     problems: resolveInputs({
-      flags: { 'tick-time': ['2s'], servers: ['many'], set: ['maxCnxns'] },
+      flags: { 'tick-time': ['2 s'], servers: ['many'], set: ['maxCnxns'] },
       files: { ZK_INIT_LIMIT_FILE: { path: '/run/config/init-limit', text: 'long\n' } },
     }),
   },

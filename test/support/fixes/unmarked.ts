@@ -16,7 +16,9 @@ export const affectsData = new RegExp(
 const changesNoData: readonly ProblemId[] = [
   'argument-missing',
   'backup-pods-unavailable',
+  'backup-not-compressed',
   'backup-to-terminal',
+  'setting-ignored',
   'backup-without-manifest',
   'client-port-differs-from-list',
   'foreign-file-unreadable',

@@ -13,7 +13,7 @@ import {
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { actAs } from '../../../src/base/accounts.ts';
-import { readText, readTextIfExists, writeFile } from '../../../src/base/files.ts';
+import { readText, readTextIfExists, writeFailure, writeFile } from '../../../src/base/files.ts';
 import { temporaryDirectory } from '../../support/process/run.ts';
 import { catchOperationalError } from './operational-error.ts';
 
@@ -168,4 +168,8 @@ describe.runIf(process.getuid?.() === 0)('writeFile with a secret, in a read-onl
     expect(catchOperationalError(write).status).toBe(74);
     expect(readText(path)).toBe('a=1\n');
   });
+});
+
+it('does not blame permissions for too many open files', () => {
+  expect(writeFailure('/data/myid', 'EMFILE').problems[0]?.fix).toContain('ulimit -n');
 });

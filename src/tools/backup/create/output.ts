@@ -2,9 +2,8 @@
 
 import { statSync } from 'node:fs';
 import { reportError } from '../../../base/exit.ts';
-import { attemptWrite } from '../../../base/files.ts';
+import { attemptWrite, writeFailure } from '../../../base/files.ts';
 import { logInfo, logProblems } from '../../../base/log.ts';
-import { exitCodes, OperationalError } from '../../../base/problem.ts';
 import { beginResumableWork } from '../../../base/signals.ts';
 import { parseOption, type RawOptions } from '../../../settings/cli/option-values.ts';
 import type { Description } from '../archive/description.ts';
@@ -18,9 +17,10 @@ import type { StoredBackup } from '../store/entry.ts';
 import { openStore } from '../store/open.ts';
 import { isStoreUrl, maxStoreRequests, type Store, type Write } from '../store/store.ts';
 import { verifyBackup } from '../verify.ts';
-import { writeToStdout } from '../write-all.ts';
-import { outputIsTerminal } from './problems.ts';
+import { writeToStream } from '../write-all.ts';
+import { notCompressed } from './problems.ts';
 import { planRotation } from './retention.ts';
+import { openStream, type Stream, standardOutput } from './stream.ts';
 
 const { name } = backupSpec;
 
@@ -31,27 +31,33 @@ export interface Archive {
 }
 
 export type Output =
-  | { readonly kind: 'stdout' }
+  | { readonly kind: 'stream'; readonly stream: Stream }
   | { readonly kind: 'file'; readonly file: StoredBackup }
   /** A directory or prefix, in which the backup gets a timestamped name. */
   | { readonly kind: 'destination'; readonly store: Store; readonly keep: number | 'all' | undefined };
 
 /** @throws {OperationalError} if --output or --keep is invalid */
 export async function openOutput(options: RawOptions): Promise<Output> {
-  const location = options.get('output');
+  const location = options.get('output') ?? '-';
   const keep = parseOption('keep', backupSpec.options.keep, options.get('keep'));
-  if (location === undefined) {
-    if (process.stdout.isTTY) throw new OperationalError(exitCodes.usage, outputIsTerminal());
-    return { kind: 'stdout' };
-  }
   if (isDirectoryOrPrefix(location)) return { kind: 'destination', store: await openStore(location), keep };
-  const file = await backupAt(location);
-  if (keep === undefined) return { kind: 'file', file };
-  const expected = 'an existing directory or an S3 prefix when --keep is set';
-  throw invalidFlag('--output', expected, location, 'DIRECTORY');
+  if (keep !== undefined)
+    throw invalidFlag(
+      '--output',
+      'an existing directory or an S3 prefix when --keep is set',
+      location,
+      'DIRECTORY',
+    );
+  if (location.endsWith('/')) throw writeFailure(`${location}.`, 'ENOENT');
+  if (/\.(?:t?gz|zst|bz2|xz|zip)$/i.test(location)) logProblems(name, [notCompressed(location)]);
+  const stream = isStoreUrl(location) ? undefined : await openStream(location);
+  if (stream === standardOutput && options.has('json'))
+    throw invalidFlag('--output', 'a file, because --json uses standard output', location, 'FILE');
+  return stream ? { kind: 'stream', stream } : { kind: 'file', file: await backupAt(location) };
 }
 
 function isDirectoryOrPrefix(location: string): boolean {
+  if (location === '-') return false;
   if (isStoreUrl(location)) return !isObjectUrl(location);
   return attemptWrite(location, () => statSync(location, { throwIfNoEntry: false })?.isDirectory() ?? false);
 }
@@ -66,9 +72,10 @@ export async function saveArchive(archive: Archive, output: Output): Promise<voi
     });
   const logSaved = (label: string): void =>
     logInfo(name, `${label}: ${formatSummary(description.manifest, bytes)}`);
-  if (output.kind === 'stdout') {
-    await beginResumableWork(() => 'discard the archive on standard output, and run the command again');
-    await writeAndCount(writeToStdout);
+  if (output.kind === 'stream') {
+    const { stream } = output;
+    await beginResumableWork(() => `discard the archive on ${stream.name}, and run the command again`);
+    await writeAndCount((chunk) => writeToStream(stream.name, stream.descriptor, chunk));
     return logSaved('backup');
   }
   if (output.kind === 'file') {

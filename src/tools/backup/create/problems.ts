@@ -54,6 +54,16 @@ export function outputIsTerminal(): Problem {
   };
 }
 
+export function notCompressed(location: string): Problem {
+  return {
+    id: 'backup-not-compressed',
+    severity: 'warning',
+    subject: location,
+    message: `${location} has the name of a compressed file, but a backup is a plain tar archive`,
+    fix: 'use a name that ends in .tar, or compress the output: zk-backup | gzip > FILE.tar.gz',
+  };
+}
+
 export function sourceRemoved(dataDir: string): Problem {
   return {
     id: 'backup-source-stale',

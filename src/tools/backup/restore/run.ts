@@ -4,7 +4,7 @@
 
 import { dropPrivileges, findAccount } from '../../../base/accounts.ts';
 import { makeDirectory } from '../../../base/directories.ts';
-import { type Lock, lockFile } from '../../../base/lock.ts';
+import { type Lock, lockFile, tryLockDirectory } from '../../../base/lock.ts';
 import { logInfo, logProblems } from '../../../base/log.ts';
 import { exitCodes, OperationalError } from '../../../base/problem.ts';
 import { beginUninterruptibleWork } from '../../../base/signals.ts';
@@ -33,6 +33,7 @@ import { fileMissing, rejection } from '../problems.ts';
 import { approveRestore } from './confirm.ts';
 import { chooseEpochAbove } from './epoch.ts';
 import { readRecoveryRequest } from './existing-data.ts';
+import { directoryInUse, rejectOtherServer } from './in-use.ts';
 import { clientAdvice, clientAdviceAtStartup, formatNextSteps } from './next-steps.ts';
 import { loadRestoreState, type Target } from './point.ts';
 import { flagWithFile, restoreApplied, restoreInProgress, restorePending } from './problems.ts';
@@ -116,7 +117,7 @@ async function dryRun(
   source: Source,
   target: Target | undefined,
   options: RawOptions,
-  { dirs, settings, surveyPeers }: RestoreDestination,
+  { dirs, otherVolume, settings, surveyPeers }: RestoreDestination,
 ): Promise<void> {
   // The files are extracted only if there is a target, because the search for it reads them a second time.
   using scratch = target && scratchDirectory();
@@ -127,6 +128,7 @@ async function dryRun(
   // A salvage reads only up to the first loss, so the integrity of that part says nothing about the volume.
   logResult(backup, options.has('salvage') ? 'salvageable' : integrity, state, settings);
   const approval = await approveRestore(options, dirs, surveyPeers);
+  if (approval) rejectOtherServer(dirs, otherVolume);
   // The epoch is not needed here, but a real restore fails if it would exceed the maximum, so the dry run must fail too.
   if (approval) chooseEpochAbove(backup, dirs, approval.peers);
 }
@@ -156,13 +158,14 @@ function rejectIfAlreadyApplied(dirs: DataDirs): void {
 }
 
 /** Continues as the server's user, who must own the data, and locks out a second zk-restore. */
-function prepareAndLockOutOtherRestores({ dirs, settings }: RestoreDestination): void {
+function prepareAndLockOutOtherRestores({ dirs, otherVolume, settings }: RestoreDestination): void {
   const account = process.getuid?.() === 0 ? findAccount(settings.values.user) : undefined;
   for (const directory of distinctDirs(dirs)) makeDirectory(directory, account);
   if (account) dropPrivileges(account);
   const path = restoreLockPath(dirs.dataDir);
   const lock = lockFile(path);
   if (lock.kind === 'busy') throw rejection(restoreInProgress(path, lock.holder));
+  rejectOtherServer(dirs, otherVolume);
 }
 
 /** Moves the staged data into place, unless the restore has expired or a running server holds the volume's lock. */
@@ -180,6 +183,8 @@ async function applyPendingRestore(dirs: DataDirs, heldLock?: Lock): Promise<voi
       `${dataDir}: in use by ${lock.holder}; the restore is pending until this server restarts (to discard it, run zk-restore --cancel)`,
     );
   } else {
+    // A server may have started while the backup was staged.
+    if (!tryLockDirectory(dirs.dataLogDir)) throw directoryInUse(dirs.dataLogDir);
     finishRestore(dirs);
     logInfo(name, `${dataDir}: restored; start the server`);
   }

@@ -39,6 +39,8 @@ declare const TOOLKIT_VERSION: string;
 export interface RestoreDestination {
   readonly settings: Settings;
   readonly dirs: DataDirs;
+  /** The local server's volume, if `dirs` includes only one of its directories. */
+  readonly otherVolume?: DataDirs | undefined;
   /** Undefined if the settings do not define an ensemble. */
   readonly ensemble: Ensemble | undefined;
   surveyPeers(): Promise<PeerStates>;

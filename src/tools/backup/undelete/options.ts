@@ -86,7 +86,11 @@ export const undeleteSpec = {
       ...targetOptions.host,
       about: 'The server to write to, as HOST or HOST:PORT [default the local server]',
     },
-    timeout: { ...targetOptions.timeout, about: 'Timeout of each request in milliseconds', default: '30000' },
+    timeout: {
+      ...targetOptions.timeout,
+      about: 'Timeout of each request in milliseconds, or with a unit',
+      default: '30000',
+    },
     'digest-file': {
       group: targetOptions.host.group,
       about:
@@ -108,6 +112,7 @@ export const undeleteSpec = {
   ],
   positionals: ['FILE'],
   ...directorySettings,
+  usedSettings: [...directorySettings.usedSettings, 'clientPort', 'superUser', 'saslUsers'],
   epilogue:
     'Exit codes: 0 success, 1 some znodes, counters or versions were left out, 64 usage error, 69 server unavailable, 70 internal error, 74 I/O error or corrupt archive, 78 refused, 129 SIGHUP, 130 SIGINT, 143 SIGTERM.',
 } satisfies CommandSpec;

@@ -21,7 +21,7 @@ import {
 } from './target.ts';
 
 export const cutOver = defineSubcommand({
-  about: 'Move the votes from a source ensemble to the attached servers',
+  about: 'Move the votes to the attached servers',
   details:
     'Replaces the members with the servers of this StatefulSet or member list, in one reconfiguration. Run it on a server that is attached with ZK_JOIN_SERVERS, while all servers of both sides are serving. Writes pause for one election, and sessions survive. The source keeps serving without a vote. Without --apply, the command only checks and shows the change. It is safe to run again after an interruption.',
   examples: [

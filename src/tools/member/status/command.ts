@@ -9,7 +9,7 @@ import { buildReport } from './report.ts';
 import { encodeStatus, formatStatus } from './view.ts';
 
 export const status = defineSubcommand({
-  about: 'Show the ensemble ID, the current and desired members, and the next change',
+  about: 'Show the ensemble ID, the members and the next change',
   details:
     'Shows the ensemble ID, the membership mode and the members, from this server or, if it is not serving, from its volume. Says so if there is no quorum, and warns if a protection against starting empty is off. Exits with code 1 if the members differ from the desired members or belong to different ensembles.',
   examples: [
@@ -18,6 +18,7 @@ export const status = defineSubcommand({
   ],
   options: { json: { about: 'Print JSON' } },
   supportsStaticMembership: true,
+  extraSettings: ['servedRecord'],
   async run(local, options, { server }) {
     const report = await buildReport(local, server);
     writeStdout(options.json ? `${JSON.stringify(encodeStatus(report), null, 2)}\n` : formatStatus(report));

@@ -35,7 +35,7 @@ it('the help shows the usage, options, examples and only the main settings, in t
     examples: [{ about: 'Paint', command }],
   });
   expect(help).toMatch(/^Usage:\nzk-example .*--color COLOR.*--help-all.*# Paint.*--data-dir/s);
-  expect(help).toContain(command);
+  expect(help.replace(/\\\n +/, '')).toContain(command);
   expect(help).not.toContain('--tick-time');
 });
 

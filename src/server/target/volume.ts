@@ -1,0 +1,97 @@
+// Invariant: a data directory and its transaction log directory are one volume. A command that paired another directory with
+// one of the server's would read a history that never existed, or replace half of the server's data.
+import { existsSync, realpathSync } from 'node:fs';
+import { ignoreErrors, readText } from '../../base/files.ts';
+import { exitCodes, OperationalError } from '../../base/problem.ts';
+import { shell } from '../../base/shell.ts';
+import type { DataDirs } from '../../volume/volume.ts';
+import { isGenerated, parseProperties } from '../../zookeeper/zoo-cfg.ts';
+import { type Flags, readSettingsWithout } from './settings.ts';
+
+const directoryFlags = { dataDir: 'data-dir', dataLogDir: 'data-log-dir' };
+
+interface MixedVolume {
+  readonly server: DataDirs;
+  /** The directory that is the server's. */
+  readonly shared: keyof DataDirs;
+  readonly other: keyof DataDirs;
+}
+
+export function hasDirectoryFlag(flags: Flags): boolean {
+  return Object.values(directoryFlags).some((flag) => flags.has(flag));
+}
+
+/** A blank flag means unset, so `--data-dir=$TYPO` would select the server's volume. */
+export function rejectBlankDirectory(flags: Flags): void {
+  const blank = Object.values(directoryFlags).find((flag) => flags.get(flag)?.[0]?.trim() === '');
+  if (blank === undefined) return;
+  throw new OperationalError(exitCodes.usage, {
+    id: 'flag-needs-value',
+    severity: 'error',
+    subject: `--${blank}`,
+    message: `--${blank} is blank, so the command would change the server's own volume`,
+    fix: `--${blank}=DIR; to select the server's volume, remove the flag`,
+  });
+}
+
+/**
+ * @param accessed the directories that the command opens
+ * @throws {OperationalError} if one of them is inherited from the server, and the other directory is not the server's
+ */
+export function rejectMixedVolume(
+  flags: Flags,
+  dirs: DataDirs,
+  accessed: readonly string[] = [dirs.dataDir, dirs.dataLogDir],
+): void {
+  const mixed = findMixedVolume(flags, dirs);
+  if (mixed === undefined) return;
+  const { server, shared, other } = mixed;
+  if (flags.get(directoryFlags[shared])?.[0]?.trim() || !accessed.includes(dirs[shared])) return;
+  throw new OperationalError(exitCodes.usage, {
+    id: 'flag-needs-flag',
+    severity: 'error',
+    subject: `--${directoryFlags[other]}`,
+    message: `${dirs[other]} is not the server's directory ${server[other]}, but without --${directoryFlags[shared]}, the command would also use the server's ${dirs[shared]}`,
+    fix: shell`pass both directories; if one holds both snapshots and logs: --data-dir=${dirs[other]} --data-log-dir=${dirs[other]}`,
+  });
+}
+
+/** Finds the server with which `dirs` has exactly one directory in common. */
+export function findMixedVolume(flags: Flags, dirs: DataDirs): MixedVolume | undefined {
+  const { values, origins } = readSettingsWithout(flags, Object.values(directoryFlags));
+  const started = readGeneratedDirs(`${values.confDir}/zoo.cfg`);
+  for (const server of started ? [started, values] : [values]) {
+    const sharesData = isSameDirectory(dirs.dataDir, server.dataDir);
+    const sharesLogs = isSameDirectory(dirs.dataLogDir, server.dataLogDir);
+    if (sharesData && sharesLogs) return undefined;
+    if (!sharesData && !sharesLogs) continue;
+    const other = sharesData ? 'dataLogDir' : 'dataDir';
+    // An unused default belongs to no server. An init container may get the same single flag as the server will.
+    const isUnusedDefault =
+      server === values && origins[other]?.source === 'default' && !existsSync(`${values[other]}/version-2`);
+    if (!isUnusedDefault) return { server, shared: sharesData ? 'dataDir' : 'dataLogDir', other };
+  }
+  return undefined;
+}
+
+function isSameDirectory(a: string, b: string): boolean {
+  return a === b || (ignoreErrors(() => realpathSync(a) === realpathSync(b)) ?? false);
+}
+
+/**
+ * Reads the directories from a generated zoo.cfg. A user-supplied file is ignored, because its entries were already read
+ * into the settings.
+ */
+export function readGeneratedDirs(path: string): DataDirs | undefined {
+  try {
+    const text = readText(path);
+    const entries = new Map(parseProperties(text));
+    const dataDir = entries.get('dataDir');
+    // With dynamic membership, ZooKeeper rewrites the file without the header that `isGenerated` looks for.
+    const isFromToolkit = isGenerated(text) || entries.has('dynamicConfigFile');
+    if (!dataDir || !isFromToolkit) return undefined;
+    return { dataDir, dataLogDir: entries.get('dataLogDir') ?? dataDir };
+  } catch {
+    return undefined;
+  }
+}

@@ -1,0 +1,47 @@
+// Rejects the setting flags with which zk-backup or zk-restore would act on other data than the user asked for.
+import { exitCodes, OperationalError } from '../../base/problem.ts';
+import { shell } from '../../base/shell.ts';
+import { rejectOtherHost } from '../../server/target/host.ts';
+import { hasDirectoryFlag, rejectBlankDirectory, rejectMixedVolume } from '../../server/target/volume.ts';
+import type { ParsedArguments } from '../../settings/cli/parse.ts';
+import { flagNotApplicable, settingIgnored } from '../../settings/cli/used-settings.ts';
+import type { Settings } from '../../settings/resolve.ts';
+import { loadSettings } from './cli.ts';
+import { logWarnings } from './diagnostics.ts';
+import { resolveDataDirs, resolveSourceDirs } from './directories.ts';
+
+/** Returns the check for a command that reads the local volume, unless it is given a backup or pods. */
+export function checkSourceFlags(needed: 'logs' | 'snapshots and logs'): (line: ParsedArguments) => void {
+  return ({ flags, options, args }) => {
+    const readsVolume = args.length === 0 && !options.has('pods');
+    const undeletesLocally = options.has('incident') && !options.has('host');
+    if (readsVolume || undeletesLocally) rejectOtherHost(flags);
+    if (!readsVolume || !hasDirectoryFlag(flags)) return;
+    const settings = loadSettings(flags);
+    const { dataDir, dataLogDir } = resolveSourceDirs(settings);
+    rejectMixedVolume(
+      flags,
+      resolveDataDirs(settings),
+      needed === 'logs' ? [dataLogDir] : [dataDir, dataLogDir],
+    );
+  };
+}
+
+export function checkRestoreFlags({ flags, options, args }: ParsedArguments): void {
+  const settings = loadSettings(flags);
+  rejectOtherHost(flags);
+  rejectBlankDirectory(flags);
+  rejectMixedVolume(flags, resolveDataDirs(settings));
+  if (args.length > 0) checkRestoreToTime(settings, options.has('to-time') || options.has('to-zxid'));
+}
+
+/** The variable belongs to the backup in ZK_RESTORE_FROM, and can outlive that restore, so it must not limit a later one. */
+function checkRestoreToTime({ origins: { restoreToTime } }: Settings, hasRestorePoint: boolean): void {
+  if (restoreToTime === undefined || hasRestorePoint) return;
+  const { source, displayName, text } = restoreToTime;
+  const reason = 'applies only to a restore at startup, and without --to-time, the whole backup is restored';
+  const fix = shell`to stop at that time, use --to-time=${text}`;
+  if (source === 'flag')
+    throw new OperationalError(exitCodes.usage, flagNotApplicable(displayName, reason, fix));
+  logWarnings([settingIgnored(displayName, `it ${reason}`, fix)]);
+}
