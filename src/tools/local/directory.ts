@@ -1,10 +1,22 @@
 // Creates, locks and removes the directory of a local ensemble. A marker file, zk-local.json, identifies such a directory.
-import { mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
+
+import { hash } from 'node:crypto';
+import {
+  lstatSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  symlinkSync,
+  unlinkSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { makeDirectory } from '../../base/directories.ts';
-import { writeFile } from '../../base/files.ts';
-import { lockFile } from '../../base/lock.ts';
+import { ignoreErrors, writeFile } from '../../base/files.ts';
+import { isLocked, lockFile } from '../../base/lock.ts';
+import { invalidValue, directory as serverDirectory } from '../../base/parsers.ts';
 import { exitCodes, OperationalError } from '../../base/problem.ts';
 import { quoteForShell } from '../../base/shell.ts';
 
@@ -25,6 +37,7 @@ interface Marker {
 export const directoryVariable = 'ZK_LOCAL_DIR';
 
 const prefix = 'zk-local-';
+const lockName = 'zk-local.lock';
 const markerName = 'zk-local.json';
 
 /** A Unix socket path holds 108 bytes on Linux and 104 on macOS, including the terminating NUL. */
@@ -42,6 +55,8 @@ export function claimDirectory(requested: string | undefined): EnsembleDirectory
   // mkdtemp replaces XXXXXX with six characters, so the length can be checked before anything is created.
   const plannedPath = requested === undefined ? join(tmpdir(), `${prefix}XXXXXX`) : resolve(requested);
   if (Buffer.byteLength(controlSocketPath(plannedPath)) > maxSocketPathBytes) throw pathTooLong(plannedPath);
+  if (!serverDirectory.parse(plannedPath).ok)
+    throw unusablePath(requested === undefined ? 'TMPDIR' : '--data-dir', plannedPath);
   if (requested !== undefined) makeDirectory(plannedPath, undefined);
   const path = requested === undefined ? mkdtempSync(join(tmpdir(), prefix)) : plannedPath;
   const lock = lockDirectory(path);
@@ -50,6 +65,7 @@ export function claimDirectory(requested: string | undefined): EnsembleDirectory
   // A killed zk-local leaves its socket file behind, which would prevent this one from listening.
   rmSync(controlSocketPath(path), { force: true });
   writeMarker(directory, { kept: false });
+  if (!directory.isTemporary) ignoreErrors(() => symlinkSync(path, linkPath(path)));
   return directory;
 }
 
@@ -62,6 +78,7 @@ export function releaseDirectory(
     rmSync(directory.path, { recursive: true, force: true });
     return null;
   }
+  ignoreErrors(() => unlinkSync(linkPath(directory.path)));
   writeMarker(directory, { kept: true });
   return directory.path;
 }
@@ -81,20 +98,33 @@ export function lockAbandonedDirectories({
 }: {
   readonly includeKept: boolean;
 }): readonly string[] {
-  const user = process.getuid?.();
-  return readdirSync(tmpdir())
+  return listOwnEntries(tmpdir()).filter((path) => {
+    const marker = readMarker(path);
+    const isRemovable = marker?.temporary && (includeKept || !marker.kept);
+    return isRemovable && lockDirectory(path).kind === 'acquired';
+  });
+}
+
+/** Returns the directories of this user's running ensembles. */
+export function findRunningDirectories(temporaryRoot = tmpdir()): readonly string[] {
+  const running = listOwnEntries(temporaryRoot).filter((path) => isLocked(join(path, lockName)));
+  return [...new Set(running.flatMap((path) => ignoreErrors(() => realpathSync(path)) ?? []))];
+}
+
+/** While it is in use, a --data-dir has a link among the temporary directories, so that subcommands can find it. */
+function linkPath(directory: string): string {
+  return join(tmpdir(), `${prefix}${hash('sha256', directory).slice(0, 16)}`);
+}
+
+function listOwnEntries(temporaryRoot: string): readonly string[] {
+  return (ignoreErrors(() => readdirSync(temporaryRoot)) ?? [])
     .filter((name) => name.startsWith(prefix))
-    .map((name) => join(tmpdir(), name))
-    .filter((path) => statSync(path, { throwIfNoEntry: false })?.uid === user)
-    .filter((path) => {
-      const marker = readMarker(path);
-      const isRemovable = marker?.temporary && (includeKept || !marker.kept);
-      return isRemovable && lockDirectory(path).kind === 'acquired';
-    });
+    .map((name) => join(temporaryRoot, name))
+    .filter((path) => lstatSync(path, { throwIfNoEntry: false })?.uid === process.getuid?.());
 }
 
 function lockDirectory(path: string) {
-  return lockFile(join(path, 'zk-local.lock'));
+  return lockFile(join(path, lockName));
 }
 
 function writeMarker({ path, isTemporary }: EnsembleDirectory, { kept }: Pick<Marker, 'kept'>): void {
@@ -131,4 +161,9 @@ function pathTooLong(path: string): OperationalError {
     message: `${path} is too long: the path of its control socket would have more than ${maxSocketPathBytes} bytes`,
     fix: 'use a shorter path for --data-dir or TMPDIR',
   });
+}
+
+function unusablePath(subject: string, path: string): OperationalError {
+  const fix = `set ${subject} to a path without spaces or other special characters, which ZooKeeper's scripts cannot handle; a symbolic link is enough`;
+  return new OperationalError(exitCodes.usage, invalidValue(subject, serverDirectory.expected, path, fix));
 }

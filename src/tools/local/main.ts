@@ -16,9 +16,11 @@ import { isDetachedProcess, startDetached } from './detach.ts';
 import { flagDefinitions, type Options, parseOptions } from './options.ts';
 import { ensureRelease } from './release/download.ts';
 import { debianVersion, findSource, layOutDebianPackage, type Source } from './release/find.ts';
+import { ensureShell } from './release/shell.ts';
 import { checkPinned } from './release/versions.ts';
 import type { EnsembleConfig } from './servers/ensemble.ts';
 import { checkMemory } from './servers/memory.ts';
+import { checkOverriddenVariables } from './servers/overridden.ts';
 import { readSavedPorts } from './servers/saved-ports.ts';
 import { supervise } from './supervise.ts';
 
@@ -26,7 +28,7 @@ const name = 'zk-local';
 
 const program = {
   name,
-  usage: `${name} [flags]\n${name} [flags] -- COMMAND [args]\n${name} ${subcommandNames.join('|')} [args]\n\nRuns a ZooKeeper ensemble on this machine. With COMMAND, starts an empty ensemble, runs COMMAND with the connection string in ZK_CONNECT, and stops when it exits. Otherwise, checks that a write to /foo replicates, and runs until Ctrl-C. ZK_* variables, such as ZK_TICK_TIME, apply to every server.`,
+  usage: `${name} [flags]\n${name} [flags] -- COMMAND [args]\n${name} SUBCOMMAND [args]\n\nRuns a ZooKeeper ensemble on this machine. With COMMAND, starts an empty ensemble, runs COMMAND with the connection string in ZK_CONNECT, and stops when it exits. Otherwise, checks that a write to /foo replicates, and runs until Ctrl-C. ZK_* variables, such as ZK_TICK_TIME, apply to every server.\n\nSubcommands: ${subcommandNames.join(', ')}.`,
   options: flagDefinitions,
   examples: [
     { about: 'Run a test suite against three servers', command: 'zk-local -- npm test' },
@@ -60,7 +62,7 @@ async function startEnsemble(
   const command = trailingArgs && findCommand(trailingArgs);
   // With --detach, this function runs again in a background process, which skips this block.
   if (!isDetachedProcess()) {
-    logProblems(name, options.notes);
+    logProblems(name, [...options.notes, ...checkOverriddenVariables(options, process.env)]);
     if (options.isDetached) return detach(argv, options);
   }
   const zookeeper = await provideZooKeeper(options);
@@ -89,6 +91,7 @@ async function provideZooKeeper(options: Options): Promise<Pick<EnsembleConfig, 
   if (source.kind === 'release') return { version, prepareHome: () => source.home };
   logProblems(name, checkPinned(source.version));
   const home = await ensureRelease(source.version, process.env, (text) => logInfo(name, text));
+  if (!options.isScripted) logProblems(name, await ensureShell(home, source.version, process.env));
   return { version, prepareHome: () => home };
 }
 

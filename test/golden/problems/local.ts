@@ -234,5 +234,5 @@ async function silentServer(): Promise<readonly Problem[]> {
 
 function runSubcommand(argv: readonly string[]): Promise<number> {
   const zkLocal = { name: 'zk-local', usage: '', options: {}, takesSettings: false, epilogue: '' };
-  return dispatch(argv, { ...zkLocal, ...withSubcommands({}), run: async () => {} });
+  return dispatch(argv, { ...zkLocal, ...withSubcommands({ TMPDIR: '/proc/none' }), run: async () => {} });
 }

@@ -7,10 +7,12 @@ import { hostName, invalidValue, wholeNumber } from '../../../base/parsers.ts';
 import { deadlineAfter, poll } from '../../../base/poll.ts';
 import { exitCodes, OperationalError } from '../../../base/problem.ts';
 import { removeAbandonedEnsembles } from '../clean.ts';
+import { isEnsembleDirectory } from '../directory.ts';
 import { formatState, renderStatus } from '../display.ts';
 import type { EnsembleDocument, ServerDocument, StopDocument } from '../document.ts';
 import { sendRequest } from './socket.ts';
 
+const memberPattern = /^(?:(?:zk-)?\d+|leader|follower|observer)$/;
 const exitTimeoutMs = 5_000;
 
 export interface SubcommandCall {
@@ -19,19 +21,18 @@ export interface SubcommandCall {
   readonly options: ReadonlyMap<string, string>;
   /** The ensemble directory from --dir or ZK_LOCAL_DIR. */
   readonly directory: string | undefined;
+  readonly findRunning: () => readonly string[];
 }
 
 export async function showStatus(call: SubcommandCall): Promise<string> {
-  const directory = call.args[0] ?? call.directory;
-  if (directory === undefined) throw missingArgument(call, 'DIR');
+  const directory = call.args[0] ?? selectDirectory(call);
   const ensemble = (await sendRequest(resolve(directory), { command: 'status' })) as EnsembleDocument;
   return call.options.has('json') ? jsonLine(ensemble) : renderStatus(ensemble);
 }
 
 export async function scaleEnsemble(call: SubcommandCall): Promise<string> {
   const servers = parseServerCount(call);
-  if (call.directory === undefined) throw missingArgument(call, '--dir DIR');
-  const ensemble = (await sendRequest(resolve(call.directory), {
+  const ensemble = (await sendRequest(resolve(selectDirectory(call)), {
     command: 'scale',
     servers,
   })) as EnsembleDocument;
@@ -50,16 +51,18 @@ function parseServerCount(call: SubcommandCall): number {
 export async function injectFault(call: SubcommandCall): Promise<string> {
   const [member] = call.args;
   if (member === undefined) throw missingArgument(call, 'MEMBER');
-  if (call.directory === undefined) throw missingArgument(call, '--dir DIR');
   const request = { command: call.name, member, waits: call.options.has('wait') };
-  const server = (await sendRequest(resolve(call.directory), request)) as ServerDocument;
+  const server = (await sendRequest(resolve(selectDirectory(call)), request)) as ServerDocument;
   return call.options.has('json') ? jsonLine(server) : `${server.name} ${formatState(server)}\n`;
 }
 
 /** `stop zk-0 --dir ./ensemble` stops one server. `stop ./ensemble` and `stop --dir ./ensemble` stop all of them. */
 export function stopServerOrEnsemble(call: SubcommandCall): Promise<string> {
   const [target] = call.args;
-  const namesServer = target !== undefined && !target.includes('/') && call.directory !== undefined;
+  const namesServer =
+    target !== undefined &&
+    !target.includes('/') &&
+    (call.directory !== undefined || (memberPattern.test(target) && !isEnsembleDirectory(target)));
   return namesServer ? injectFault(call) : stopEnsemble(call);
 }
 
@@ -117,6 +120,18 @@ function parseNames(value: string | undefined): readonly string[] | undefined {
       '--names zk-0,zk-1,zk-2',
     ),
   );
+}
+
+/** Defaults to the only running ensemble. Stopping a whole ensemble can delete its data, and so has no such default. */
+function selectDirectory(call: SubcommandCall): string {
+  if (call.directory !== undefined) return call.directory;
+  const [only, ...others] = call.findRunning();
+  if (only !== undefined && others.length === 0) return only;
+  const reason =
+    only === undefined
+      ? 'no running ensemble was found'
+      : `several ensembles are running: ${[only, ...others].join(', ')}`;
+  throw missingArgument(call, `--dir DIR, because ${reason}`);
 }
 
 function jsonLine(value: unknown): string {

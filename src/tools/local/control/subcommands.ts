@@ -4,7 +4,7 @@ import { quoteForShell } from '../../../base/shell.ts';
 import { writeStdout } from '../../../base/streams.ts';
 import type { CommandSpec } from '../../../settings/cli/command.ts';
 import type { Command } from '../../../settings/cli/dispatch.ts';
-import { directoryVariable } from '../directory.ts';
+import { directoryVariable, findRunningDirectories } from '../directory.ts';
 import { type Fault, faults } from './faults.ts';
 import {
   clean,
@@ -44,7 +44,7 @@ const faultDescriptions: Readonly<Record<Fault, string>> = {
 
 const subcommands: Readonly<Record<string, LocalSubcommand>> = {
   status: {
-    usage: '[DIR] [flags]\n\nShows the servers of an ensemble.',
+    usage: '[DIR] [flags]\n\nShows the servers of an ensemble, by default the only running one.',
     positionals: ['DIR'],
     options: { dir, json },
     examples: [
@@ -116,7 +116,8 @@ export function withSubcommands(
       'Exit codes: 0 success, 64 usage error or unknown server, 69 the ensemble is not running or the server is in the wrong state.',
     async run({ args, options }) {
       const directory = options.get('dir') ?? (environment[directoryVariable] || undefined);
-      writeStdout(await subcommand.run({ name, args, options, directory }));
+      const findRunning = () => findRunningDirectories(environment.TMPDIR || undefined);
+      writeStdout(await subcommand.run({ name, args, options, directory, findRunning }));
     },
   });
   return {

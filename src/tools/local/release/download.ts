@@ -57,7 +57,7 @@ export async function ensureRelease(
 }
 
 /** Copies the jars that the local Maven repository has into the directory, and downloads the rest. */
-async function fetchJars(
+export async function fetchJars(
   jars: Jars,
   directory: string,
   version: string,

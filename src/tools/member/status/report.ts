@@ -75,6 +75,8 @@ export async function buildReport(local: LocalMember, server: MemberServer): Pro
   const change = canPlanChange ? await planNextChange(local, list, desired, serving.epoch) : undefined;
   // A voter with static membership would ignore the change, and so blocks it.
   const changeObstacle = change && explainStaticVoter(await queryReports(local, listVoters(current)));
+  // Without settings, as in a shell next to zk-local, there is no deployment that the voters could be foreign to.
+  const isConfigured = server.settings.origins.replicas?.source !== 'default';
   return {
     myId: local.myId,
     membershipMode: server.mode === 'dynamic' ? 'dynamic' : 'static',
@@ -85,7 +87,7 @@ export async function buildReport(local: LocalMember, server: MemberServer): Pro
     hasQuorum: serving !== undefined || members.some((member) => member.serving),
     desiredMembersError: resolved.kind === 'unknown' ? resolved.why : undefined,
     isSettled: desired ? isSettled(current, desired) : undefined,
-    hasOnlyForeignVoters: hasOnlyForeignVoters(local.instance, current),
+    hasOnlyForeignVoters: isConfigured && hasOnlyForeignVoters(local.instance, current),
     obstacle: serving ? changeObstacle : await explainMissingSync(local, current),
     nextChange: changeObstacle ? undefined : change,
     ...(await reportVolume(local, members)),

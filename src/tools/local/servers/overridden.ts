@@ -1,0 +1,48 @@
+// Warns of the user's variables that do not reach the servers, because process.ts sets or drops them.
+
+import type { Problem } from '../../../base/problem.ts';
+import { settingIgnored } from '../../../settings/cli/used-settings.ts';
+import { variableNames } from '../../../settings/definition.ts';
+import { type SettingName, settingsTable } from '../../../settings/table.ts';
+
+/** A setting, and the flag of zk-local that takes its place. */
+type Override = readonly [setting: SettingName, flag?: string];
+
+const overrides: readonly Override[] = [
+  ['replicas', '--servers'],
+  ['members', '--servers'],
+  ['myId'],
+  ['hostName'],
+  ['domain'],
+  ['clientPort', '--client-port'],
+  ['clientPortAddress', '--listen'],
+  ['serverPort', '--server-port'],
+  ['electionPort', '--election-port'],
+  ['dataDir', '--data-dir'],
+  ['dataLogDir', '--data-dir'],
+  ['logDir', '--data-dir'],
+  ['confDir', '--data-dir'],
+  ['user'],
+];
+const tlsOverrides: readonly Override[] = [
+  ['secureClientPort', '--secure-client-port'],
+  ['tlsDir'],
+  ['quorumTlsDir'],
+];
+
+export function checkOverriddenVariables(
+  { hasTls }: { readonly hasTls: boolean },
+  environment: NodeJS.ProcessEnv,
+): readonly Problem[] {
+  return [...overrides, ...(hasTls ? tlsOverrides : [])].flatMap(([setting, flag]) =>
+    variableNames(settingsTable[setting])
+      .filter((variable) => environment[variable]?.trim())
+      .map((variable) =>
+        settingIgnored(
+          variable,
+          'zk-local chooses this value for each server',
+          `unset ${variable}${flag ? `, and use ${flag}` : ''}`,
+        ),
+      ),
+  );
+}

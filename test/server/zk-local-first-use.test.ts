@@ -1,0 +1,61 @@
+// Tests what a new user tries from a second terminal while zk-local runs.
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, it } from 'vitest';
+import { newestVersionFor } from '../../src/tools/local/release/versions.ts';
+import { printedIds, run } from '../support/process/run.ts';
+import { createSandbox } from '../support/server/local-sandbox.ts';
+
+it('offers a shell for a downloaded release, and needs no --dir for the only ensemble', async () => {
+  await using sandbox = createSandbox();
+  const directory = join(sandbox.path, 'ensemble');
+  const local = sandbox.start(
+    [
+      '--servers=2',
+      '--client-port=0',
+      `--data-dir=${directory}`,
+      `--zookeeper=${newestVersionFor(undefined)}`,
+    ],
+    { ZK_DATA_DIR: '/unused' },
+  );
+  const [, zkCli, port] = await local.untilPrinted(/shell: (.*:(\d+))\n/);
+  const environment = sandbox.environment({
+    ZK_CONF_DIR: join(sandbox.path, 'conf'),
+    ZK_USER: String(process.getuid?.()),
+  });
+  const runScript = (script: string) => run('sh', ['-c', `cd "$TMPDIR"; ${script}`], environment, ['sh']);
+  expect((await runScript(`printf 'create /a hello\\nget /a\\nquit\\n' | ${zkCli}`)).stdout).toMatch(
+    /^hello$/m,
+  );
+
+  const status = await runScript(
+    `zk-member status --client-port=${port} --data-dir=$PWD/none --data-log-dir=$PWD/none`,
+  );
+  expect(status.stdout).toContain('the members match');
+
+  expect(await runScript('flock -n ensemble/zk-0/log true')).toMatchObject({ status: 1 });
+  const restore = await runScript(
+    'zk-restore --data-dir=$PWD/new --data-log-dir=$PWD/ensemble/zk-0/log ensemble/zk-1',
+  );
+  expect(printedIds(restore.stderr)).toEqual(['volume-in-use']);
+
+  expect((await sandbox.run(['status'])).stdout).toContain('leader');
+  expect((await sandbox.run(['kill', 'zk-0'])).stdout).toBe('zk-0 stopped');
+  expect((await sandbox.run(['stop', 'zk-1'])).stdout).toBe('zk-1 stopped');
+  const withSecond = await runScript(
+    'mkdir zk-local-other; flock zk-local-other/zk-local.lock zk-local start zk-0',
+  );
+  expect(withSecond.stderr).toContain('several ensembles');
+  local.killGroup('SIGINT');
+  expect(printedIds((await local.ended()).stderr)).toEqual(['setting-ignored']);
+});
+
+it('rejects a --data-dir with a space before it creates anything', async () => {
+  await using sandbox = createSandbox();
+  const directory = join(sandbox.path, 'my data');
+  expect(await sandbox.run([`--data-dir=${directory}`, '--', 'true'])).toMatchObject({
+    status: 64,
+    stderr: expect.stringContaining('without spaces'),
+  });
+  expect(existsSync(directory)).toBe(false);
+});
