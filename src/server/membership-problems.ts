@@ -2,6 +2,7 @@
 // With static membership, the settings list the members. With dynamic membership, ZooKeeper stores the list, and zk-member
 // changes it with reconfig to match the "desired members", such as the pods of the StatefulSet.
 
+import { pauseSync } from '../base/gitops.ts';
 import type { Problem } from '../base/problem.ts';
 import { settingsTable } from '../settings/table.ts';
 import type { Member } from '../zookeeper/member.ts';
@@ -18,7 +19,7 @@ export function removalRejected(removed: readonly number[], stillDesired: readon
     severity: 'error',
     subject,
     message: `${subject}: the StatefulSet still includes ${stillDesired.join(', ')}, which would rejoin`,
-    fix: 'scale the StatefulSet down instead; a server that lost its volume resyncs automatically and does not need to be removed',
+    fix: `${pauseSync} and scale the StatefulSet down instead; a server that lost its volume resyncs automatically and does not need to be removed`,
   };
 }
 
@@ -80,7 +81,7 @@ export function bootstrapSizeTooLarge(subject: string, size: number, replicas: n
     severity: 'note',
     subject,
     message: `${subject} is ${size}, but the StatefulSet has ${replicas} replicas; a bootstrap waits for all ${size} servers, because unmounted PVCs may have data`,
-    fix: `scale to ${size}; or, to start a new, empty ensemble, set ${subject}=${replicas} (bootstrapServers in the chart) and delete the pods`,
+    fix: `${pauseSync} and scale to ${size}; or, to start a new, empty ensemble, set ${subject}=${replicas} (bootstrapServers in the chart) and delete the pods`,
   };
 }
 

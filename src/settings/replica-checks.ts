@@ -2,6 +2,7 @@
 // zk-1, whose ordinal is 1. This file checks that those inputs are present and agree with each other. A setting in
 // `invalid` has already been reported, so it is not also reported as missing.
 
+import { pauseSync } from '../base/gitops.ts';
 import { type Problem, quote } from '../base/problem.ts';
 import type { Hostname } from './hostname.ts';
 import { displayName, nativeName, type Settings, suggestSetting } from './resolve.ts';
@@ -135,7 +136,7 @@ function checkOrdinalWithinReplicas(replica: Replica, settings: Settings): Probl
     subject,
     message: `${subject}=${replicas}, but ${describe(replica)} needs at least ${neededReplicas}`,
     fix: isStaticByDetection
-      ? `the ensemble has static membership: scale back to ${replicas}, roll out ${nativeName(settings, 'membership')}=dynamic, then scale up; or raise ${subject} on every server`
+      ? `the ensemble has static membership: ${pauseSync}, scale back to ${replicas}, roll out ${nativeName(settings, 'membership')}=dynamic, then scale up; or raise ${subject} on every server`
       : `set ${subject} to the StatefulSet's spec.replicas, and ${nativeName(settings, 'ordinalStart')} to its spec.ordinals.start, if any`,
   };
 }

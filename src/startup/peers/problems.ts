@@ -1,5 +1,6 @@
 // Builds the notes and errors that a server reports while it waits for its peers.
 
+import { pauseSync } from '../../base/gitops.ts';
 import type { Problem } from '../../base/problem.ts';
 import { identityMismatchError } from '../../volume/checks/identity-mismatch.ts';
 import { descendsFrom } from '../../zookeeper/ensemble-id.ts';
@@ -32,8 +33,7 @@ const fixes: Readonly<Record<BlockCause, string>> = {
     'check which server answers at that address: if it is unrelated, stop it or correct the address, and this server continues; if it is a member, give it its member list and its own volume; otherwise choose the data to keep, and run zk-member resync --force on the servers whose writes to discard',
   'running-standalone':
     "restart that server with this server's member list; its data is kept and copied to the others",
-  'smaller-member-list':
-    'the ensemble has static membership: scale back, roll out ZK_MEMBERSHIP=dynamic, then scale up; or set the same member list on every server and restart them together',
+  'smaller-member-list': `the ensemble has static membership: ${pauseSync}, scale back, roll out ZK_MEMBERSHIP=dynamic, then scale up; or set the same member list on every server and restart them together`,
   'different-member-list':
     'set the same member list on every server and restart them; remove only one voter at a time',
   'added-with-data':
@@ -70,8 +70,7 @@ const fixes: Readonly<Record<BlockCause, string>> = {
     'check what listens on the client port at these addresses, and the hosts and ports in the member list',
   'tls-failed':
     "check that these servers use TLS, and that their certificates and this server's trust each other",
-  'too-few-members':
-    "start these servers, or scale the StatefulSet up to its previous size; if they are running, correct their addresses in the member list or in DNS; to start without waiting, set ZK_WAIT_FOR_QUORUM=false, which lets another ensemble's volume overwrite this ensemble's data; if a majority of the volumes is lost, run zk-member recover on the server with the newest data, which discards the writes that it lacks",
+  'too-few-members': `start these servers, or ${pauseSync} and scale the StatefulSet up to its previous size; if they are running, correct their addresses in the member list or in DNS; to start without waiting, set ZK_WAIT_FOR_QUORUM=false, which lets another ensemble's volume overwrite this ensemble's data; if a majority of the volumes is lost, run zk-member recover on the server with the newest data, which discards the writes that it lacks`,
   down: 'start these servers, with empty volumes if theirs are lost',
   'also-waiting': 'check the logs of these servers to see what they are waiting for',
   'no-data':

@@ -2,6 +2,7 @@
 // ZK_SERVERS call for. A step is at most one reconfiguration, which reconcile.ts carries out. A desired member is "missing"
 // if the committed list lacks it, or lists it with a different role.
 
+import { pauseSync } from '../../base/gitops.ts';
 import type { MemberIdAndRole } from '../../volume/membership/format.ts';
 import type { Member } from '../../zookeeper/member.ts';
 import type { Servers } from '../../zookeeper/member-list.ts';
@@ -131,5 +132,5 @@ export function explainMissingQuorum(
   const voterIds = current.filter(({ role }) => role === 'participant').map(({ id }) => id);
   const desiredIds = desired.map(({ id }) => id);
   if (voterIds.length === 0 || isMajority(voterIds, desiredIds)) return undefined;
-  return `a majority of the members ${voterIds.join(', ')} must be running before the membership can change: scale up to the previous size, and scale down when all are serving`;
+  return `a majority of the members ${voterIds.join(', ')} must be running before the membership can change: ${pauseSync}, scale up to the previous size, and scale down when all are serving`;
 }

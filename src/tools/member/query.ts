@@ -155,7 +155,7 @@ function parseConfReply(reply: Reply): MemberList | undefined {
   return configuration?.servers.size ? configuration : undefined;
 }
 
-function parseSrvrReply(reply: Reply): ServingState | undefined {
+export function parseSrvrReply(reply: Reply): ServingState | undefined {
   const status = reply.kind === 'answer' ? parseSrvr(reply.text) : undefined;
   const zxid = lastTransaction(status);
   if (status === undefined || status.mode === 'read-only' || zxid === undefined) return undefined;

@@ -6,16 +6,18 @@ import { hasOnlyForeignVoters } from '../../../settings/ownership.ts';
 import { readDynamicConfig } from '../../../volume/membership/files.ts';
 import { listMembers, type MemberIdAndRole, toDynamicServer } from '../../../volume/membership/format.ts';
 import { indexById, listVoters, type MemberList, type Servers } from '../../../zookeeper/member-list.ts';
+import { isDnsFailure } from '../../../zookeeper/status.ts';
 import { resolveDesiredMembers } from '../desired.ts';
 import { explainMissingSync } from '../foreign-voters.ts';
 import type { LocalMember } from '../local-member.ts';
 import { findMissingMembers, planStep } from '../plan.ts';
 import {
   findReadyMembers,
+  parseSrvrReply,
   queryLocalServing,
+  queryMember,
   queryNewestConfiguration,
   queryReports,
-  queryServing,
 } from '../query.ts';
 import { explainStaticVoter } from '../server-report.ts';
 import { type QueriedMember, reportVolume, type VolumeReport } from './volume.ts';
@@ -53,6 +55,8 @@ export interface MemberReport extends QueriedMember {
   readonly line: string | undefined;
   readonly isMember: boolean;
   readonly isDesired: boolean;
+  /** True if the member's state is unknown, because DNS gave no answer. */
+  readonly isUnresolved: boolean;
 }
 
 /** The IDs of the servers that one reconfiguration adds and removes. */
@@ -112,15 +116,18 @@ function reportMembers(
   const toBeAdded = desired.filter(({ id }) => !current.has(id));
   const members = [...listMembers(current), ...toBeAdded].sort((a, b) => a.id - b.id);
   return Promise.all(
-    members.map(async ({ id, role }) => ({
-      id,
-      role,
-      endpoints: current.get(id)?.endpoints,
-      line: current.get(id)?.text,
-      isMember: current.has(id),
-      isDesired: desired.some((member) => member.id === id),
-      serving: await queryServing(local, { id, role, endpoints: current.get(id)?.endpoints }),
-    })),
+    members.map(async ({ id, role }) => {
+      const target = { id, role, endpoints: current.get(id)?.endpoints };
+      const reply = await queryMember(local, target, 'srvr');
+      return {
+        ...target,
+        line: current.get(id)?.text,
+        isMember: current.has(id),
+        isDesired: desired.some((member) => member.id === id),
+        isUnresolved: reply !== undefined && isDnsFailure(reply),
+        serving: reply && parseSrvrReply(reply),
+      };
+    }),
   );
 }
 

@@ -15,7 +15,9 @@ export function formatStatus(report: StatusReport): string {
   if (!isServing) lines.push('this server is not serving; these are its last known members');
   lines.push(formatMembers(report.members), compareWithDesired(report));
   if (report.obstacle) lines.push(report.obstacle);
-  if (!hasQuorum)
+  if (report.members.some(({ isUnresolved }) => isUnresolved))
+    lines.push('the DNS lookup failed for the unknown members: check DNS before you restart anything');
+  else if (!hasQuorum)
     lines.push('there is no quorum: no member is serving; zk-ok --all shows the reason for each');
   return `${lines.join('\n')}\n`;
 }
@@ -31,7 +33,7 @@ function formatMembers(members: readonly MemberReport[]): string {
     String(member.id),
     describeMembership(member),
     member.role,
-    member.serving?.mode ?? 'not serving',
+    member.serving?.mode ?? (member.isUnresolved ? 'unknown' : 'not serving'),
     member.line ?? '-',
   ]);
   return formatColumns([['id', 'state', 'role', 'mode', 'line'], ...rows]).trimEnd();

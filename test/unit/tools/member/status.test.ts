@@ -20,9 +20,18 @@ const report: StatusReport = {
       line: 'zk-0:2888:3888:participant',
       isMember: true,
       isDesired: false,
+      isUnresolved: false,
       serving: { mode: 'leader', epoch: 1 },
     },
-    { id: 2, role: 'observer', line: undefined, isMember: false, isDesired: true, serving: undefined },
+    {
+      id: 2,
+      role: 'observer',
+      line: undefined,
+      isMember: false,
+      isDesired: true,
+      isUnresolved: false,
+      serving: undefined,
+    },
   ],
   hasQuorum: true,
   desiredMembersError: undefined,
@@ -52,6 +61,13 @@ describe('formatStatus', () => {
   it('ends with the missing quorum, even if the members are the desired members', () => {
     const text = formatStatus({ ...report, isServing: false, hasQuorum: false, isSettled: true });
     expect(text).toMatch(/match the desired members\nthere is no quorum: .*\n$/);
+  });
+
+  it('reports a DNS failure instead of a missing quorum', () => {
+    const members = report.members.map((member) => ({ ...member, serving: undefined, isUnresolved: true }));
+    const text = formatStatus({ ...report, members, hasQuorum: false });
+    expect(text).toContain('the DNS lookup failed');
+    expect(text).not.toMatch(/no quorum|not serving/);
   });
 
   it('does not call a server that rejects conf "not serving"', () => {
