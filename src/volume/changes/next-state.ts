@@ -189,8 +189,8 @@ function planElectionFiles(startup: Startup): readonly PlannedFile[] {
 }
 
 /** True if an empty server needs the marker to vote. It needs none to join a serving ensemble, or before ZooKeeper 3.6. */
-function votesWithoutData({ prerequisite, progress, server }: Startup): boolean {
-  return server.volumeState.content !== 'data' && prerequisite !== 'none' && progress?.kind !== 'joined';
+function votesWithoutData({ prerequisite, progress }: Startup): boolean {
+  return prerequisite !== 'none' && progress?.kind !== 'joined';
 }
 
 /** A bootstrap marker records the agreement between the voters. `newVolumeMarker` only lets the server vote. */

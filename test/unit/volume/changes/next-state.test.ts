@@ -233,7 +233,7 @@ describe('planVolumeFiles', () => {
       { [markerFile]: 'new\n', [logIdFile]: volumeIdText, [historyFile]: 'bootstrapped' },
     ],
   ])('%s', (_name, environment, volume, progress, files) => {
-    expect(plannedFiles(environment, volume, progress)).toEqual(files);
+    expect(plannedFiles(environment, volume, progress)).toStrictEqual(files);
   });
 });
 

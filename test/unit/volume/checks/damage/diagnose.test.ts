@@ -92,6 +92,11 @@ it.each<[string, Files, string]>([
     { ...noData, 'snapshot.0': snapshotOf(), currentEpoch: '-1' },
     'current-epoch-stale',
   ],
+  [
+    'a flipped bit in the initial snapshot',
+    { ...noData, 'snapshot.0': flipped(snapshotOf('x'), 60) },
+    'snapshot-corrupt',
+  ],
 ])('detects %s even after a guarded run that served', (_name, files, id) => {
   expect(problemIdsAfter(afterServing(withFiles(files)))).toEqual([id]);
 });
@@ -120,6 +125,7 @@ it.each<[string, Files]>([
     { ...noData, 'snapshot.200000007': snapshotOf().subarray(0, -1) },
   ],
   ['only an empty compressed snapshot', { ...noData, 'snapshot.200000007.gz': '' }],
+  ['an empty currentEpoch before the first run', { ...noData, currentEpoch: '' }],
 ])('accepts a volume with %s', (_name, files) => {
   expect(problemIdsAfter(withFiles(files))).toEqual([]);
 });
@@ -132,6 +138,12 @@ it('reports a gap in the logs as an error', () => {
   expect(diagnosisAfter(withFiles({ 'log.20000000c': logOf(0x20000000cn) }))).toMatchObject([
     { id: 'transaction-log-gap', severity: 'error' },
   ]);
+});
+
+it('does not report a gap again if the rule for torn snapshots reports it', () => {
+  expect(
+    problemIdsAfter(withFiles({ 'snapshot.200000020': 'ZKSN', 'log.200000021': logOf(0x200000021n) })),
+  ).toEqual([]);
 });
 
 it('suggests a jute.maxbuffer that is large enough', () => {

@@ -4,18 +4,21 @@ import { utimesSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { openSalvage } from '../../../../../src/tools/backup/restore/salvage.ts';
 import { listUnusedLogs } from '../../../../../src/volume/changes/unused-logs.ts';
+import { findProvenLoss } from '../../../../../src/volume/checks/damage/recorded-zxids.ts';
 import { compareMembersFix } from '../../../../../src/volume/checks/redundancy.ts';
 import { guardRecordPath, historyPath, legacyGuardRecordPath } from '../../../../../src/volume/paths.ts';
 import { justifyResync } from '../../../../../src/volume/problems.ts';
 import { readVolume } from '../../../../../src/volume/read.ts';
 import { renderGuardRecord } from '../../../../../src/volume/records/guard-record.ts';
-import { parseHistory, renderHistory } from '../../../../../src/volume/records/history-json.ts';
+import { renderHistory } from '../../../../../src/volume/records/history-json.ts';
+import { replayVolume } from '../../../../../src/volume/replay.ts';
 import type { DataDirs, VolumeFingerprint } from '../../../../../src/volume/volume.ts';
+import { openDataSet } from '../../../../../src/zookeeper/data/files.ts';
 import { zxidOf } from '../../../../../src/zookeeper/data/zxid.ts';
 import { diagnosisOf, volumeWithData, withFiles } from '../../../../support/data-files/diagnosis.ts';
 import { snapshotOf, snapshotWith } from '../../../../support/data-files/snapshot.ts';
 import { type LogRecord, logOf, operations } from '../../../../support/data-files/transaction-log.ts';
-import { historyOf, servers, validateVolume } from '../../../../support/fixtures/volume.ts';
+import { buildHistory, servers, validateVolume } from '../../../../support/fixtures/volume.ts';
 
 interface Case {
   readonly files?: Parameters<typeof withFiles>[0];
@@ -26,6 +29,8 @@ interface Case {
   readonly recordedLog?: string;
   /** The run that the record names. */
   readonly run?: 'last' | 'earlier';
+  /** The member list of the last startup. By default, a single server is standalone. */
+  readonly members?: readonly string[];
   /** What the history recorded at the last startup. */
   readonly before?: Partial<VolumeFingerprint>;
 }
@@ -37,18 +42,16 @@ const epoch3 = { currentEpoch: '3', acceptedEpoch: '3' };
 function prepare(
   dirs: DataDirs,
   size: number,
-  { files = {}, logged, isRecordOld, recordedLog = 'log.200000005', run, before }: Case,
+  { files = {}, logged, isRecordOld, recordedLog = 'log.200000005', run, members, before }: Case,
 ): void {
   withFiles(files)(dirs);
-  const history = parseHistory(historyOf(size === 1 ? [] : servers(size)));
-  if (!history) throw new Error('invalid history');
-  const started = {
-    ...history.started,
-    before: { ...history.started.before, newestLog: zxidOf(2, 5), ...before },
-  };
-  writeFileSync(historyPath(dirs.dataDir), renderHistory({ ...history, started }));
+  const history = buildHistory(members ?? (size === 1 ? [] : servers(size)), {
+    newestLog: zxidOf(2, 5),
+    ...before,
+  });
+  writeFileSync(historyPath(dirs.dataDir), renderHistory(history));
   if (logged === undefined) return;
-  const runStartedAt = run && { last: started.time, earlier: '2001-01-01T00:00:00.000Z' }[run];
+  const runStartedAt = run && { last: history.started.time, earlier: '2001-01-01T00:00:00.000Z' }[run];
   writeFileSync(guardRecordPath(dirs.dataLogDir), renderGuardRecord(recordedLog, logged, runStartedAt));
   if (isRecordOld) utimesSync(guardRecordPath(dirs.dataLogDir), 1, 1);
 }
@@ -183,6 +186,40 @@ describe('the guard record and the history', () => {
       [],
       [],
     ],
+    [
+      'logs that end earlier than at a startup as the only member',
+      { before: atLastStartup, members: servers(1) },
+      error,
+      warning,
+    ],
+    [
+      'a truncated previous epoch and a torn snapshot',
+      {
+        before: atLastStartup,
+        files: { ...acrossEpochs(undefined), ...truncated, 'snapshot.200000008': '' },
+      },
+      error,
+      warning,
+    ],
+    [
+      'a shorter previous epoch and a truncation elsewhere',
+      { before: atLastStartup, files: { ...acrossEpochs(undefined), 'log.300000002': logOf(zxidOf(3, 2)) } },
+      error,
+      error,
+    ],
+    [
+      'complete logs without a snapshot',
+      {
+        before: { newestLog: null },
+        files: {
+          'snapshot.200000001': null,
+          'snapshot.200000006': null,
+          'log.100000001': padded(zxidOf(1, 1), zxidOf(2, 1)),
+        },
+      },
+      [],
+      [],
+    ],
   ])('judges %s on a single server and on a member', (_name, change, single, member) => {
     expect([idsIn(1, change), idsIn(3, change)]).toEqual([single, member]);
   });
@@ -212,14 +249,51 @@ describe('the guard record and the history', () => {
       { before: atLastStartup, files: { ...acrossEpochs(6n), ...truncated } },
       false,
     ],
+    [
+      'a truncation and a record beyond the logs',
+      { before: atLastStartup, logged: zxidOf(3, 5), files: { ...acrossEpochs(undefined), ...truncated } },
+      true,
+    ],
   ])('decides whether %s justifies an automatic resync', (_name, change, expected) => {
     const problems = diagnoseIn(3, change);
     expect(problems).not.toEqual([]);
     expect(justifyResync(problems)).toBe(expected);
   });
 
+  it.each<[string, number, Case, bigint | undefined]>([
+    ['intact logs', 1, { logged: zxidOf(2, 9) }, undefined],
+    ['a record beyond the logs', 3, { logged: zxidOf(2, 10) }, zxidOf(2, 10)],
+    [
+      'a truncation on a member',
+      3,
+      { before: atLastStartup, files: { ...acrossEpochs(5n), ...truncated } },
+      undefined,
+    ],
+    [
+      'a truncation on a single server',
+      1,
+      { before: atLastStartup, files: { ...acrossEpochs(5n), ...truncated } },
+      zxidOf(2, 20),
+    ],
+  ])('decides whether a loss is proven by %s', (_name, size, change, lastLogged) => {
+    using dirs = volumeWithData();
+    prepare(dirs, size, change);
+    const replay = replayVolume(openDataSet(dirs.dataDir, dirs.dataLogDir));
+    const { volume } = readVolume(dirs.dataDir, dirs.dataLogDir);
+    expect(findProvenLoss(replay, volume, size === 1)?.lastLogged).toBe(lastLogged);
+    expect(findProvenLoss(replay, { ...volume, history: undefined }, size === 1)).toBeUndefined();
+  });
+
+  it('counts only the missing transactions of the last epoch', () => {
+    expect(diagnoseIn(1, { logged: zxidOf(3, 4), files: epoch3 })[0]?.message).toContain(
+      'at least 4 transactions',
+    );
+  });
+
   it('advises a comparison of the members after a changed digest', () => {
-    expect(diagnoseIn(3, { files: acrossEpochs(6n) })).toMatchObject([{ fix: compareMembersFix }]);
+    expect(diagnoseIn(3, { files: acrossEpochs(6n) })).toMatchObject([
+      { subject: expect.stringContaining('log.300000001'), fix: compareMembersFix },
+    ]);
   });
 
   it.each<[string, Case, string[]]>([

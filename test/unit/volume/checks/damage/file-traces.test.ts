@@ -28,8 +28,8 @@ const padded = (log: Buffer) => Buffer.concat([log, Buffer.alloc(4096)]);
 const newLog = (content: Buffer) => withFiles({ 'log.20000000a': content });
 const snapshotAt = (counter: number) =>
   withFiles({ [`snapshot.${zxidOf(2, counter).toString(16)}`]: snapshotOf() });
-const snapshotContaining = (zxid: bigint) =>
-  withFiles({ 'snapshot.200000006': snapshotWith({ znodes: [{ path: '/a', czxid: zxid, mzxid: zxid }] }) });
+const snapshotContaining = (zxid: bigint, name = 'snapshot.200000006') =>
+  withFiles({ [name]: snapshotWith({ znodes: [{ path: '/a', czxid: zxid, mzxid: zxid }] }) });
 const recorded =
   (log: string, zxid: bigint): Change =>
   ({ dataLogDir }) =>
@@ -98,6 +98,8 @@ it.each<[string, Change[]]>([
     'a purge, if the record agrees with the logs',
     [newLog(padded(logWith(10))), recordedAt10, deletionAfter(1000)],
   ],
+  ['a purge during an idle, guarded run', [recorded('log.200000005', 0n), deletionAfter(1000)]],
+  ['a snapshot that a former leader sent', [snapshotContaining(zxidOf(2, 20), 'snapshot.200000014')]],
 ])('does not warn of %s', (_name, changes) => {
   expect(diagnoseAfter(changes)).toEqual([]);
 });

@@ -137,6 +137,15 @@ describe('log hole detection', () => {
     expect(problemIdsAfter(torn, lastRun)).toEqual(isSearched ? ['transaction-log-hole'] : []);
   });
 
+  it('does not count the transactions that a snapshot covers', () => {
+    const [problem] = diagnosisAfter(withFiles({ ...torn, 'snapshot.200000010': snapshotOf() }));
+    expect(problem?.message).toContain('13 transactions after zxid 0x200000010');
+  });
+
+  it('offers a single server a salvage instead of a command that cuts its only copy', () => {
+    expect(diagnosisAfter(withFiles(torn), { isStandalone: true })[0]?.fix).toMatch(/zk-restore --salvage$/);
+  });
+
   it('counts the affected transactions, and prints a command that removes the hole and keeps a copy', () => {
     using volume = volumeWithData();
     withFiles({ ...torn, 'log.20000001e': logOf(0x20000001en), 'snapshot.20000001d': 'ZKSN' })(volume);
@@ -177,6 +186,11 @@ describe('missing first log detection', () => {
     ['a snapshot sync', withOnlyLog(0x200000007n), {}],
     ['a snapshot sync or a restore, and an election', withOnlyLog(0x300000001n), { newestLog: 0x300000001n }],
     ['the removal of logs that the snapshot covers', withOnlyLog(0x300000001n), { newestLog: 0x200000005n }],
+    [
+      'the removal of a log that starts at the snapshot',
+      withOnlyLog(0x300000001n),
+      { newestLog: 0x200000006n },
+    ],
     ['a purge', { 'log.200000002': null, 'snapshot.200000001': null }, { newestLog: 0x200000002n }],
     [
       'a truncation',
