@@ -1,5 +1,5 @@
 // Tests that zk-backup and zk-gen-config --check find the losses that startup finds, and follows the fix for a running server.
-import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, truncateSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, it } from 'vitest';
@@ -50,7 +50,7 @@ it.for([
   await create(pod.address, '/after');
 
   const { status, stderr } = await backUp(pod);
-  expect([status, printedIds(stderr).at(-1)]).toEqual([78, 'only-copy-in-memory']);
+  expect([status, printedIds(stderr)[0]]).toEqual([78, 'only-copy-in-memory']);
   expect(readdirSync(backupDirectory(pod))).toEqual(backups);
   const [printed = ''] = /yes .*/.exec(stderr) ?? [];
   // An emptied log needs two snapshots, because a replay opens the log that was current at the first.
@@ -69,6 +69,11 @@ it('diagnoses a cut log without writing, while the server is stopped or on hold'
   expect(await check(pod)).toEqual([0, 'volume-not-diagnosed']);
   await pod.kill();
   expect(await check(pod)).toEqual([0]);
+  // Startup would set this log aside before it completes the diagnosis.
+  const unusedLog = join(pod.dataLogDir, 'version-2/log.1000000ff');
+  writeFileSync(unusedLog, '');
+  expect(await check(pod)).toEqual([0, 'volume-not-diagnosed']);
+  rmSync(unusedLog);
 
   truncateSync(newestLog(pod), readFileSync(newestLog(pod)).indexOf('/lost'));
   const before = listChangeTimes(pod);

@@ -195,6 +195,15 @@ export const modeExplorations: Readonly<Record<string, Exploration>> = {
     budgets: [[0, crash]],
     procedure: [...rollingRestart(3), lose()],
   },
+  'procedure: dynamic to static, then recover from one of two survivors': {
+    setup: [
+      ...serving('dynamic', 5),
+      together(configure({ membership: 'static' }), stopAll, lose(3, 4, 5), startAll),
+      settled,
+    ],
+    budgets: [[0, crash]],
+    procedure: [together(recover()(1), stop(1), start(1))],
+  },
   'procedure: grow static volumes with auto': {
     setup: [...serving('static', 1), configure({ membership: 'auto' })],
     budgets: [[0, crash]],

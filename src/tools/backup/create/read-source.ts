@@ -1,9 +1,9 @@
 // Reads the data for a backup, and compares it with what the server is known to have logged. Files that have lost their last
 // transactions are otherwise valid, so their backup would verify as complete.
-import { OperationalError } from '../../../base/problem.ts';
-import type { ProblemId } from '../../../base/problem-ids.ts';
+import { OperationalError, type Problem } from '../../../base/problem.ts';
 import type { Settings } from '../../../settings/resolve.ts';
 import { findProvenLoss } from '../../../volume/checks/damage/recorded-zxids.ts';
+import { readGuardRecords } from '../../../volume/records/guard-record.ts';
 import type { DataDirs, Volume } from '../../../volume/volume.ts';
 import { formatDirs } from '../directories.ts';
 import { attemptRead, rejection } from '../problems.ts';
@@ -15,13 +15,6 @@ interface BackupSource extends Collected {
   readonly volume: Volume;
 }
 
-const lossIds: readonly ProblemId[] = [
-  'backup-of-damaged-data',
-  'backup-without-data',
-  'transaction-logs-missing',
-  'transaction-logs-older',
-];
-
 /** @throws {OperationalError} if the directories are not the complete data of one server */
 export async function readSource(
   dirs: DataDirs,
@@ -31,9 +24,11 @@ export async function readSource(
   try {
     return await collectLoggedData(dirs, settings, options);
   } catch (error) {
-    const isLoss = error instanceof OperationalError && error.problems.some(({ id }) => lossIds.includes(id));
+    const isLoss =
+      error instanceof OperationalError && error.problems.some((problem) => showsLoss(problem, dirs));
     if (!isLoss || !isSoleVoter(dirs, settings)) throw error;
-    throw rejection([...error.problems, onlyCopyInMemory(dirs.dataDir)]);
+    // The warning comes first, because the other fixes give up the missing writes.
+    throw rejection([onlyCopyInMemory(dirs.dataDir), ...error.problems]);
   }
 }
 
@@ -56,4 +51,10 @@ async function collectLoggedData(
     collected[Symbol.dispose]();
     if (attempt > 1) throw rejection(loggedTransactionsMissing(formatDirs(dirs), loss));
   }
+}
+
+function showsLoss({ id }: Problem, { dataLogDir }: DataDirs): boolean {
+  // Without a guard record, the log directory is probably just the wrong one.
+  if (id === 'transaction-logs-missing') return readGuardRecords(dataLogDir).length > 0;
+  return id === 'backup-of-damaged-data' || id === 'backup-without-data' || id === 'transaction-logs-older';
 }
