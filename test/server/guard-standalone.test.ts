@@ -6,7 +6,7 @@ import { describe, expect, it } from 'vitest';
 import { epochPath, guardRecordPath, legacyGuardRecordPath } from '../../src/volume/paths.ts';
 import { listDataFiles } from '../../src/zookeeper/data/files.ts';
 import { supportsGuard } from '../../src/zookeeper/guard.ts';
-import { children, create, createWith, Writer, withSession } from '../support/client/clients.ts';
+import { children, create, createWith, read, Writer, withSession } from '../support/client/clients.ts';
 import { lastLog } from '../support/data-files/damage.ts';
 import { until } from '../support/process/poll.ts';
 import { printedIds } from '../support/process/run.ts';
@@ -61,7 +61,8 @@ describe('the connection factory', () => {
     const source = 'public class Foreign extends org.apache.zookeeper.server.NIOServerCnxnFactory {}';
     writeFileSync(join(pod.directory, 'Foreign.java'), source);
     await inPod`javac -proc:none -cp ${jars}/* Foreign.java`;
-    writeFileSync(join(pod.directory, 'manifest'), 'Name: org/apache/zookeeper/server/\nSealed: true\n');
+    const manifest = 'Manifest-Version: 1.0\n\nName: org/apache/zookeeper/server/\nSealed: true\n';
+    writeFileSync(join(pod.directory, 'manifest'), manifest);
     await inPod`cp ${jars}/zookeeper-${current}.jar sealed.jar`;
     await inPod`jar ufm sealed.jar manifest Foreign.class`;
     const JVMFLAGS = `-cp ${pod.directory}/sealed.jar:${pod.directory}/conf:${pod.environment().ZK_HOME}/lib/*`;
@@ -168,6 +169,6 @@ describe('the record', () => {
     pod.replaceVolumeWith(copy);
     pod.start();
     await pod.untilServing();
-    expect((await children(pod.address, '/writes')).length).toBeGreaterThanOrEqual(20);
+    expect(await read(pod.address, `/writes/${writer.acknowledged[19]}`)).toBeDefined();
   });
 });

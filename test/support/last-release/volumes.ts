@@ -28,10 +28,19 @@ export const volumeCommits = [
   '31357cc2',
   '0534cffe',
   'b11a3385',
+  '826e7303',
 ] as const;
 
 /** The recorded releases that support dynamic membership and backups. */
-export const dynamicCommits = ['6a9705f', '1226270', 'b638062', '31357cc2', '0534cffe', 'b11a3385'] as const;
+export const dynamicCommits = [
+  '6a9705f',
+  '1226270',
+  'b638062',
+  '31357cc2',
+  '0534cffe',
+  'b11a3385',
+  '826e7303',
+] as const;
 
 export type Scenario = 'served' | 'start-failed' | 'dynamic';
 
