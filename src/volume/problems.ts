@@ -79,9 +79,9 @@ export function isDamage({ id }: VolumeProblem): boolean {
   return table[id].mayResync;
 }
 
-/** An automatic resync needs evidence that this volume is the wrong one, and no problem with another cause. */
+/** An automatic resync needs evidence that this volume is the wrong one, and nothing that suggests another cause. */
 export function justifyResync(problems: readonly VolumeProblem[]): boolean {
-  return problems.every(isDamage) && problems.some(({ isOnlySign }) => !isOnlySign);
+  return problems.length > 0 && problems.every((problem) => isDamage(problem) && !problem.isOnlySign);
 }
 
 /** True if there are volume errors, and an operator can fix all of them in the running container. */

@@ -34,10 +34,10 @@ async function loseLastWrite(pod: Pod): Promise<() => void> {
   return () => writeFileSync(lastLog(pod), intact);
 }
 
-async function expectRefusal(pod: Pod): Promise<void> {
+async function expectRefusal(pod: Pod, id = 'transactions-missing'): Promise<void> {
   pod.start();
   expect(await pod.untilExited()).toBe(78);
-  expect(printedIds(pod.output)).toContain('transactions-missing');
+  expect(printedIds(pod.output)).toContain(id);
 }
 
 describe('the connection factory', () => {
@@ -130,6 +130,21 @@ describe('the record', () => {
     await restart(pod);
     await loseLastWrite(pod);
     await expectRefusal(pod);
+  });
+
+  it('survives a restart of the JVM alone, after the newest log was deleted', async () => {
+    await using pods = await Pods.create(1, smallLogs, current);
+    const pod = pods.pod(1);
+    for (const path of ['/kept', '/lost']) {
+      await restart(pod);
+      await create(pod.address, path);
+    }
+    await pod.stop();
+    rmSync(lastLog(pod));
+    pod.startGenerated();
+    await pod.untilServing();
+    await pod.stop();
+    await expectRefusal(pod, 'transaction-logs-older');
   });
 
   it('is checked under its earlier name, and removed only after that check passes', async () => {

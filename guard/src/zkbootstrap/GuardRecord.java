@@ -36,12 +36,17 @@ final class GuardRecord {
 
   /**
    * Claims the record for this run, which may never write. A JVM that restarts without the toolkit, as after an init
-   * container, continues the same run, and keeps its record of this log.
+   * container, continues the same run, and keeps that run's record.
    */
   synchronized void adoptLog(String name) {
     try {
-      if (new String(Files.readAllBytes(path.toPath()), US_ASCII).endsWith(name + "\n" + runLine)) {
+      String existing = new String(Files.readAllBytes(path.toPath()), US_ASCII);
+      if (existing.endsWith("\n" + runLine)) {
         return;
+      }
+      if (existing.isEmpty()) {
+        // A truncation has cleared the record, and may have removed the history's zxid too.
+        loggedZxid = 0;
       }
     } catch (IOException ignored) {
       // There is no record to keep.

@@ -33,6 +33,10 @@ export const replaceDataFixes: Readonly<Record<Redundancy, string>> = {
 export const compareMembersFix =
   'this copy may be the intact one, so back up every member, and compare them before you replace any data: see docs/troubleshooting.md#digest-mismatch';
 
+/** Precedes the fix if such a sign prevents startup. */
+export const verifyPeersFirst =
+  "this copy may be the intact one, so check the application's data on the other members, and restore a backup if it is incomplete; otherwise, ";
+
 /** For a volume that has lost some of its writes. Without peers, the remaining writes may be newer than any backup. */
 export const lostWritesFixes: Readonly<Record<Redundancy, string>> = {
   ...replaceDataFixes,

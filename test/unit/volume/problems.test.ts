@@ -19,7 +19,7 @@ it.each<[string, VolumeProblem[], boolean]>([
   ['a warning with evidence', [lostWrites], true],
   ['a sign', [{ ...lostWrites, isOnlySign: true }], false],
   ['a sign that prevents startup', [{ ...problem('transactions-missing'), isOnlySign: true }], false],
-  ['damage and a sign', [damage, { ...lostWrites, isOnlySign: true }], true],
+  ['damage and a sign', [damage, { ...lostWrites, isOnlySign: true }], false],
   ['damage and a wrong mount', [damage, wrongMount], false],
   ['a pending restore', [pendingRestore], false],
   ['advice', [advice], false],

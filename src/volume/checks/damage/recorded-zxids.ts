@@ -9,7 +9,7 @@ import { parseHistory } from '../../records/history-json.ts';
 import { findLastLoggedZxid, liveCopyHint } from '../../records/recorded-logs.ts';
 import type { VolumeReplay } from '../../replay.ts';
 import type { Volume } from '../../volume.ts';
-import { compareMembersFix, lostWritesFixes } from '../redundancy.ts';
+import { compareMembersFix, lostWritesFixes, verifyPeersFirst } from '../redundancy.ts';
 import type { DiagnosedServer } from './diagnosed-server.ts';
 import { formatTransactions } from './zxid-gaps.ts';
 
@@ -47,9 +47,7 @@ export function checkLoggedTransactions(
       severity: 'error',
       subject,
       message: `${message}, and ZooKeeper would silently start without them${gap ? '' : `; ${liveCopyHint}`}`,
-      fix: isOnlySign
-        ? `a leader may have truncated them, so check the application's data on the other members; if it is complete, ${lostWritesFixes[redundancy]}`
-        : `put the intact logs back, or ${lostWritesFixes[redundancy]}`,
+      fix: `${isOnlySign ? verifyPeersFirst : 'put the intact logs back, or '}${lostWritesFixes[redundancy]}`,
       isOnlySign,
     };
   const fix = isOnlySign

@@ -2,12 +2,13 @@
 
 import { shell } from '../../../base/shell.ts';
 import type { DataFile, Log } from '../../../zookeeper/data/files.ts';
+import { isUnflushedTail } from '../../../zookeeper/data/hole.ts';
 import type { DataState } from '../../../zookeeper/data/state.ts';
 import { counterOf, maxZxid, zxidText } from '../../../zookeeper/data/zxid.ts';
 import { asidePath, guardRecordPath, legacyGuardRecordPath } from '../../paths.ts';
 import type { VolumeProblem } from '../../problems.ts';
 import type { VolumeReplay } from '../../replay.ts';
-import { lostWritesFixes, type Redundancy } from '../redundancy.ts';
+import { lostWritesFixes, type Redundancy, verifyPeersFirst } from '../redundancy.ts';
 
 /**
  * True if the log that follows the snapshot is missing.
@@ -65,13 +66,17 @@ export function checkLogsForHole(
   const commands = commandsToCutAtHole(log, laterLogs, state, dataLogDir);
   const transactions = formatTransactions(count);
   const hasOtherVoters = redundancy !== 'none';
+  // A power failure leaves such a hole without a loss, so unless there is a gap, only a changed digest made it suspect.
+  const isOnlySign =
+    hasOtherVoters && isUnflushedTail(log) && !state.damage.some(({ kind }) => kind === 'gap');
   const lastResort = `; if that is not possible, give up this server's copy of the ${transactions} (on one member at a time, starting with the highest zxid): ${shell`sh -c ${commands.join(' && ')}`}`;
   return {
     id: 'transaction-log-hole',
     severity: 'error',
     subject: log.path,
     message: `${log.path} has an incomplete record at byte ${log.validBytes}, as a full disk leaves; ZooKeeper would stop reading it there, which puts ${transactions} after zxid ${zxidText(lastRead)} at stake`,
-    fix: `${lostWritesFixes[redundancy]}${hasOtherVoters ? lastResort : ''}`,
+    fix: `${isOnlySign ? verifyPeersFirst : ''}${lostWritesFixes[redundancy]}${hasOtherVoters ? lastResort : ''}`,
+    isOnlySign,
   };
 }
 

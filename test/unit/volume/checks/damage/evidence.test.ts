@@ -242,7 +242,11 @@ describe('the guard record and the history', () => {
     ],
     ['a shorter previous epoch', { before: atLastStartup, files: acrossEpochs(6n) }, true],
     ['a changed digest', { files: acrossEpochs(6n) }, false],
-    ['a changed digest and a corrupt epoch file', { files: { ...acrossEpochs(6n), currentEpoch: '' } }, true],
+    [
+      'a changed digest and a corrupt epoch file',
+      { files: { ...acrossEpochs(6n), currentEpoch: '' } },
+      false,
+    ],
     ['a truncation', { before: atLastStartup, files: { ...acrossEpochs(undefined), ...truncated } }, false],
     [
       'a truncation and a changed digest',

@@ -117,6 +117,16 @@ describe('log hole detection', () => {
     expect(problemIdsAfter(files)).toEqual([]);
   });
 
+  it.each<[string, Files, boolean]>([
+    ['a failed write', torn, false],
+    ['zeros before a gap', { ...withBlankSectors(buildLog()), 'log.20000000d': logOf(0x20000000dn) }, false],
+    ['zeros before a digest change', { ...withBlankSectors(logWithDigests()), ...nextEpoch(6n) }, true],
+  ])('decides whether a hole after %s is only a sign', (_name, files, isOnlySign) => {
+    const change = withFiles({ currentEpoch: '3', acceptedEpoch: '3', ...files });
+    expect(diagnosisAfter(change)).toMatchObject([{ id: 'transaction-log-hole', isOnlySign }]);
+    expect(diagnosisAfter(change, { redundancy: 'none' })).toMatchObject([{ isOnlySign: false }]);
+  });
+
   it.each<{ name: string; lastRun: LastRun; isSearched: boolean }>([
     {
       name: 'skips the search after a guarded run',
