@@ -49,11 +49,12 @@ export const emptyModel: Model = { znodes: new Map([['/', root]]), zxid: 0, sess
 
 /** True if the operation would succeed and change the tree. */
 export function isValid({ znodes }: Model, operation: Operation): boolean {
-  if (operation.name === 'close') return znodes.values().some(({ owner }) => owner !== 0);
+  if (operation.name === 'close') return [...znodes.values()].some(({ owner }) => owner !== 0);
   const { name, path } = operation;
   if (name === 'create') return !znodes.has(path) && znodes.get(parentOf(path))?.owner === 0;
   return (
-    znodes.has(path) && (name !== 'delete' || !znodes.keys().some((other) => other.startsWith(`${path}/`)))
+    znodes.has(path) &&
+    (name !== 'delete' || ![...znodes.keys()].some((other) => other.startsWith(`${path}/`)))
   );
 }
 
