@@ -6,6 +6,7 @@ import java.lang.reflect.Field;
 import java.nio.ByteBuffer;
 import java.util.*;
 import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
 import org.apache.jute.BinaryInputArchive;
 import org.apache.jute.BinaryOutputArchive;
@@ -127,7 +128,7 @@ public class ReplayHistories {
 
     void write(Snapshot snapshot, File directory) throws Exception {
       FileTxnSnapLog files = new FileTxnSnapLog(directory, directory);
-      files.save(new ChangingTree(this, snapshot.schedule), new java.util.concurrent.ConcurrentHashMap<>(), false);
+      files.save(new ChangingTree(this, snapshot.schedule), new ConcurrentHashMap<>(), false);
       for (int index = 0; index < transactions.size(); index++) {
         TxnHeader header = transactions.get(index).header;
         Request request = new Request(header.getClientId(), 0, header.getType(), header, transactions.get(index).body, header.getZxid());
@@ -196,11 +197,9 @@ public class ReplayHistories {
       int end = history.transactions.size();
       observe(() -> {
         DataTree tree = load(snapshot.bytes, start, true);
-        List<Long> alarms = new ArrayList<>();
-        tree.addDigestWatcher(alarms::add);
-        if (tree.getDigestFromLoadedSnapshot() != null) tree.compareSnapshotDigests(start);
-        replay(tree, start, end);
-        check(alarms.isEmpty(), "digest alarm");
+        check(!raisesAlarm(tree), "digest alarm");
+        // A snapshot sync sends no digest that marks the snapshot's end, so plain ZooKeeper raises false alarms there.
+        check(!isQuietWithoutGuard(snapshot) || !raisesAlarm(load(snapshot.bytes, start, false)), "new digest alarm after a sync");
         return tree;
       });
       // A follower applies some transactions to the leader's snapshot, saves its own, and later restarts from that one. If it
@@ -211,6 +210,23 @@ public class ReplayHistories {
       }
       // The leader queues transactions before it labels the snapshot, so the follower can also receive earlier ones.
       observe(() -> replay(load(snapshot.bytes, start, false), 0, end));
+    }
+
+    boolean raisesAlarm(DataTree loaded) {
+      List<Long> alarms = new ArrayList<>();
+      loaded.addDigestWatcher(alarms::add);
+      if (loaded.getDigestFromLoadedSnapshot() != null) loaded.compareSnapshotDigests(history.snapshotZxid);
+      replay(loaded, history.snapshotZxid, history.transactions.size());
+      return !alarms.isEmpty();
+    }
+
+    boolean isQuietWithoutGuard(Snapshot snapshot) throws Exception {
+      DataTree plain = new Replays(history, DataTree::new, outcomes).load(snapshot.bytes, history.snapshotZxid, false);
+      try {
+        return !raisesAlarm(plain);
+      } catch (RuntimeException missingAcl) {
+        return false;
+      }
     }
 
     void observe(Callable<DataTree> run) {
