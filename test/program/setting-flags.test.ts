@@ -15,7 +15,7 @@ const peers = `${volume} replicas server-list observers groups weights ensemble-
   domain pod-index ordinal-start id-offset client-port client-port-address secure-client-port server-port election-port
   jvm-flags tls-dir client-tls tls-client-auth quorum-tls-dir quorum-tls quorum-tls-names user home zookeeper-version`;
 
-/** Server 1 of three, with data. No server is running. */
+/** The volume of server 1. No server is running. */
 async function createServer() {
   const directory = temporaryDirectory();
   const dirs = { dataDir: join(directory.path, 'data'), dataLogDir: join(directory.path, 'log') };
@@ -115,6 +115,7 @@ it.concurrent.for([
   ['zk-local --version 3.9 -- true', 64, 'use --zookeeper=3.9'],
   ['zk-gen-config --version=3.9', 64, 'use --zookeeper-version=3.9'],
   ['zk-ok -h zk-1', 64, 'use --host=zk-1'],
+  ['zk-backup du --data-dir=/proc/none /proc/none.tar', 74, '--data-dir is ignored'],
   ['zk-backup --keep=3', 64, 'add --output'],
   ['zk-member -h status', 0, 'Usage:'],
 ] as const)('answers "%s" with exit code %i', async ([line, exitCode, text]) => {

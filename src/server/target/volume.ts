@@ -17,13 +17,13 @@ interface MixedVolume {
   readonly other: keyof DataDirs;
 }
 
-export function hasDirectoryFlag(flags: Flags): boolean {
-  return Object.values(directoryFlags).some((flag) => flags.has(flag));
+export function listDirectoryFlags(flags: Flags): readonly string[] {
+  return Object.values(directoryFlags).filter((flag) => flags.has(flag));
 }
 
 /** A blank flag means unset, so `--data-dir=$TYPO` would select the server's volume. */
 export function rejectBlankDirectory(flags: Flags): void {
-  const blank = Object.values(directoryFlags).find((flag) => flags.get(flag)?.[0]?.trim() === '');
+  const blank = listDirectoryFlags(flags).find((flag) => flags.get(flag)?.[0]?.trim() === '');
   if (blank === undefined) return;
   throw new OperationalError(exitCodes.usage, {
     id: 'flag-needs-value',

@@ -2,7 +2,7 @@
 import { exitCodes, OperationalError } from '../../base/problem.ts';
 import { shell } from '../../base/shell.ts';
 import { rejectOtherHost } from '../../server/target/host.ts';
-import { hasDirectoryFlag, rejectBlankDirectory, rejectMixedVolume } from '../../server/target/volume.ts';
+import { listDirectoryFlags, rejectBlankDirectory, rejectMixedVolume } from '../../server/target/volume.ts';
 import type { ParsedArguments } from '../../settings/cli/parse.ts';
 import { flagNotApplicable, settingIgnored } from '../../settings/cli/used-settings.ts';
 import type { Settings } from '../../settings/resolve.ts';
@@ -16,7 +16,14 @@ export function checkSourceFlags(needed: 'logs' | 'snapshots and logs'): (line: 
     const readsVolume = args.length === 0 && !options.has('pods');
     const undeletesLocally = options.has('incident') && !options.has('host');
     if (readsVolume || undeletesLocally) rejectOtherHost(flags);
-    if (!readsVolume || !hasDirectoryFlag(flags)) return;
+    // An undelete also reads the local volume, for the server's ensemble and for earlier undeletes.
+    if (!readsVolume && !options.has('incident'))
+      logWarnings(
+        listDirectoryFlags(flags).map((flag) =>
+          settingIgnored(`--${flag}`, 'the data does not come from the local volume', 'remove it'),
+        ),
+      );
+    if (!readsVolume || listDirectoryFlags(flags).length === 0) return;
     const settings = loadSettings(flags);
     const { dataDir, dataLogDir } = resolveSourceDirs(settings);
     rejectMixedVolume(

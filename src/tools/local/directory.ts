@@ -6,7 +6,7 @@ import {
   mkdtempSync,
   readdirSync,
   readFileSync,
-  realpathSync,
+  readlinkSync,
   rmSync,
   symlinkSync,
   unlinkSync,
@@ -108,7 +108,7 @@ export function lockAbandonedDirectories({
 /** Returns the directories of this user's running ensembles. */
 export function findRunningDirectories(temporaryRoot = tmpdir()): readonly string[] {
   const running = listOwnEntries(temporaryRoot).filter((path) => isLocked(join(path, lockName)));
-  return [...new Set(running.flatMap((path) => ignoreErrors(() => realpathSync(path)) ?? []))];
+  return [...new Set(running.map((path) => ignoreErrors(() => readlinkSync(path)) ?? path))];
 }
 
 /** While it is in use, a --data-dir has a link among the temporary directories, so that subcommands can find it. */

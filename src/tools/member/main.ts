@@ -11,7 +11,7 @@ import { hasEnsemble, type Server } from '../../server/server.ts';
 import { inheritStartupVariables } from '../../server/startup-variables.ts';
 import { rejectOtherHost } from '../../server/target/host.ts';
 import { readToolSettings } from '../../server/target/settings.ts';
-import { hasDirectoryFlag, rejectBlankDirectory, rejectMixedVolume } from '../../server/target/volume.ts';
+import { listDirectoryFlags, rejectBlankDirectory, rejectMixedVolume } from '../../server/target/volume.ts';
 import { readCommandLine } from '../../settings/cli/command-line.ts';
 import { type Command, dispatch, type Invocation } from '../../settings/cli/dispatch.ts';
 import { parseOptionValues } from '../../settings/cli/option-values.ts';
@@ -64,7 +64,7 @@ function toCommand(name: string, subcommand: Subcommand): Command {
 
 function checkTarget(flags: Flags, { writesVolume }: Subcommand): void {
   rejectOtherHost(flags);
-  if (!writesVolume || !hasDirectoryFlag(flags)) return;
+  if (!writesVolume || listDirectoryFlags(flags).length === 0) return;
   rejectBlankDirectory(flags);
   rejectMixedVolume(flags, readToolSettings(flags).values);
 }

@@ -7,7 +7,7 @@ import { OperationalError, type Problem } from '../../../base/problem.ts';
 import { fetchJars } from './download.ts';
 import type { Jars } from './versions.ts';
 
-/** Every release line works with this version. */
+/** The shell parses its commands with this library, which a server does not need. */
 const shellJars: Jars = {
   'commons-cli/commons-cli/1.5.0/commons-cli-1.5.0.jar':
     'bc8bb01fc0fad250385706e20f927ddcff6173f6339b387dc879237752567ac6',
