@@ -26,6 +26,7 @@ const backupJob = 'test/cluster/backup.scenarios.ts';
 const restricted = 'test/cluster/restricted.scenarios.ts';
 const move = 'test/cluster/move.scenarios.ts';
 const otherChart = 'test/cluster/bitnami-migration.scenarios.ts';
+const argoCd = 'needs Argo CD';
 
 /** For each page and heading, lists one entry per `sh` or `console` block: its test, or the reason why it has none. */
 export const exampleTests: Readonly<Record<string, Readonly<Record<string, readonly string[]>>>> = {
@@ -55,7 +56,7 @@ export const exampleTests: Readonly<Record<string, Readonly<Record<string, reado
     Kafka: ['test/applications/kafka.test.ts'],
   },
   'docs/gitops.md': {
-    'Pause and resume Argo CD': [clientSide, clientSide, clientSide, clientSide, clientSide],
+    'Pause and resume Argo CD': [clientSide, argoCd, argoCd, argoCd, argoCd],
   },
   'docs/images.md': {
     Building: [containers, containers],
