@@ -118,7 +118,9 @@ it.each<readonly [Source, 'named' | 'bind' | 'anonymous', Environment, readonly 
 ])('keeps the data of the %s image in %s volumes, with %j', async (source, kind, environment, paths) => {
   await using service = openService(environment, kind, paths);
   await write(await service.up(previousImage(source)));
-  expect(await hasZnode(await service.up(imageName(sources[source].target)))).toBe(true);
+  const server = await service.up(imageName(sources[source].target));
+  expect(await hasZnode(server)).toBe(true);
+  expect(await server.logs()).toContain('The server guard is active');
 });
 
 it("warns that Compose does not attach Confluent's anonymous volumes to compat", async () => {

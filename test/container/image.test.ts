@@ -6,6 +6,7 @@ import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { baseImages } from '../support/container/base-images.ts';
 import {
   type Container,
+  type ContainerOptions,
   createNetwork,
   createVolume,
   runContainer,
@@ -32,6 +33,19 @@ afterAll(() => idleContainer[Symbol.asyncDispose]());
 /** Runs a command in the default image and returns its stdout. */
 async function execOutput(...command: readonly string[]): Promise<string> {
   return (await idleContainer.exec(command)).stdout;
+}
+
+/** Starts a single server, and expects an active guard whose classes all come from the class archive. */
+async function expectArchivedGuard(options: ContainerOptions, expectedClass: string): Promise<void> {
+  const ZK_JVM_FLAGS = `${smallServer.ZK_JVM_FLAGS} -Xlog:class+load`;
+  await using server = await startContainer({ ...options, env: { ...options.env, ...smallServer, ZK_JVM_FLAGS } });
+  await server.untilReady();
+  const logs = await server.logs();
+  expect(logs).toContain('The server guard is active');
+  expect(printedIds(logs)).not.toContain('server-unprotected');
+  for (const name of ['GuardedDatabase', 'GuardedTree', expectedClass])
+    expect(logs).toContain(`${name} source: shared objects file`);
+  expect(logs.match(/\S+ source: \S+zk-bootstrap-guard\.jar/g)).toBeNull();
 }
 
 describe('the default image', () => {
@@ -156,12 +170,7 @@ describe.each([
   });
 
   it('loads the server guard from the class archive', async () => {
-    const ZK_JVM_FLAGS = `${smallServer.ZK_JVM_FLAGS} -Xlog:class+load`;
-    const env = { ZK_REPLICAS: '1', ZK_MEMBERSHIP: 'dynamic', ...smallServer, ZK_JVM_FLAGS };
-    await using server = await startContainer({ image: images[target], hostname: 'zk-0', env });
-    await server.untilReady();
-    const loaded = /zkbootstrap\.GuardedDatabase source: (.*)/.exec(await server.logs());
-    expect(loaded?.[1]).toContain('shared objects file');
+    await expectArchivedGuard({ image: images[target] }, 'GuardedNIOServerCnxnFactory');
   });
 
   it('starts without a truncated class archive and logs a note', async () => {
@@ -193,6 +202,15 @@ describe.each([
   });
 });
 
+it.each([
+  ['dynamic membership', 'ZK_MEMBERSHIP=dynamic exec zk-entrypoint', 'GuardedPeer'],
+  ["k8szk's command", 'zkGenConfig.sh && exec zkServer.sh start-foreground', 'GuardedNIOServerCnxnFactory'],
+  ['TLS', 'zk-local certificates /tmp/tls && ZK_TLS_DIR=/tmp/tls/server exec zk-entrypoint', 'GuardedNettyServerCnxnFactory'],
+])('loads the server guard in a single server with %s', async (_name, script, expectedClass) => {
+  const container = { image: images.final, hostname: 'zk-0', user: '1000', env: { ZK_REPLICAS: '1' } };
+  await expectArchivedGuard({ ...container, entrypoint: 'sh', command: ['-c', script] }, expectedClass);
+});
+
 describe('a custom image built as described in docs/images.md', () => {
   it('uses a class archive generated for its ZooKeeper release and JVM', async () => {
     await using server = await startContainer({
@@ -204,6 +222,7 @@ describe('a custom image built as described in docs/images.md', () => {
     const mapped = ['sh', '-c', "grep -o '/apache-zookeeper-.*/class-archive/.*' /proc/1/maps | sort -u"];
     expect((await server.exec(mapped, { user: 'zookeeper' })).stdout).toMatch(/\/classes\.(?:aot|jsa)$/);
     expect(printedIds(await server.logs())).not.toContain('class-archive-missing');
+    expect(await server.logs()).toContain('The server guard is active');
   });
 
   /** Builds the documented Dockerfile with the official ZooKeeper image as its base. */
