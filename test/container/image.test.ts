@@ -38,7 +38,10 @@ async function execOutput(...command: readonly string[]): Promise<string> {
 /** Starts a single server, and expects an active guard whose classes all come from the class archive. */
 async function expectArchivedGuard(options: ContainerOptions, expectedClass: string): Promise<void> {
   const ZK_JVM_FLAGS = `${smallServer.ZK_JVM_FLAGS} -Xlog:class+load`;
-  await using server = await startContainer({ ...options, env: { ...options.env, ...smallServer, ZK_JVM_FLAGS } });
+  await using server = await startContainer({
+    ...options,
+    env: { ...options.env, ...smallServer, ZK_JVM_FLAGS },
+  });
   await server.untilReady();
   const logs = await server.logs();
   expect(logs).toContain('The server guard is active');
@@ -205,7 +208,11 @@ describe.each([
 it.each([
   ['dynamic membership', 'ZK_MEMBERSHIP=dynamic exec zk-entrypoint', 'GuardedPeer'],
   ["k8szk's command", 'zkGenConfig.sh && exec zkServer.sh start-foreground', 'GuardedNIOServerCnxnFactory'],
-  ['TLS', 'zk-local certificates /tmp/tls && ZK_TLS_DIR=/tmp/tls/server exec zk-entrypoint', 'GuardedNettyServerCnxnFactory'],
+  [
+    'TLS',
+    'zk-local certificates /tmp/tls && ZK_TLS_DIR=/tmp/tls/server exec zk-entrypoint',
+    'GuardedNettyServerCnxnFactory',
+  ],
 ])('loads the server guard in a single server with %s', async (_name, script, expectedClass) => {
   const container = { image: images.final, hostname: 'zk-0', user: '1000', env: { ZK_REPLICAS: '1' } };
   await expectArchivedGuard({ ...container, entrypoint: 'sh', command: ['-c', script] }, expectedClass);

@@ -5,7 +5,7 @@ import { describe, expect, it } from 'vitest';
 import { isAtLeast } from '../../src/zookeeper/version.ts';
 import { create } from '../support/client/clients.ts';
 import { until } from '../support/process/poll.ts';
-import { launcherPath, run } from '../support/process/run.ts';
+import { launcherPath, printedIds, run } from '../support/process/run.ts';
 import { createCertificate, tlsConfiguration } from '../support/server/certificates.ts';
 import { type JvmServers, startServers } from '../support/server/jvm-server.ts';
 import { current, releaseMatrix } from '../support/server/zookeeper-jars.ts';
@@ -60,7 +60,9 @@ describe.each(releaseMatrix('3.4'))('three voters and an observer of ZooKeeper %
     });
     await untilReported(ensemble, /^ok: 3 of 3 voters serve, 127\.0\.0\.\d leads$/m);
     const healthy = await probeAll(ensemble, '--strict', '--wide');
-    expect(healthy).toMatchObject({ status: 0, stderr: '' });
+    expect(healthy.status).toBe(0);
+    // These servers run without the toolkit.
+    expect(printedIds(healthy.stderr)).toEqual(['server-unprotected']);
     expect(healthy.stdout).toContain(release);
     expect((await probeAll(ensemble, '--synced')).stdout).toMatch(/^ok: 4 of 4 in sync$/m);
 
