@@ -30,8 +30,8 @@ export function readThreads(pids: readonly number[]): UsageByThread {
 
 /** Formats each pool's usage per request. It omits threads that have exited, such as those that write snapshots. */
 export function formatThreads(before: UsageByThread, after: UsageByThread, requests: number): string {
-  const pools = [...Map.groupBy(after, ([, { pool }]) => pool), ['All', [...after]] as const];
-  const rows = pools
+  const pools = Map.groupBy(after, ([, { pool }]) => pool).set('All', [...after]);
+  const rows = [...pools]
     .map(([pool, threads]) => {
       const perRequest = (field: 'cpuMicros' | 'switches'): number =>
         threads.reduce((sum, [id, usage]) => sum + usage[field] - (before.get(id)?.[field] ?? 0), 0) /
