@@ -376,7 +376,7 @@ describe('the startup of a volume with data', () => {
   });
 
   it('offers the ways to end the wait for a quorum, the safest first', async () => {
-    const lookup = async () => ({ kind: 'timeout' as const });
+    const lookup = async () => ({ kind: 'failed' as const, code: 'ENOTFOUND' });
     const run = await startWait(data, {
       network: { lookup, sendCommand: () => Promise.reject(new Error('asked')) },
     });
