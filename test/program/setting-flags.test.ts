@@ -39,7 +39,7 @@ it.concurrent.for<readonly [string, string]>([
   ['zk-backup', `${peers} max-buffer`],
   ['zk-backup du', `${volume} max-buffer jvm-flags`],
   ['zk-backup log', volume],
-  ['zk-backup deletes', volume],
+  ['zk-backup deletes', `${volume} client-port super-user`],
   ['zk-backup undelete', `${volume} client-port super-user`],
   ...['status', 'join', 'record'].map((name) => [`zk-member ${name}`, `${peers} served-record`] as const),
   ...['leave', 'settle', 'cut-over', 'convert', 'forget', 'recover', 'resync'].map(

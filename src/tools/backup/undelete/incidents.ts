@@ -27,6 +27,8 @@ export interface Incident extends ZxidRange {
   readonly isByApplication: boolean;
   /** True if the session is an application's, or went on to write in the same top-level subtree. */
   readonly isRoutine: boolean;
+  /** True if the session wrote in that subtree after any of its deletes, as an operator's shell or an application may. */
+  readonly alsoWrites: boolean;
 }
 
 /** Incidents that look like parts of one accident. */
@@ -95,13 +97,16 @@ export async function findIncidents(
   });
   const incidents = tracker.finishAll().map((series) => {
     const isByApplication = applicationSessions.has(series.session);
-    return { ...series, isByApplication, isRoutine: isByApplication || tracker.wroteAfterDeleting(series) };
+    const lastWrite = tracker.lastWriteOf(series);
+    const alsoWrites = lastWrite !== undefined;
+    const isRoutine = isByApplication || (alsoWrites && lastWrite >= series.last);
+    return { ...series, isByApplication, isRoutine, alsoWrites };
   });
   return { incidents, warnings };
 }
 
 /** An incident without the properties that are known only at the end of the logs. */
-type Series = Omit<Incident, 'isByApplication' | 'isRoutine'>;
+type Series = Omit<Incident, 'isByApplication' | 'isRoutine' | 'alsoWrites'>;
 
 /** Joins deletes into series, separately for each session and top-level subtree. */
 class SeriesTracker {
@@ -134,8 +139,8 @@ class SeriesTracker {
     if (this.#open.has(key)) this.#lastWrites.set(key, zxid);
   }
 
-  wroteAfterDeleting({ session, path, last }: Series): boolean {
-    return (this.#lastWrites.get(seriesKey(session, path)) ?? -1n) >= last;
+  lastWriteOf({ session, path }: Series): bigint | undefined {
+    return this.#lastWrites.get(seriesKey(session, path));
   }
 
   /** Returns the series in the period, oldest first. */
@@ -221,11 +226,13 @@ export function groupIncidents(oldestFirst: readonly Incident[]): readonly Incid
 }
 
 /** True if the incident belongs to the group. Incidents are visited newest first, so it is older than `group.newest`. */
-function isRelated({ session, path, firstMs, lastMs }: Incident, group: GrowingGroup): boolean {
+function isRelated({ session, path, firstMs, lastMs, alsoWrites }: Incident, group: GrowingGroup): boolean {
   const { newest } = group;
   if (group.incidents.length === maxGroupSize) return false;
   const endedRecently = newest.firstMs - lastMs <= maxAccidentMs;
   if (session === newest.session) return endedRecently;
+  // An application's latest delete must not be undone along with another session's accident.
+  if (alsoWrites || newest.alsoWrites) return false;
   const isNearby =
     isInSubtree(path, group.path) || isInSubtree(group.path, path) || parentOf(path) === parentOf(group.path);
   // Another session that has been deleting for a long time is probably a queue consumer, and not part of the accident.

@@ -38,6 +38,8 @@ export const deletesSpec = {
   ],
   positionals: ['FILE'],
   ...directorySettings,
+  // The suggested undelete command repeats these flags.
+  usedSettings: [...directorySettings.usedSettings, 'clientPort', 'superUser'],
   epilogue: logSpec.epilogue,
 } satisfies CommandSpec;
 
