@@ -76,7 +76,13 @@ it('warns without source ranges', async () => {
 });
 
 it('omits null annotations, and writes other values that are not strings as JSON', async () => {
-  const annotations = { removed: null, empty: '', flag: false, large: 10_000_000, nested: { name: '$(POD)' } };
+  const annotations = {
+    removed: null,
+    empty: '',
+    flag: false,
+    large: 10_000_000,
+    nested: { name: '$(POD)' },
+  };
   const manifests = await renderChart({
     fullnameOverride: 'zk',
     podServices: { enabled: true, annotations },

@@ -71,8 +71,8 @@ describe('the released files', () => {
   );
 
   it('deploys the published chart with Argo CD and Flux', () => {
-    const examples = [...stamped('docs/gitops.md').matchAll(/^```yaml\n(.*?)```/gms)].map(
-      ([, code = '']) => parse(code),
+    const examples = [...stamped('docs/gitops.md').matchAll(/^```yaml\n(.*?)```/gms)].map(([, code = '']) =>
+      parse(code),
     );
     const specOf = (kind: string) => examples.find((example) => example.kind === kind).spec;
     expect(specOf('Application').source).toEqual({
