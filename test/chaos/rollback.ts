@@ -85,7 +85,11 @@ async function truncateInBetween(first: string, second: string, membership: stri
   });
   await restart(second, ...followers);
   await restart(second, leader);
-  assert.match(leader.output, /Truncating log/);
+  // Dynamic members open sessions at startup, and a leader sends a snapshot instead once its epoch has a transaction.
+  assert.match(
+    leader.output,
+    membership === 'static' ? /Truncating log/ : /Truncating log|Getting a snapshot/,
+  );
   await restart(first, leader);
   await underWriter(leader, '/later', () => restart(second, leader));
   assert.deepEqual((await children(leader.address, '/')).toSorted(), ['committed', 'later', 'zookeeper']);
