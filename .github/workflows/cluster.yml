@@ -5,7 +5,17 @@ on:
   schedule:
     - cron: "17 3 * * 1"
   pull_request:
-    paths: [deploy/**, docker/**, Dockerfile, src/**, test/cluster/**, docs/kubernetes.md, docs/platforms.md, docs/rollout-check.md]
+    paths:
+      [
+        deploy/**,
+        docker/**,
+        Dockerfile,
+        src/**,
+        test/cluster/**,
+        docs/kubernetes.md,
+        docs/platforms.md,
+        docs/rollout-check.md,
+      ]
 permissions:
   contents: read
 jobs:
