@@ -19,7 +19,7 @@ import { run, temporaryDirectory } from '../support/process/run.ts';
 /** Returns zk-ok's default timeout, as its help text states it. */
 async function probeDeadlineSeconds(): Promise<number> {
   const { stdout } = await run('zk-ok', ['--help']);
-  return Number(/--timeout .*\[default (\d+)\]/.exec(stdout)?.[1]) / 1000;
+  return Number(/--timeout MS[^[]*\[default\s+(\d+)\]/.exec(stdout)?.[1]) / 1000;
 }
 
 function parseQuantity(text: string): number {
