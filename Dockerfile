@@ -164,7 +164,6 @@ RUN install -d -o zookeeper -g 0 -m 775 /data /datalog /logs /bitnami/zookeeper/
  # Scripts run chown -R on /conf, which would not follow a link.
  && mv /opt/zookeeper/conf /conf \
  && ln -s /conf /opt/zookeeper/conf \
- && chown -h zookeeper:0 /opt/zookeeper/conf \
  && ln -s /opt/zookeeper /apache-zookeeper-bin \
  && ln -s /conf /opt/zookeeper/bin /opt/bitnami/zookeeper \
  && bin=/opt/zk-bootstrap/bin scripts=/opt/bitnami/scripts/zookeeper \
