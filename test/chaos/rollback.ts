@@ -79,8 +79,11 @@ async function truncateInBetween(first: string, second: string, membership: stri
     await until('the leader to log the proposal', () =>
       readFileSync(lastLog(leader)).includes('/uncommitted'),
     );
-    const zxid = listDataFiles(leader.dataLogDir, 'log').flatMap(listRecords).at(-1)?.zxid;
-    await until('the guard to record it', () => readGuardRecords(leader.dataLogDir)[0]?.loggedZxid === zxid);
+    const zxid = listDataFiles(leader.dataLogDir, 'log').flatMap(listRecords).at(-1)?.zxid ?? 0n;
+    await until(
+      'the guard to record it',
+      () => (readGuardRecords(leader.dataLogDir)[0]?.loggedZxid ?? 0n) >= zxid,
+    );
     await pods.killAll();
   });
   await restart(second, ...followers);
