@@ -92,7 +92,7 @@ describe.each([
   });
 });
 
-it.each(['', '=0', '=86401', '=5m', '=5 --ready'])('rejects --startup-seconds%s', async (rest) => {
+it.each(['', '=0', '=86401', '=5x', '=5 --ready'])('rejects --startup-seconds%s', async (rest) => {
   await using server = await fakeServer(answering('imok'));
   const args = `${server.port} --startup-seconds${rest}`.split(' ');
   expect((await run('zk-ok', args)).status).toBe(64);
