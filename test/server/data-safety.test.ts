@@ -6,6 +6,7 @@ import { mkdirSync, renameSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { create, read, untilRead } from '../support/client/clients.ts';
+import { extract, findFix } from '../support/fixes/printed-fix.ts';
 import { run } from '../support/process/run.ts';
 import { untilPersisted } from '../support/server/persistence.ts';
 import { type Environment, expectNotServing, type Pod, Pods } from '../support/server/pods.ts';
@@ -230,8 +231,10 @@ describe('a separate volume for the transaction logs', () => {
     pod.start();
     expect(await pod.untilExited()).toBe(78);
     expect(pod.output).toContain(`error[transaction-logs-older]: ${pod.dataLogDir}/version-2`);
-    // After the printed fix, the server starts from its last snapshot.
-    expect(await run('zk-restore', ['--salvage'], pod.environment())).toMatchObject({ status: 0 });
+    // The server last ran with another log directory, so the salvage asks which volume is meant.
+    const { stderr } = await run('zk-restore', ['--salvage'], pod.environment());
+    const flags = extract(findFix(stderr, 'flag-needs-flag'), /since it last ran: (.*)/).split(' ');
+    expect(await run('zk-restore', ['--salvage', ...flags], pod.environment())).toMatchObject({ status: 0 });
     pod.start();
     await pod.untilServing();
     await expectFoo([pod]);
