@@ -23,6 +23,7 @@ let server: Awaited<ReturnType<typeof serveFiles>>;
 beforeAll(async () => {
   const home = join(directory.path, 'home');
   for (const file of [
+    'bin/zkEnv.sh',
     'bin/zkServer.sh',
     'bin/zkServer.cmd',
     'conf/logback.xml',
@@ -75,6 +76,7 @@ it('unpacks a signed release from the first mirror that has it', async () => {
   expect(files.split('\n').sort()).toEqual([
     'LICENSE.txt',
     'NOTICE.txt',
+    'bin/zkEnv.sh',
     'bin/zkServer.sh',
     'conf/logback.xml',
     'lib/a.jar',

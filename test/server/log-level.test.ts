@@ -61,6 +61,6 @@ describe.each([
 it('does not log probes with Netty, which TLS requires', async () => {
   await using pods = await standalone(current, { ZK_EXTRA_CONFIG: `serverCnxnFactory=${netty}` });
   await startAndProbe(pods.pod(1));
-  expect(pods.pod(1).output).toContain(`Using ${netty}`);
+  expect(pods.pod(1).output).toMatch(/Using \S*Netty\w* as server connection factory/);
   expect(pods.pod(1).output).not.toMatch(probeLine);
 });

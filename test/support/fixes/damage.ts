@@ -4,7 +4,7 @@
 import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import type { ProblemId } from '../../../src/base/problem-ids.ts';
 import { guardRecordPath, logVolumeIdPath } from '../../../src/volume/paths.ts';
-import { renderGuardRecord } from '../../../src/volume/records/guard-record.ts';
+import { removeGuardRecord, renderGuardRecord } from '../../../src/volume/records/guard-record.ts';
 import type { DataDirs } from '../../../src/volume/volume.ts';
 import { listDataFiles } from '../../../src/zookeeper/data/files.ts';
 import { logHeaderBytes } from '../../../src/zookeeper/data/log.ts';
@@ -27,7 +27,7 @@ const recordEnd = (log: Buffer, start = logHeaderBytes) => start + 13 + log.read
 /** Also removes the guard's record, so that startup reads every record. */
 function rewrite(dirs: DataDirs, path: string, change: (content: Buffer) => Buffer): void {
   writeFileSync(path, change(readFileSync(path)));
-  rmSync(guardRecordPath(dirs.dataLogDir), { force: true });
+  removeGuardRecord(dirs.dataLogDir);
 }
 
 /** Moves the last log's records, except the first two, into a log that skips one transaction. */
@@ -100,9 +100,10 @@ export const damages: readonly Damage[] = [
   },
   {
     id: 'snapshot-torn',
+    // A later epoch, because the guard's record excuses a follower's torn snapshot within the epoch of its last write.
     apply: (dirs) =>
       writeFileSync(
-        `${dirs.dataDir}/version-2/snapshot.2000000ff`,
+        `${dirs.dataDir}/version-2/snapshot.3000000ff`,
         readFileSync(snapshot(dirs)).subarray(0, 100),
       ),
   },
