@@ -99,6 +99,10 @@ export class Ensemble {
     return this.ordinals.map((ordinal) => this.server(ordinal).host);
   }
 
+  get pids(): readonly number[] {
+    return this.ordinals.map((ordinal) => this.server(ordinal).pid);
+  }
+
   /** The CPU time that the running containers have used. */
   get cpuMs(): number {
     return [...this.#servers.values()].reduce((total, server) => total + containerCpuMs(server), 0);

@@ -2,20 +2,17 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { formatRange } from './compare.ts';
 import { median } from './median.ts';
+import type { LoadResult } from './turns.ts';
 
-export interface Sample {
+export interface Sample extends LoadResult {
   /** Identifies the round. A ratio compares samples of the same round. */
   readonly round: string;
   readonly servers: string;
   readonly phase: string;
   readonly variant: string;
-  readonly requestsPerSecond: number;
-  /** The CPU time of all servers for each request. */
-  readonly cpuMicros: number;
-  readonly p99Ms: number;
 }
 
-type Measure = 'requestsPerSecond' | 'cpuMicros' | 'p99Ms';
+type Measure = keyof LoadResult;
 
 const measures: readonly Measure[] = ['requestsPerSecond', 'cpuMicros', 'p99Ms'];
 export const baseline = 'official';

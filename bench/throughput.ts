@@ -5,10 +5,11 @@ import yargs from 'yargs';
 import { formatTable } from '../scripts/document.ts';
 import { Ensemble, type Launcher } from './ensemble.ts';
 import { withImage } from './image.ts';
-import { mixedRequests, sendRequests } from './load.ts';
+import { mixedRequests } from './load.ts';
 import { writeSection } from './readme.ts';
 import { formatThreads, readThreads } from './threads.ts';
 import { baseline, formatRows, headers, type Sample, writeHeadline } from './throughput-report.ts';
+import { loadInTurns } from './turns.ts';
 import { startWithData, volumes } from './volumes.ts';
 
 interface Case {
@@ -31,9 +32,10 @@ const cases: Readonly<Record<string, Case>> = {
   'single-limited': { servers: '1, one CPU', size: 1, cpus: 1 },
 };
 
+const official: Variant = { name: baseline, launcher: 'official', settings: {} };
+
 /** The control repeats the baseline, so its ratios show how large a difference must be to count. */
 const launchers: Readonly<Record<string, Launcher>> = {
-  [baseline]: 'official',
   toolkit: 'toolkit',
   control: 'official',
 };
@@ -78,26 +80,32 @@ const phases = Object.entries({ Warming: options.warming, Warm: options.warm })
   .filter(([, count]) => count > 0)
   .map(([phase, count]) => ({ phase, requests: mixedRequests(volumes.small.znodes, count) }));
 
-async function measure(
+async function measureRound(
   image: string,
   { servers, size, cpus }: Case,
-  variant: Variant,
-  round: string,
+  variants: readonly Variant[],
 ): Promise<readonly Sample[]> {
-  const { IMAGE = image, ...settings } = variant.settings;
-  await using ensemble = await Ensemble.create(IMAGE, size, settings, cpus);
-  await startWithData(ensemble, variant.launcher, volumes.small);
-  const pids = ensemble.ordinals.map((ordinal) => ensemble.server(ordinal).pid);
+  await using stack = new AsyncDisposableStack();
+  const names = new Map<Ensemble, string>();
+  for (const variant of variants) {
+    const { IMAGE = image, ...settings } = variant.settings;
+    const ensemble = stack.use(await Ensemble.create(IMAGE, size, settings, cpus));
+    await startWithData(ensemble, variant.launcher, volumes.small);
+    names.set(ensemble, variant.name);
+  }
+  const ensembles = [...names.keys()];
+  const round = randomUUID();
   const samples: Sample[] = [];
   for (const { phase, requests } of phases) {
-    const before = { threads: readThreads(pids), cpuMs: ensemble.cpuMs, timeMs: performance.now() };
-    const latenciesMs = await sendRequests(ensemble.hosts, requests);
-    const requestsPerSecond = (requests.length * 1000) / (performance.now() - before.timeMs);
-    const cpuMicros = ((ensemble.cpuMs - before.cpuMs) * 1000) / requests.length;
-    const p99Ms = Float64Array.from(latenciesMs).sort()[Math.floor(0.99 * requests.length)] ?? Number.NaN;
-    samples.push({ round, servers, phase, variant: variant.name, requestsPerSecond, cpuMicros, p99Ms });
-    console.error(`${servers}; ${variant.name}; ${phase}: ${requestsPerSecond.toFixed(0)} requests/s`);
-    if (options.threads) console.error(formatThreads(before.threads, readThreads(pids), requests.length));
+    const threads = new Map(ensembles.map((ensemble) => [ensemble, readThreads(ensemble.pids)]));
+    for (const [ensemble, result] of await loadInTurns(ensembles, requests)) {
+      const variant = names.get(ensemble) ?? '';
+      samples.push({ round, servers, phase, variant, ...result });
+      console.error(`${servers}; ${variant}; ${phase}: ${result.requestsPerSecond.toFixed(0)} requests/s`);
+      const before = threads.get(ensemble);
+      if (options.threads && before)
+        console.error(formatThreads(before, readThreads(ensemble.pids), requests.length));
+    }
   }
   return samples;
 }
@@ -110,18 +118,21 @@ function readSamples(path: string | undefined): Sample[] {
 const samples = readSamples(options.samples);
 await withImage(async (image) => {
   for (let index = 0; index < options.rounds; index++)
-    for (const [, selected] of Object.entries(cases).filter(([name]) => options.cases.includes(name))) {
-      const earlier = new Set(
-        samples.filter(({ servers }) => servers === selected.servers).map(({ round }) => round),
-      );
-      const round = randomUUID();
-      const added: Sample[] = [];
-      for (const variant of earlier.size % 2 === 0 ? options.variants : options.variants.toReversed())
-        added.push(...(await measure(image, selected, variant, round)));
-      samples.push(...added);
-      if (options.samples)
-        appendFileSync(options.samples, added.map((sample) => `${JSON.stringify(sample)}\n`).join(''));
-    }
+    for (const [, selected] of Object.entries(cases).filter(([name]) => options.cases.includes(name)))
+      for (const variant of options.variants) {
+        const earlier = samples.filter(
+          (sample) => sample.servers === selected.servers && sample.variant === variant.name,
+        );
+        const isEvenRound = new Set(earlier.map(({ round }) => round)).size % 2 === 0;
+        const added = await measureRound(
+          image,
+          selected,
+          isEvenRound ? [official, variant] : [variant, official],
+        );
+        samples.push(...added);
+        if (options.samples)
+          appendFileSync(options.samples, added.map((sample) => `${JSON.stringify(sample)}\n`).join(''));
+      }
 });
 
 const isComparison = [baseline, 'toolkit'].every((name) => samples.some(({ variant }) => variant === name));
