@@ -100,12 +100,14 @@ export const damages: readonly Damage[] = [
   },
   {
     id: 'snapshot-torn',
-    // A later epoch, because the guard's record excuses a follower's torn snapshot within the epoch of its last write.
-    apply: (dirs) =>
+    apply(dirs) {
       writeFileSync(
-        `${dirs.dataDir}/version-2/snapshot.3000000ff`,
+        `${dirs.dataDir}/version-2/snapshot.2000000ff`,
         readFileSync(snapshot(dirs)).subarray(0, 100),
-      ),
+      );
+      // The record would show that a follower never acknowledged the snapshot's writes.
+      removeGuardRecord(dirs.dataLogDir);
+    },
   },
   {
     id: 'folders-of-two-volumes',
