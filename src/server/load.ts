@@ -1,9 +1,11 @@
 // Loads a `Server`: reads its inputs from the environment, the machine and the volume, and has server.ts derive the rest.
 // An unreadable input does not throw. It is recorded, and validation reports it with all other problems.
 
+import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { actAs, findAccount, type ServerAccount } from '../base/accounts.ts';
+import { readCpuLimit } from '../base/cpu-limit.ts';
 import { isExecutable } from '../base/exec.ts';
 import { ignoreErrors, readText } from '../base/files.ts';
 import { randomId, readContainerMounts, readHost } from '../base/host.ts';
@@ -103,6 +105,7 @@ function readInputs(
     account,
     memoryLimitBytes: readMemoryLimit(),
     memoryCeilingBytes: readMemoryCeiling(),
+    cpuCount: readCpuLimit() ?? availableParallelism(),
     ...inspectInstallation(settings, environment),
 
     ...volumeInputs,

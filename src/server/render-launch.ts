@@ -22,6 +22,7 @@ import {
   renderRedirect,
 } from '../config/java-env.ts';
 import { outOfMemoryFlags, syncFlags } from '../config/jvm/default-flags.ts';
+import { commitWorkerFlags, inliningFlags } from '../config/jvm/few-cpus.ts';
 import { heapFlags, type ServerHeap } from '../config/jvm/heap.ts';
 import { clientMaxBufferFlags, serverMaxBufferFlags } from '../config/jvm/max-buffer.ts';
 import { identityAfter, type PlannedFile } from '../volume/changes/next-state.ts';
@@ -132,11 +133,12 @@ function listJvmFlags(server: MemberServer, configuration: ValidConfiguration): 
     ...heapFlags(heap, userScripts),
     ...outOfMemoryFlags(installation.java, certainJvmFlags),
     ...logging.flags,
-    ...(isStandalone ? [] : syncFlags(version)),
+    ...(isStandalone ? [] : [...syncFlags(version), ...commitWorkerFlags(server)]),
     ...guard.flags,
     ...dnsCache.flags,
     ...(archive.flag ? [archive.flag] : []),
     ...runtimeFlags,
+    ...inliningFlags(server, archive.flag !== undefined),
     ...jaasFlags(settings.values, confFiles),
     ...serverMaxBufferFlags(settings),
     // The user's flags come last, so that they take precedence.

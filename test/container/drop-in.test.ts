@@ -176,6 +176,13 @@ describe.each([
     await Promise.all(release.pods.map((pod) => pod.untilReady()));
   });
 
+  it('is tuned for its limit of one CPU', async () => {
+    expect((await release.pod(0).exec(['cat', '/opt/zookeeper/conf/java.env'])).stdout).toContain(
+      '-XX:FreqInlineSize=',
+    );
+    expect(await release.pod(0).logs()).toContain('Configuring CommitProcessor with no worker threads');
+  });
+
   it('reports no server as unprotected', async () => {
     const { stdout, stderr } = await release.pod(0).exec(['zk-ok', '--all', '--strict', '--wait', '60']);
     expect(stdout).toContain('3 of 3 serve');
