@@ -90,6 +90,30 @@ it('diagnoses a cut log without writing, while the server is stopped or on hold'
   expect(await run('zk-restore', ['--salvage'], pod.environment())).toMatchObject({ status: 0 });
 });
 
+it('says that it cannot diagnose a volume in use without a lock, or a lost volume', async () => {
+  await using pods = await Pods.create(2, {}, current);
+  const pod = pods.pod(1);
+  const report = async () => (await run('zk-gen-config', ['--check'], pod.environment())).stderr;
+  for (const member of pods.all) member.start();
+  await pods.untilAllServe();
+  await create(pod.address, '/load');
+  await untilPersisted(pods.all, '/load');
+  await restart(pod);
+  await pod.stop();
+  pod.startWithoutToolkit(pods.all);
+  await pods.untilAllServe();
+  {
+    const writer = new Writer([pod.address], '/load', 0);
+    await using _ = { [Symbol.asyncDispose]: () => writer.stop() };
+    writer.start();
+    await writer.untilWritten(5);
+    expect(await report()).toMatch(/volume-not-diagnosed.*a server is using it/);
+  }
+  await pod.stop();
+  pod.moveDataAside();
+  expect(await report()).toMatch(/volume-not-diagnosed.*it has lost its data/);
+});
+
 it('backs up busy members, but not a member whose open log was deleted', async () => {
   await using pods = await Pods.create(2, {}, current);
   const [damaged, intact] = pods.all as [Pod, Pod];
