@@ -113,7 +113,7 @@ function isInThisRun(state: readonly Damage[], index: number): boolean {
 it.for(setups)(
   'loses no write silently on a $server with a $logDirectory log directory, after a $newestLog',
   { timeout: 1_200_000 },
-  async (setup, { annotate }) => {
+  async (setup) => {
     await using pods = await Pods.create(setup.server === 'follower' ? 3 : 1, {}, current);
     const volume = await writeVolume(pods, setup);
     const properties = ['-Dzookeeper.preAllocSize=32', '-Dzookeeper.forceSync=no'];
@@ -146,7 +146,7 @@ it.for(setups)(
       )
         toSalvage.set(String(state.length === 1 ? names : ids), state);
     }
-    await annotate(JSON.stringify(counts));
+    console.info(JSON.stringify({ server: setup.server, ...counts }));
     expect(violations).toEqual([]);
     const total = Object.values(counts).reduce((sum, count) => sum + count);
     expect(counts['refused, although ZooKeeper loses nothing'] ?? 0).toBeLessThanOrEqual(
