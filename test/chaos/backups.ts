@@ -13,14 +13,14 @@ import type { Manifest } from '../../src/tools/backup/archive/manifest.ts';
 import { isAtLeast } from '../../src/zookeeper/version.ts';
 import { Writer } from '../support/client/clients.ts';
 import { readTree } from '../support/client/tree.ts';
+import { quickJvmFlags } from '../support/process/quick-start.ts';
 import { launcherPath } from '../support/process/run.ts';
 import { type Pod, Pods } from '../support/server/pods.ts';
 import { releaseHome } from '../support/server/release-home.ts';
 import { current, releases } from '../support/server/zookeeper-jars.ts';
 
 /** Takes a snapshot every few hundred writes, and preallocates little log space. */
-const flags =
-  '-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dzookeeper.snapCount=200 -Dzookeeper.preAllocSize=64';
+const flags = `${quickJvmFlags} -Dzookeeper.snapCount=200 -Dzookeeper.preAllocSize=64`;
 /** The startup orders, one per backup. Server 1 holds the restored data. */
 const orders = [
   [1, 2, 3],

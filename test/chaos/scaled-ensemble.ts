@@ -3,6 +3,7 @@
 import { setTimeout as pause } from 'node:timers/promises';
 import { execa } from 'execa';
 import { Writer } from '../support/client/clients.ts';
+import { quickJvmFlags } from '../support/process/quick-start.ts';
 import { launcherPath } from '../support/process/run.ts';
 import type { NamespacedServer } from '../support/server/namespaced-servers.ts';
 import { apiFaults, StatefulSet } from '../support/server/stateful-set.ts';
@@ -45,7 +46,7 @@ export class ScaledEnsemble {
   /** @param isLong true if the servers restart often enough to repay the time for building a class archive */
   static async create(release: string, random: Random, isLong: boolean): Promise<ScaledEnsemble> {
     // Omits the usual -Xshare flag, which would disable the class archive.
-    const environment = { ZK_HEAP_SIZE: '256m', ZK_JVM_FLAGS: '-XX:+UseSerialGC -XX:TieredStopAtLevel=1' };
+    const environment = { ZK_HEAP_SIZE: '256m', ZK_JVM_FLAGS: quickJvmFlags };
     const set = await StatefulSet.create({ release, maxReplicas: 5, replicas: 3, environment });
     const { home } = set.ensemble;
     if (isLong) await execa(launcherPath('zk-class-archive'), { env: { ZK_HOME: home } });

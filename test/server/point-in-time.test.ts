@@ -5,13 +5,13 @@ import { expect, it } from 'vitest';
 import { sendCommand } from '../../src/zookeeper/four-letter.ts';
 import { Writer, withSession } from '../support/client/clients.ts';
 import { readTree } from '../support/client/tree.ts';
+import { quickJvmFlags } from '../support/process/quick-start.ts';
 import { run, temporaryDirectory } from '../support/process/run.ts';
 import { Pods } from '../support/server/pods.ts';
 import { releaseHome } from '../support/server/release-home.ts';
 import { releaseMatrix } from '../support/server/zookeeper-jars.ts';
 
-const jvmFlags =
-  '-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dzookeeper.snapCount=40 -Dzookeeper.preAllocSize=64';
+const jvmFlags = `${quickJvmFlags} -Dzookeeper.snapCount=40 -Dzookeeper.preAllocSize=64`;
 const paths = ['/app', ...Array.from({ length: 100 }, (_, index) => `/app/${index}`)];
 
 function commit(transaction: zookeeper.Transaction): Promise<void> {

@@ -22,6 +22,7 @@ import { readSectionCode } from '../support/documents/blocks.ts';
 import { fakeServer } from '../support/fakes/fake-server.ts';
 import { freePorts } from '../support/process/free-port.ts';
 import { until } from '../support/process/poll.ts';
+import { quickJvmFlags } from '../support/process/quick-start.ts';
 import { printedIds, type RunResult, run } from '../support/process/run.ts';
 import { startObjectStore } from '../support/server/object-store.ts';
 import { untilPersisted } from '../support/server/persistence.ts';
@@ -31,7 +32,7 @@ import { createAuthority } from '../support/tls/authority.ts';
 import { exportKey, projectSecret, secretFiles, valid } from '../support/tls/secrets.ts';
 
 const jvmFlags = [
-  '-XX:+UseSerialGC -XX:TieredStopAtLevel=1',
+  quickJvmFlags,
   // Snapshots are frequent, so that some are written during the deletes.
   '-Dzookeeper.snapCount=100 -Dzookeeper.preAllocSize=64 -Dznode.container.checkIntervalMs=100',
 ].join(' ');

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { type DataFile, listDataFiles } from '../../../src/zookeeper/data/files.ts';
 import { sendCommand } from '../../../src/zookeeper/four-letter.ts';
 import { commandLine } from '../../support/process/processes.ts';
+import { quickJvmFlags } from '../../support/process/quick-start.ts';
 import type { NamespacedServer } from '../../support/server/namespaced-servers.ts';
 import { type Environment, queryTimeouts } from '../../support/server/server-process.ts';
 import type { Disk } from './disk.ts';
@@ -11,7 +12,7 @@ import type { Installation } from './installation.ts';
 
 const tickMs = 200;
 const limitTicks = 25;
-const jvmFlags = '-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData';
+const jvmFlags = `${quickJvmFlags} -XX:-UsePerfData`;
 
 export interface MemberOptions extends Installation {
   readonly entrypoint: string;

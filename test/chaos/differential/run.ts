@@ -73,7 +73,6 @@ function deploy({ set, disks, installation, entrypoint }: Testbed, history: Hist
   const environment: Environment = {
     ...(defaults === 'chart' && { ...set.environment, ...chartDefaults }),
     ZK_REPLICAS: String(size),
-    NODE_COMPILE_CACHE: join(set.ensemble.directory, 'compile-cache'),
   };
   const volumes = Array.from(disks.values(), ({ path }) => path);
   const options = { ...installation, volumes, entrypoint, environment, hasLogDirectory, extraConfig };

@@ -5,6 +5,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { reserveIfFree } from '../process/free-port.ts';
+import { quickJvmFlags } from '../process/quick-start.ts';
 import { type RunResult, temporaryDirectory } from '../process/run.ts';
 import { Container, runLabels, uniqueName } from './containers.ts';
 import { checkout, docker, tryDocker } from './docker.ts';
@@ -114,7 +115,7 @@ function buildOverride(
   const server = {
     image,
     labels,
-    environment: { ZK_JVM_FLAGS: '-XX:+UseSerialGC -XX:TieredStopAtLevel=1' },
+    environment: { ZK_JVM_FLAGS: quickJvmFlags },
   };
   const forEachServer = <T>(value: T) => Object.fromEntries(services.map((service) => [service, value]));
   return {

@@ -12,6 +12,7 @@ import { existsSync, globSync, mkdirSync, readFileSync, rmSync, writeFileSync } 
 import { join } from 'node:path';
 import { historyPath } from '../../../src/volume/paths.ts';
 import { create, untilRead } from '../client/clients.ts';
+import { quickJvmFlags } from '../process/quick-start.ts';
 import { untilPersisted } from '../server/persistence.ts';
 import { type Pod, Pods } from '../server/pods.ts';
 import { StatefulSet } from '../server/stateful-set.ts';
@@ -47,7 +48,7 @@ export type Scenario = 'served' | 'start-failed' | 'dynamic';
 /** The znodes on every recorded volume. Each znode contains its own path. */
 export const writtenPaths = ['/first', '/last'] as const;
 
-const smallLogs = '-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dzookeeper.preAllocSize=64';
+const smallLogs = `${quickJvmFlags} -Dzookeeper.preAllocSize=64`;
 
 /** Unpacks static volumes into pods that have not started, and rewrites each history to use the pods' addresses. */
 export function unpackVolumes(

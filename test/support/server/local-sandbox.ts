@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import type { EnsembleDocument } from '../../../src/tools/local/document.ts';
 import { until } from '../process/poll.ts';
 import { findProcessesByEnv, killProcessesByEnv } from '../process/processes.ts';
+import { quickJvmFlags } from '../process/quick-start.ts';
 import { launcherPath, type RunResult, run, temporaryDirectory } from '../process/run.ts';
 
 type Environment = Readonly<Record<string, string | undefined>>;
@@ -13,7 +14,7 @@ type Environment = Readonly<Record<string, string | undefined>>;
 /** Settings for a small server that starts quickly. */
 const smallServer = {
   ZK_HEAP_SIZE: '64m',
-  ZK_JVM_FLAGS: '-XX:TieredStopAtLevel=1 -XX:+UseSerialGC',
+  ZK_JVM_FLAGS: quickJvmFlags,
   JMXDISABLE: 'true',
 };
 

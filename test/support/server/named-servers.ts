@@ -7,6 +7,7 @@ import type { Ports } from '../../../src/tools/local/document.ts';
 import { sendCommand } from '../../../src/zookeeper/four-letter.ts';
 import { freePorts } from '../process/free-port.ts';
 import { until } from '../process/poll.ts';
+import { compileCache, quickJvmFlags } from '../process/quick-start.ts';
 import { launcherPath } from '../process/run.ts';
 import { type NameServer, startNameServer } from './name-server.ts';
 import { releaseHome } from './release-home.ts';
@@ -56,6 +57,7 @@ export class NamedServer extends ServerProcess {
     this.spawn('unshare', args, {
       PATH: process.env.PATH,
       JAVA_HOME: process.env.JAVA_HOME,
+      ...compileCache,
       ZK_HOME: home,
       ZK_SERVERS: members.join(' '),
       ZK_MY_ID: String(this.#id),
@@ -67,7 +69,7 @@ export class NamedServer extends ServerProcess {
       ZK_CONF_DIR: join(directory, 'conf'),
       ZK_USER: '0:0',
       ZK_HEAP_SIZE: '64m',
-      ZK_JVM_FLAGS: '-XX:+UseSerialGC -XX:TieredStopAtLevel=1',
+      ZK_JVM_FLAGS: quickJvmFlags,
       ...overrides,
     });
   }

@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { setTimeout as pause } from 'node:timers/promises';
 import { execa } from 'execa';
+import { compileCache, quickJvmFlags } from '../process/quick-start.ts';
 import { launcherPath } from '../process/run.ts';
 import { type NameServer, startNameServer } from './name-server.ts';
 import { releaseHome } from './release-home.ts';
@@ -74,6 +75,7 @@ export class NamespacedServer extends ServerProcess {
     return {
       PATH: process.env.PATH,
       JAVA_HOME: process.env.JAVA_HOME,
+      ...compileCache,
       ZK_HOME: home,
       ZK_REPLICAS: String(servers.length),
       ZK_HOST_NAME: this.host,
@@ -84,7 +86,7 @@ export class NamespacedServer extends ServerProcess {
       ZK_USER: '0:0',
       ZK_TICK_TIME: '1000',
       ZK_HEAP_SIZE: '96m',
-      ZK_JVM_FLAGS: '-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xshare:auto',
+      ZK_JVM_FLAGS: `${quickJvmFlags} -Xshare:auto`,
       ...overrides,
     };
   }
@@ -106,7 +108,7 @@ export class NamespacedServer extends ServerProcess {
       ZOOCFGDIR: confDir,
       ZOO_LOG_DIR: confDir,
       JMXDISABLE: 'true',
-      SERVER_JVMFLAGS: '-Xmx96m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xshare:auto',
+      SERVER_JVMFLAGS: `-Xmx96m ${quickJvmFlags} -Xshare:auto`,
     });
   }
 

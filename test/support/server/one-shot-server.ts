@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import type { Ports } from '../../../src/tools/local/document.ts';
 import { loopback } from '../../../src/tools/local/servers/ports.ts';
 import { freePorts } from '../process/free-port.ts';
+import { quickJvmFlags } from '../process/quick-start.ts';
 import { launcherPath, run, temporaryDirectory } from '../process/run.ts';
 import { findLocalZooKeeper } from './installed-zookeeper.ts';
 import { type Environment, ServerProcess } from './server-process.ts';
@@ -25,7 +26,7 @@ export class OneShotServer extends ServerProcess {
       ...serverEnvironment(directory),
       ZK_HOME: findLocalZooKeeper(process.env, directory),
       ZK_HEAP_SIZE: '64m',
-      ZK_JVM_FLAGS: '-XX:TieredStopAtLevel=1 -XX:+UseSerialGC',
+      ZK_JVM_FLAGS: quickJvmFlags,
       JMXDISABLE: 'true',
       ...overrides,
     });

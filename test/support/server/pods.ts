@@ -19,6 +19,7 @@ import { parseHistory } from '../../../src/volume/records/history-json.ts';
 import { sendCommand } from '../../../src/zookeeper/four-letter.ts';
 import { freePorts } from '../process/free-port.ts';
 import { holdsThroughout, until } from '../process/poll.ts';
+import { compileCache, quickJvmFlags } from '../process/quick-start.ts';
 import { launcherPath } from '../process/run.ts';
 import { findLocalZooKeeper } from './installed-zookeeper.ts';
 import { releaseHome } from './release-home.ts';
@@ -27,7 +28,7 @@ import { type Environment, queryTimeouts, ServerProcess } from './server-process
 export type { Environment };
 
 /** Flags for a small JVM that starts quickly. */
-const jvmFlags = '-XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xshare:auto';
+const jvmFlags = `${quickJvmFlags} -Xshare:auto`;
 
 export class Pod extends ServerProcess {
   readonly id: number;
@@ -73,6 +74,7 @@ export class Pod extends ServerProcess {
     const all = {
       PATH: process.env.PATH,
       JAVA_HOME: process.env.JAVA_HOME,
+      ...compileCache,
       ZK_MY_ID: String(this.id),
       ZK_HOST_NAME: this.name,
       ZK_CLIENT_PORT: String(this.ports.client),
