@@ -16,6 +16,7 @@ import { writeData } from '../support/data-files/data-directories.ts';
 import { holdLock } from '../support/process/lock.ts';
 import { until } from '../support/process/poll.ts';
 import { commandLine, statusField } from '../support/process/processes.ts';
+import { quickJvmFlags } from '../support/process/quick-start.ts';
 import { printedIds, run, temporaryDirectory } from '../support/process/run.ts';
 import { createFakeHome, serverEnvironment, startServer } from '../support/server/one-shot-server.ts';
 
@@ -81,7 +82,7 @@ describe('zk-entrypoint with a real server', () => {
       ZK_HOME: join(server.directory, 'zookeeper'),
       ZK_CLIENT_PORT: String(server.port),
       ZK_HEAP_SIZE: '64m',
-      ZK_JVM_FLAGS: '-XX:TieredStopAtLevel=1 -XX:+UseSerialGC',
+      ZK_JVM_FLAGS: quickJvmFlags,
     });
     expect(again.status, again.stderr).toBe(0);
     expect(again.stderr).not.toContain(': written');
