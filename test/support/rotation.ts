@@ -8,28 +8,41 @@ const files = (tier: string, names: string) =>
 /** Parts of similar duration. A file that tests the protection of data belongs in none of them. */
 export const rotation: readonly (readonly string[])[] = [
   [
-    ...files('server', 'zk-local-start zk-local-faults zk-local-api real-parser log-format log-level'),
-    ...files('server', 'removed-flags'),
+    ...files('server', 'zk-local-start real-parser log-format client-ports'),
+    ...files('container', 'compose bind-address'),
+  ],
+  [
+    ...files('server', 'zk-local-faults zk-local-api log-level removed-flags dns'),
     ...files('applications', 'solr'),
-    ...files('container', 'compose bind-address third-party-compose'),
+    ...files('container', 'third-party-compose'),
   ],
   [
-    ...files('server', 'zk-local-command zk-local-scale probe-real-servers probe-full-volume class-archive'),
-    ...files('server', 'authentication snapshot-acls'),
+    ...files('server', 'zk-local-command probe-real-servers authentication secrets'),
+    ...files('container', 'kubernetes processes'),
+  ],
+  [
+    ...files('server', 'zk-local-scale probe-full-volume class-archive snapshot-acls'),
     ...files('applications', 'kafka'),
-    ...files('container', 'kubernetes third-party-charts local processes'),
+    ...files('container', 'third-party-charts local'),
   ],
   [
-    ...files('server', 'zk-local-cleanup zk-local-access tls tls-directories tls-peers reverse-dns'),
-    ...files('server', 'certificate-renewal user-files'),
+    ...files('server', 'zk-local-cleanup tls tls-directories user-files peer-ports'),
+    ...files('container', 'compat drop-in'),
+  ],
+  [
+    ...files('server', 'zk-local-access tls-peers reverse-dns certificate-renewal'),
     ...files('applications', 'curator'),
-    ...files('container', 'compat drop-in migration image-change'),
+    ...files('container', 'migration image-change'),
   ],
   [
-    ...files('server', 'zk-local-examples zk-local-releases installed platforms probe-ensemble zk-ok'),
-    ...files('server', 'curator client-addresses init-limit znode-procedures'),
+    ...files('server', 'zk-local-examples installed probe-ensemble zk-ok curator liveness'),
     ...files('monitoring', 'live'),
-    ...files('container', 'restrictions documents compose-tls'),
+    ...files('container', 'restrictions download'),
+  ],
+  [
+    ...files('server', 'zk-local-releases zk-local-first-use platforms client-addresses'),
+    ...files('server', 'init-limit znode-procedures du'),
+    ...files('container', 'documents compose-tls'),
   ],
 ];
 
