@@ -24,7 +24,7 @@ export async function runRounds(
   print: (text: string) => void,
 ): Promise<Readonly<Record<string, number>>> {
   const random = new Random(seed);
-  await using ensemble = await ScaledEnsemble.create(release, random, rounds > 10);
+  await using ensemble = await ScaledEnsemble.create(release, random);
   try {
     for (let round = 1; round <= rounds; round += 1) {
       const sizes = [1, 3, 5, random.pick([2, 4])].filter((size) => size !== ensemble.set.replicas);

@@ -1,10 +1,7 @@
 // Scales an ensemble with dynamic membership, injects faults into it, and verifies the result. Used by membership.ts.
 
 import { setTimeout as pause } from 'node:timers/promises';
-import { execa } from 'execa';
 import { Writer } from '../support/client/clients.ts';
-import { quickJvmFlags } from '../support/process/quick-start.ts';
-import { launcherPath } from '../support/process/run.ts';
 import type { NamespacedServer } from '../support/server/namespaced-servers.ts';
 import { apiFaults, StatefulSet } from '../support/server/stateful-set.ts';
 import type { Random } from './random.ts';
@@ -43,13 +40,9 @@ export class ScaledEnsemble {
     );
   }
 
-  /** @param isLong true if the servers restart often enough to repay the time for building a class archive */
-  static async create(release: string, random: Random, isLong: boolean): Promise<ScaledEnsemble> {
-    // Omits the usual -Xshare flag, which would disable the class archive.
-    const environment = { ZK_HEAP_SIZE: '256m', ZK_JVM_FLAGS: quickJvmFlags };
+  static async create(release: string, random: Random): Promise<ScaledEnsemble> {
+    const environment = { ZK_HEAP_SIZE: '256m' };
     const set = await StatefulSet.create({ release, maxReplicas: 5, replicas: 3, environment });
-    const { home } = set.ensemble;
-    if (isLong) await execa(launcherPath('zk-class-archive'), { env: { ZK_HOME: home } });
     const ensemble = new ScaledEnsemble(set, random);
     set.startAll();
     await set.untilConverged(settleTimeoutMs);

@@ -25,6 +25,8 @@ import { launcherPath, run, temporaryDirectory } from '../support/process/run.ts
 import { findLocalZooKeeper } from '../support/server/installed-zookeeper.ts';
 import { javaRuntimes } from '../support/server/java.ts';
 import { memberStarter, type OneShotServer, startServer } from '../support/server/one-shot-server.ts';
+import { Pods } from '../support/server/pods.ts';
+import { current } from '../support/server/zookeeper-jars.ts';
 
 const runtimes = javaRuntimes().filter(({ release }) => release >= 13);
 
@@ -174,6 +176,13 @@ describe.each(runtimes)('a class archive for Java $release', ({ home: javaHome, 
       file === 'classes.aot' ? file : '/class-archive/',
     );
   });
+});
+
+it('shares a cached archive with the servers of other tests', async () => {
+  await using pods = await Pods.create(1, { JVMFLAGS: '-Xlog:class+load' }, current);
+  pods.pod(1).start();
+  await pods.untilAllServe();
+  expect(pods.pod(1).output).toContain('server.ZooKeeperServer source: shared objects file');
 });
 
 it('sends training requests that a real server accepts', async () => {

@@ -1,10 +1,9 @@
 // Keeps a ZooKeeper installation with a class archive in .cache, because JVM startup dominates the cost of a history.
-import { existsSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { execa } from 'execa';
 import { archivePath, parseArchiveManifest } from '../../../src/zookeeper/class-archive.ts';
-import { cachePath } from '../../support/cache.ts';
-import { launcherPath } from '../../support/process/run.ts';
+import { temporaryDirectory } from '../../support/process/run.ts';
+import { cacheWithArchive } from '../../support/server/class-archives.ts';
 import { releaseHome } from '../../support/server/release-home.ts';
 
 export interface Installation {
@@ -14,26 +13,12 @@ export interface Installation {
 }
 
 export async function install(release: string): Promise<Installation> {
-  const { JAVA_HOME } = process.env;
-  const { stderr } = await execa(JAVA_HOME ? join(JAVA_HOME, 'bin', 'java') : 'java', ['-version']);
-  const directory = cachePath('differential', `${release}-java-${/version "(.+?)"/.exec(stderr)?.[1]}`);
-  const home = join(directory, release);
+  using directory = temporaryDirectory();
+  const home = await cacheWithArchive(await releaseHome(release, directory.path));
   const archiveDirectory = join(home, 'class-archive');
   const manifest = join(archiveDirectory, 'manifest');
-  // The archive records absolute paths, so it is built in place. Its manifest is written last.
-  if (!existsSync(manifest) || hasBrokenLink(join(home, 'lib'))) {
-    rmSync(directory, { recursive: true, force: true });
-    await execa(launcherPath('zk-class-archive'), {
-      env: { ZK_HOME: await releaseHome(release, directory) },
-    });
-  }
   const kind = existsSync(manifest) && parseArchiveManifest(readFileSync(manifest, 'utf8'))?.kind;
   if (!kind) return { home, archiveFlag: '' };
   const option = kind === 'aot-cache' ? 'AOTCache' : 'SharedArchiveFile';
   return { home, archiveFlag: `-XX:${option}=${archivePath(archiveDirectory, kind)}` };
-}
-
-/** The jars are absolute links into .cache, so they break when the checkout is moved. */
-function hasBrokenLink(directory: string): boolean {
-  return readdirSync(directory).some((name) => !existsSync(join(directory, name)));
 }

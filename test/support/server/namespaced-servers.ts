@@ -8,6 +8,7 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { execa } from 'execa';
 import { compileCache, quickJvmFlags } from '../process/quick-start.ts';
 import { launcherPath } from '../process/run.ts';
+import { linkCachedArchive } from './class-archives.ts';
 import { type NameServer, startNameServer } from './name-server.ts';
 import { releaseHome } from './release-home.ts';
 import { type Environment, ServerProcess } from './server-process.ts';
@@ -86,7 +87,7 @@ export class NamespacedServer extends ServerProcess {
       ZK_USER: '0:0',
       ZK_TICK_TIME: '1000',
       ZK_HEAP_SIZE: '96m',
-      ZK_JVM_FLAGS: `${quickJvmFlags} -Xshare:auto`,
+      ZK_JVM_FLAGS: quickJvmFlags,
       ...overrides,
     };
   }
@@ -108,7 +109,7 @@ export class NamespacedServer extends ServerProcess {
       ZOOCFGDIR: confDir,
       ZOO_LOG_DIR: confDir,
       JMXDISABLE: 'true',
-      SERVER_JVMFLAGS: `-Xmx96m ${quickJvmFlags} -Xshare:auto`,
+      SERVER_JVMFLAGS: `-Xmx96m ${quickJvmFlags}`,
     });
   }
 
@@ -227,7 +228,9 @@ export class NamespacedServers {
 
   static async create(release: string, size = 3): Promise<NamespacedServers> {
     const directory = mkdtempSync(join(tmpdir(), 'zk-bootstrap-namespaces-'));
-    return new NamespacedServers(directory, await releaseHome(release, directory), size);
+    const home = await releaseHome(release, directory);
+    linkCachedArchive(home);
+    return new NamespacedServers(directory, home, size);
   }
 
   /** The address at which the servers can reach the test process. */

@@ -21,14 +21,12 @@ import { freePorts } from '../process/free-port.ts';
 import { holdsThroughout, until } from '../process/poll.ts';
 import { compileCache, quickJvmFlags } from '../process/quick-start.ts';
 import { launcherPath } from '../process/run.ts';
+import { linkCachedArchive } from './class-archives.ts';
 import { findLocalZooKeeper } from './installed-zookeeper.ts';
 import { releaseHome } from './release-home.ts';
 import { type Environment, queryTimeouts, ServerProcess } from './server-process.ts';
 
 export type { Environment };
-
-/** Flags for a small JVM that starts quickly. */
-const jvmFlags = `${quickJvmFlags} -Xshare:auto`;
 
 export class Pod extends ServerProcess {
   readonly id: number;
@@ -86,7 +84,7 @@ export class Pod extends ServerProcess {
       ZK_USER: `${uid}:${gid}`,
       ZK_HOME: this.#home,
       ZK_HEAP_SIZE: '96m',
-      ZK_JVM_FLAGS: jvmFlags,
+      ZK_JVM_FLAGS: quickJvmFlags,
       ...this.#environment,
       ...overrides,
     };
@@ -135,7 +133,7 @@ export class Pod extends ServerProcess {
       ZOOCFGDIR: confDir,
       ZOO_LOG_DIR: confDir,
       JMXDISABLE: 'true',
-      SERVER_JVMFLAGS: `-Xmx96m ${jvmFlags}`,
+      SERVER_JVMFLAGS: `-Xmx96m ${quickJvmFlags}`,
     });
   }
 
@@ -240,6 +238,7 @@ export class Pods {
   static async create(count: number, environment: Environment = {}, release?: string): Promise<Pods> {
     const directory = mkdtempSync(join(tmpdir(), 'zk-bootstrap-pods-'));
     const home = release ? await releaseHome(release, directory) : findLocalZooKeeper(process.env, directory);
+    linkCachedArchive(home);
     const ports = await freePorts(count);
     const allIds = Array.from({ length: count }, (_, index) => index + 1);
     const all: Pod[] = [];

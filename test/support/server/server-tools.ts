@@ -1,8 +1,13 @@
-// Installs the packages needed to run ZooKeeper's scripts and create network namespaces. This is a Vitest global setup.
+// Installs the packages needed to run ZooKeeper's scripts and create network namespaces, and builds class archives for the
+// two installations that most tests start. This is a Vitest global setup.
 import { existsSync } from 'node:fs';
 import { findExecutable } from '../../../src/base/exec.ts';
+import { layOutDebianPackage } from '../../../src/tools/local/release/find.ts';
+import { temporaryDirectory } from '../process/run.ts';
+import { cacheWithArchive } from './class-archives.ts';
 import { installPackages } from './debian-packages.ts';
-import { installJavaTools } from './zookeeper-jars.ts';
+import { releaseHome } from './release-home.ts';
+import { current, installJavaTools } from './zookeeper-jars.ts';
 
 export async function setup(): Promise<void> {
   const isInstalled = {
@@ -14,4 +19,7 @@ export async function setup(): Promise<void> {
   const missing = Object.entries(isInstalled).flatMap(([name, installed]) => (installed ? [] : [name]));
   if (missing.length > 0) await installPackages(missing);
   await installJavaTools();
+  using directory = temporaryDirectory();
+  await cacheWithArchive(layOutDebianPackage(directory.path));
+  await cacheWithArchive(await releaseHome(current, directory.path));
 }
