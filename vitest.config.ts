@@ -1,8 +1,10 @@
 // One project per directory of test/. The scripts in package.json group the projects into tiers.
 import { defineConfig } from 'vitest/config';
 import { PlainLineReporter } from './test/support/plain-line-reporter.ts';
+import { quickGoEnvironment } from './test/support/process/quick-start.ts';
 import { ProgressReporter } from './test/support/progress-reporter.ts';
 import { currentPart, filesOutside } from './test/support/rotation.ts';
+import { LongFilesFirst } from './test/support/sequencer.ts';
 
 // Projects in the same group run concurrently, and groups run in order. Numbering starts at 1 because vitest runs
 // single-worker projects of group 0 last.
@@ -35,7 +37,7 @@ export const projects = [
   project('unit', 1, native),
   project('golden', 1, native),
   project('property', 1, native),
-  project('kubernetes', 1, { globalSetup: kubernetesTools }),
+  project('kubernetes', 1, { globalSetup: kubernetesTools, env: quickGoEnvironment }),
   // These tests have deadlines, so they do not share the CPU with the property tests.
   project('program', 2, { globalSetup: 'test/support/default-paths.ts' }),
   // The timeout includes the first download of ZooKeeper.
@@ -46,7 +48,7 @@ export const projects = [
     globalSetup: [serverTools, 'test/support/monitoring/prometheus.ts'],
   }),
   project('explore', 5, native),
-  project('chaos', 6, { ...withServers, maxWorkers: 1, globalSetup: serverTools }),
+  project('chaos', 6, { ...withServers, globalSetup: serverTools }),
   project('container', 7, {
     ...withServers,
     // The longest tests wait for real probe periods, or replace six containers, and take about 100 seconds.
@@ -72,6 +74,7 @@ export default defineConfig({
   },
   test: {
     maxWorkers: '100%',
+    sequence: { sequencer: LongFilesFirst },
     testTimeout: 60_000,
     reporters: [
       ...(isQuickTier ? ['minimal', new ProgressReporter()] : ['default']),

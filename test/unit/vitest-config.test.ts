@@ -5,6 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { projects } from '../../vitest.config.ts';
 import { filesOutside, rotation, selectPart } from '../support/rotation.ts';
+import { longFiles } from '../support/sequencer.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const expandGlobs = (include: readonly string[]) => include.flatMap((glob) => globSync(glob, { cwd: root }));
@@ -17,6 +18,10 @@ describe('the Vitest projects', () => {
 
   it.each(projects.map(({ test }) => test))('include at least one test in $name', ({ include }) => {
     expect(expandGlobs(include)).not.toEqual([]);
+  });
+
+  it('include every file that the sequencer starts first', () => {
+    expect(expandGlobs(longFiles)).toEqual(longFiles);
   });
 
   it('each run exactly once in CI', () => {
@@ -35,7 +40,7 @@ describe('the Vitest projects', () => {
     { name: 'server', maxWorkers: 2 },
     { name: 'monitoring', maxWorkers: 2 },
     { name: 'applications', maxWorkers: 1 },
-    { name: 'chaos', maxWorkers: 1 },
+    { name: 'chaos', maxWorkers: 2 },
     { name: 'container', maxWorkers: 2 },
   ])('run the project $name, which starts JVMs, apart from all other projects', ({ name, maxWorkers }) => {
     const group = projects.find(({ test }) => test.name === name)?.test.sequence.groupOrder;

@@ -7,6 +7,7 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
+import { quickGoEnvironment } from '../process/quick-start.ts';
 import { helm, kubectl } from './kubernetes-tools.ts';
 import { supportedVersions } from './manifests.ts';
 
@@ -102,6 +103,7 @@ export function createOfflineShell(directory: string): OfflineShell {
           KUBECONFIG: config,
           KUBECTL: kubectl,
           HELM: helm,
+          ...quickGoEnvironment,
         },
         extendEnv: false,
         reject: false,

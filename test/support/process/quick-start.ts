@@ -11,3 +11,6 @@ export const quickJvmFlags = `-XX:+UseSerialGC -XX:TieredStopAtLevel=1 ${lateCom
 export const compileCache = {
   NODE_COMPILE_CACHE: fileURLToPath(new URL('../../../node_modules/.cache/commands', import.meta.url)),
 };
+
+/** Helm and kubectl exit too soon to gain from frequent garbage collection. */
+export const quickGoEnvironment = { GOGC: '400' };

@@ -4,6 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
+import { compileCache } from './quick-start.ts';
 
 export interface RunResult {
   /** The exit code, or undefined if a signal killed the process. */
@@ -23,7 +24,7 @@ export function withNodeFlags(name: string, ...flags: readonly string[]): readon
   return [process.execPath, ...flags, fileURLToPath(new URL(`../../../dist/${name}.cjs`, import.meta.url))];
 }
 
-/** Runs a command with only PATH and `environment` set, and kills it after one minute. */
+/** Runs a command with only PATH, the compile cache and `environment` set, and kills it after one minute. */
 export async function run(
   name: string,
   args: readonly string[] = [],
@@ -31,7 +32,7 @@ export async function run(
   [file, ...leadingArgs]: readonly [string, ...string[]] = [launcherPath(name)],
 ): Promise<RunResult> {
   const { exitCode, signal, stdout, stderr } = await execa(file, [...leadingArgs, ...args], {
-    env: { PATH: process.env.PATH, ...environment },
+    env: { PATH: process.env.PATH, ...compileCache, ...environment },
     extendEnv: false,
     reject: false,
     timeout: 60_000,
