@@ -57,7 +57,9 @@ async function advanceCounters(client: zookeeper.Client, paths: readonly string[
 }
 
 async function zkBackup(pod: Pod, ...args: readonly string[]): Promise<string> {
-  const { status, stdout, stderr } = await run('zk-backup', args, pod.environment());
+  // Only the tests give this command a compile cache.
+  const environment = { ...pod.environment(), NODE_COMPILE_CACHE: undefined };
+  const { status, stdout, stderr } = await run('zk-backup', args, environment);
   if (status !== 0) throw new Error(stderr);
   return stdout;
 }
