@@ -109,7 +109,7 @@ function buildServerCommand(
     values.confDir,
     // The path of zoo.cfg; empty for the default in confDir. With a stored list, ZooKeeper rewrites it, so it is on the volume.
     mode === 'static' ? '' : zooCfgPath(values.dataDir),
-    // There is no lock file if the file system does not support locks.
+    // Empty if startup could not lock the file.
     lockFile ?? '',
     values.dataLogDir,
     installation.zkServer ?? 'zkServer.sh',

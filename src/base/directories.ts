@@ -17,7 +17,7 @@ import {
 } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import { actAs, type Owner } from './accounts.ts';
-import { ignoreErrors } from './files.ts';
+import { ignoreErrors, readText } from './files.ts';
 import { explainWriteFailure } from './permissions.ts';
 import { errorCode, exitCodes, OperationalError, type Problem } from './problem.ts';
 
@@ -27,15 +27,23 @@ const fileFlags = constants.O_RDONLY | constants.O_NONBLOCK | constants.O_NOFOLL
 /** The kernel's limit. A path with more symbolic links is treated as a loop. */
 const maxLinks = 40;
 
+/** The entries of a directory that must have the directory's owner. Missing entries are skipped. */
+export interface OwnedContent {
+  readonly files: readonly string[] | 'all';
+  readonly directories?: Readonly<Record<string, OwnedContent>>;
+}
+
+const noContent: OwnedContent = { files: [] };
+
 /**
  * Creates a directory and its parents. With an owner, which requires root, it also chowns the directory, every parent that
- * it creates, and the files in `version-2`, the subdirectory where ZooKeeper stores its snapshots and logs.
+ * it creates, and the listed content.
  * @throws {OperationalError} if the directory cannot be created
  */
-export function makeDirectory(path: string, owner: Owner | undefined): void {
+export function makeDirectory(path: string, owner: Owner | undefined, content = noContent): void {
   try {
     if (owner === undefined) makeWithParents(path);
-    else makeForOwner(path, owner);
+    else makeForOwner(path, owner, content);
   } catch (error) {
     throw error instanceof OperationalError ? error : notWritableError(path, error);
   }
@@ -47,9 +55,9 @@ export function makePrivateDirectory(path: string): void {
   ignoreErrors(() => chmodSync(path, 0o700));
 }
 
-function makeForOwner(path: string, owner: Owner): void {
+function makeForOwner(path: string, owner: Owner, content: OwnedContent): void {
   try {
-    withDescriptors((open) => chownWithDataFiles(openOrCreatePath(path, owner, open), owner, open));
+    withDescriptors((open) => chownWithContent(openOrCreatePath(path, owner, open), content, owner));
   } catch (error) {
     // Root cannot enter a directory that is private to the owner if it lacks CAP_DAC_OVERRIDE, or if the volume is on
     // NFS. The owner can, so create the directory as the owner instead.
@@ -137,29 +145,43 @@ function splitPath(path: string): string[] {
   return path.split('/').filter((name) => name !== '');
 }
 
-/**
- * Chowns the directory, its `version-2` subdirectory, and the regular files in that subdirectory. Hard links and mounted
- * files are skipped, because they could be files from elsewhere.
- *
- * `version-2` is chowned after its files. If it already has the right owner, the files do too, and are not scanned.
- */
-function chownWithDataFiles(directory: number, owner: Owner, open: OpenDescriptor): void {
+/** A directory's owner says nothing about its files, because root may have copied one into it since the last startup. */
+function chownWithContent(directory: number, { files, directories = {} }: OwnedContent, owner: Owner): void {
+  const names = files === 'all' ? readdirSync(entryPath(directory, '.')) : files;
+  for (const name of names) ignoreErrors(() => chownFile(directory, name, owner));
+  // Opening fails for a missing entry and for a symbolic link.
+  for (const [name, content] of Object.entries(directories))
+    ignoreErrors(() =>
+      withDescriptors((open) =>
+        chownWithContent(open(entryPath(directory, name), directoryFlags), content, owner),
+      ),
+    );
+  // The directory is last, because root without CAP_DAC_OVERRIDE may be unable to enter it afterward.
   chown(directory, owner);
-  // Opening fails for a missing entry and for a symbolic link. Both are skipped.
-  const versionDirectory = ignoreErrors(() => open(entryPath(directory, 'version-2'), directoryFlags));
-  if (versionDirectory === undefined || isOwnedBy(versionDirectory, owner)) return;
-  const { dev } = fstatSync(versionDirectory);
-  for (const name of readdirSync(entryPath(versionDirectory, '.'))) {
-    const file = ignoreErrors(() => open(entryPath(versionDirectory, name), fileFlags));
-    if (file === undefined) continue;
+}
+
+/** Skips hard links and mounted files, because they could be files from elsewhere. */
+function chownFile(directory: number, name: string, owner: Owner): void {
+  const path = entryPath(directory, name);
+  const entry = lstatSync(path, { throwIfNoEntry: false });
+  if (!entry?.isFile() || isOwnedBy(entry, owner)) return;
+  withDescriptors((open) => {
+    // The entry may have been replaced meanwhile, so only the descriptor can show that a chown is safe.
+    const file = open(path, fileFlags);
     const stats = fstatSync(file);
-    if (stats.isFile() && stats.nlink === 1 && stats.dev === dev) chown(file, owner);
-  }
-  chown(versionDirectory, owner);
+    if (stats.isFile() && stats.nlink === 1 && identifyMount(file) === identifyMount(directory))
+      chown(file, owner);
+  });
+}
+
+/** The device is only a fallback, because a bind mount can come from the same device. */
+function identifyMount(descriptor: number): string {
+  const details = ignoreErrors(() => readText(`/proc/self/fdinfo/${descriptor}`)) ?? '';
+  return /^mnt_id:.*/m.exec(details)?.[0] ?? String(fstatSync(descriptor).dev);
 }
 
 function chown(descriptor: number, owner: Owner): void {
-  if (isOwnedBy(descriptor, owner)) return;
+  if (isOwnedBy(fstatSync(descriptor), owner)) return;
   try {
     fchownSync(descriptor, owner.uid, owner.gid);
   } catch {
@@ -167,8 +189,7 @@ function chown(descriptor: number, owner: Owner): void {
   }
 }
 
-function isOwnedBy(descriptor: number, owner: Owner): boolean {
-  const { uid, gid } = fstatSync(descriptor);
+function isOwnedBy({ uid, gid }: Owner, owner: Owner): boolean {
   return uid === owner.uid && gid === owner.gid;
 }
 

@@ -16,7 +16,9 @@ export type Lock =
   /** Another process holds the lock. `holder` names its host, PID and start time. */
   | { readonly kind: 'busy'; readonly holder: string }
   /** Locking is unavailable, for example because flock(1) is missing or the file system has no locks. */
-  | { readonly kind: 'impossible'; readonly reason: string };
+  | { readonly kind: 'impossible'; readonly reason: string }
+  /** This process cannot write the file, and could not lock it otherwise. `code` is the errno name. */
+  | { readonly kind: 'not-writable'; readonly code: string };
 
 /** The exit code that flock(1) is told to use if another process holds the lock. */
 const busyExitCode = 78;
@@ -26,8 +28,19 @@ export function lockFile(path: string): Lock {
   try {
     descriptor = openSync(path, constants.O_RDWR | constants.O_CREAT | constants.O_NOFOLLOW, 0o644);
   } catch (error) {
-    return { kind: 'impossible', reason: errorCode(error) };
+    // Except on NFS, a lock needs no write access. Replacing the file instead would bypass a process that holds it.
+    const readOnly = openReadOnly(path);
+    const lock = readOnly === undefined ? undefined : lockOpenFile(path, readOnly);
+    return lock && lock.kind !== 'impossible' ? lock : { kind: 'not-writable', code: errorCode(error) };
   }
+  return lockOpenFile(path, descriptor);
+}
+
+function openReadOnly(path: string): number | undefined {
+  return ignoreErrors(() => openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK));
+}
+
+function lockOpenFile(path: string, descriptor: number): Lock {
   const { status, error, stderr } = flock(descriptor, 'exclusive');
   if (status === 0) {
     writeHolder(descriptor);
@@ -46,9 +59,7 @@ export function tryLockDirectory(path: string): boolean {
 
 /** True if another process is known to hold the lock. This neither creates nor writes the file. */
 export function isLocked(path: string): boolean {
-  const descriptor = ignoreErrors(() =>
-    openSync(path, constants.O_RDONLY | constants.O_NOFOLLOW | constants.O_NONBLOCK),
-  );
+  const descriptor = openReadOnly(path);
   if (descriptor === undefined) return false;
   // NFS grants only a shared lock on a read-only descriptor.
   const { status } = flock(descriptor, 'shared');

@@ -1,6 +1,7 @@
 // Explains why a path is not accessible, and suggests securityContext values that fit the directory's owner and mode.
 import { accessSync, constants, existsSync, statSync } from 'node:fs';
 import { dirname } from 'node:path';
+import { shell } from './shell.ts';
 
 /** The ownership and mode of an existing directory. */
 export interface DirectoryAccess {
@@ -55,6 +56,35 @@ export function explainWriteFailure(directory: string, code: string): WriteFailu
   return nearest && explainPermissions(directory, nearest, process.getgid?.() ?? 0);
 }
 
+/** Explains the errno `code` for a path that must be opened for writing, because it cannot be replaced. */
+export function explainFileFailure(path: string, code: string): WriteFailure {
+  const fallback = {
+    reason: '',
+    fix: suggestAccessFix(
+      code,
+      `check the storage, and that ${path} is neither a link nor a read-only mount`,
+    ),
+  };
+  if (!existsSync(path)) return explainWriteFailure(dirname(path), code) ?? fallback;
+  if (code !== 'EACCES') return fallback;
+  const stats = statSync(path);
+  const [uid, gid] = [process.getuid?.(), process.getgid?.()];
+  const commands = [
+    ...(stats.uid === uid ? [] : [shell`chown ${`${uid}:${gid}`} ${path}`]),
+    ...(stats.uid !== uid && (stats.mode & 0o600) === 0o600 ? [] : [shell`chmod u+rw ${path}`]),
+  ];
+  // With OnRootMismatch, the kubelet skips a volume whose top directory already has the group.
+  const inKubernetes = `set fsGroup: ${gid} and fsGroupChangePolicy: Always in the pod's securityContext`;
+  return {
+    reason: `: it ${describeOwner(stats)}`,
+    fix: `as root, run: ${commands.join(' && ')}; or ${inKubernetes}`,
+  };
+}
+
+function describeOwner({ uid, gid, mode }: Pick<DirectoryAccess, 'uid' | 'gid' | 'mode'>): string {
+  return `belongs to ${uid}:${gid}, mode ${(mode & 0o7777).toString(8).padStart(4, '0')}`;
+}
+
 /**
  * Suggests how to get write access to a directory.
  * @param nearest the directory itself, or its nearest existing ancestor
@@ -79,7 +109,7 @@ export function explainPermissions(
     fixes.push(`set ${securityContextValues.join(' or ')} in the pod's securityContext`);
   if (!isVolume) fixes.push(`mount a volume at ${directory} with fsGroup: ${processGid}`);
   return {
-    reason: `: ${path} belongs to ${owner}:${group}, mode ${(mode & 0o7777).toString(8).padStart(4, '0')}`,
+    reason: `: ${path} ${describeOwner(nearest)}`,
     fix: `${fixes.join(', or ')}; outside Kubernetes, use chown`,
   };
 }

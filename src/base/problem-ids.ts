@@ -348,6 +348,7 @@ export type ProblemId =
   | 'variable-misleads-server'
   | 'version-not-listed'
   | 'volume-changed-while-waiting'
+  | 'volume-file-not-writable'
   | 'volume-full'
   | 'volume-in-use'
   | 'volume-loss-unprotected'

@@ -173,3 +173,8 @@ export function visiblePart(input: string, part = input): string {
   // A part that disappears when the whole input is redacted belongs to a secret's value.
   return mayBeFragment && !redact(input).includes(part) ? '[hidden]' : part;
 }
+
+/** Returns the path that a file system error names, if any. */
+export function errorPath(error: unknown): string | undefined {
+  return error instanceof Error && 'path' in error ? String(error.path) : undefined;
+}

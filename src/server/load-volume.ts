@@ -4,7 +4,7 @@
 import { statSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { findInaccessibleAncestor } from '../base/permissions.ts';
-import { errorCode } from '../base/problem.ts';
+import { errorCode, errorPath } from '../base/problem.ts';
 import type { Settings } from '../settings/resolve.ts';
 import { type DynamicConfigState, noDynamicConfig } from '../volume/membership/directory.ts';
 import { readDynamicConfig } from '../volume/membership/files.ts';
@@ -42,7 +42,7 @@ function readStoredList(
     if (!shouldReadLogs) return { dynamicConfig: stored };
     return { dynamicConfig: reconcileWithLog(stored, { dataDir, dataLogDir }, Number(volume.myId)) };
   } catch (error) {
-    const failure = { path: dynamicConfigDir(dataDir), code: errorCode(error) };
+    const failure = { path: errorPath(error) ?? dynamicConfigDir(dataDir), code: errorCode(error) };
     return { dynamicConfig: noDynamicConfig, failure };
   }
 }

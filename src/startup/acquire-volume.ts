@@ -1,5 +1,7 @@
 // Startup stage: creates the directories, drops root privileges and locks the volume.
 
+import { chooseGuard } from '../config/jvm/guard.ts';
+import { checkWritable } from '../volume/ownership.ts';
 import type { StartupProcess } from './startup-process.ts';
 import type { Validated } from './validate.ts';
 
@@ -11,6 +13,11 @@ export interface Acquired extends Validated {
 
 /** @throws {OperationalError} if another server holds the volume's lock */
 export function acquireVolume(startup: StartupProcess, validated: Validated): Acquired {
-  startup.acquireVolume(validated.server, validated.plan.directories);
-  return { ...validated, lockFile: startup.lockFile };
+  const { server, plan } = validated;
+  startup.acquireVolume(server, plan.directories);
+  const { lockFile } = startup;
+  const isGuarded = chooseGuard(server, server.ensemble).directory !== undefined;
+  // These warnings are not part of validation, so ZK_STRICT does not turn them into an outage.
+  startup.logOnce(checkWritable(server.settings.values, { isGuarded, isLocked: lockFile !== undefined }));
+  return { ...validated, lockFile };
 }

@@ -1,6 +1,6 @@
 // Inspects the volume before startup and chooses the next repair, without changing anything. repair.ts performs the repair.
 
-import { errorCode } from '../base/problem.ts';
+import { errorCode, errorPath } from '../base/problem.ts';
 import { recordLimit } from '../config/record-limit.ts';
 import type { MemberServer } from '../server/server.ts';
 import { findVolumeErrors } from '../server/validate.ts';
@@ -63,7 +63,7 @@ export function chooseRepair(server: MemberServer): Repair | undefined {
     if (!isFileSystemError(error)) throw error;
     // Validation reports the unreadable paths that are already known.
     if (server.unreadable.length > 0) return undefined;
-    const path = 'path' in error ? String(error.path) : `${server.settings.values.dataLogDir}/version-2`;
+    const path = errorPath(error) ?? `${server.settings.values.dataLogDir}/version-2`;
     const problems = checkReadable([{ path, code: errorCode(error) }], process.getuid?.());
     return { kind: 'report-problems', problems };
   }

@@ -4,9 +4,13 @@
 // A pass that changes the volume or the membership mode ends early. The pipeline then reloads the server and starts over,
 // so that no stage acts on stale state. A restart after a crash takes the same path.
 
+import { errorCode, errorPath } from '../base/problem.ts';
 import { beginResumableWork } from '../base/signals.ts';
 import { reloadServer } from '../server/load.ts';
+import { toOperationalError } from '../server/report.ts';
 import type { Server } from '../server/server.ts';
+import { checkReadable } from '../volume/checks/rules/files.ts';
+import { distinctDirs } from '../volume/volume.ts';
 import { type Acquired, acquireVolume } from './acquire-volume.ts';
 import { applyChange } from './apply-change.ts';
 import { applyPendingRestore } from './apply-pending-restore.ts';
@@ -53,7 +57,7 @@ export async function prepareServer(
   for (;;) {
     await beginResumableWork(() => 'startup is incomplete, and continues when the command runs again');
     const result = await runPass(pipeline, server).catch(async (error: unknown) => {
-      await hold.waitOrRethrow(error, server);
+      await hold.waitOrRethrow(nameUnreadableFile(error, server), server);
       return startOver(reloadServer(server));
     });
     if (result.kind === 'ready') {
@@ -77,4 +81,12 @@ async function runPass(pipeline: Pipeline, server: Server): Promise<PassResult> 
   const decision: StartupDecision = await decideStartup(pipeline, configured);
   if (!isOutcome(decision)) return startOver(await applyChange(pipeline, configured, decision));
   return { kind: 'ready', prepared: await writeOutcome(startup.program, configured, decision) };
+}
+
+/** Some files on the volume are read only by the stage that needs them, so validation cannot report them. */
+function nameUnreadableFile(error: unknown, { settings }: Server): unknown {
+  const path = errorPath(error) ?? '';
+  const isOnVolume = distinctDirs(settings.values).some((directory) => path.startsWith(`${directory}/`));
+  if (!isOnVolume || errorCode(error) !== 'EACCES') return error;
+  return toOperationalError(checkReadable([{ path, code: 'EACCES' }], process.getuid?.()));
 }

@@ -10,6 +10,7 @@ import { writeStartupFlags } from '../server/runtime-files.ts';
 import type { Server } from '../server/server.ts';
 import { writeStartupVariables } from '../server/startup-variables.ts';
 import { lockVolume } from '../volume/lock.ts';
+import { volumeContent } from '../volume/ownership.ts';
 
 interface StartupProcessOptions {
   /** Whether to lock the volume. False for zk-gen-config without --wait, which may run alongside the server. */
@@ -63,7 +64,11 @@ export class StartupProcess {
     const { logDir, confDir, dataDir, dataLogDir } = settings.values;
     for (const directory of directories) {
       try {
-        makeDirectory(directory, owner);
+        makeDirectory(
+          directory,
+          owner,
+          [dataDir, dataLogDir].includes(directory) ? volumeContent : undefined,
+        );
       } catch (error) {
         const isOptional = directory === logDir && ![confDir, dataDir, dataLogDir].includes(logDir);
         if (!isOptional || !(error instanceof OperationalError)) throw error;

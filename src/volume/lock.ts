@@ -2,7 +2,8 @@
 // is exclusive to a node, not to a pod. The toolkit holds the lock during startup, and bin/internal/run-server then takes it
 // again for ZooKeeper. The log directory has a lock of its own, because a command can pair it with another data directory.
 
-import { lockFile, tryLockDirectory } from '../base/lock.ts';
+import { type Lock, lockFile, tryLockDirectory } from '../base/lock.ts';
+import { explainFileFailure } from '../base/permissions.ts';
 import { exitCodes, OperationalError, type Problem } from '../base/problem.ts';
 import { lockPath } from './paths.ts';
 
@@ -16,23 +17,25 @@ export function lockVolume(
 ): { readonly path: string } | { readonly problem: Problem } {
   const path = lockPath(dataDir);
   const lock = lockFile(path);
-  switch (lock.kind) {
-    case 'acquired':
-      if (!tryLockDirectory(dataLogDir)) throw volumeInUse(dataLogDir, 'another process');
-      return { path };
-    case 'busy':
-      throw volumeInUse(path, lock.holder);
-    case 'impossible':
-      return {
-        problem: {
-          id: 'volume-not-locked',
-          severity: 'warning',
-          subject: path,
-          message: `${path} cannot be locked (${lock.reason}); a second server on this volume would not be detected`,
-          fix: 'install flock (util-linux) in the image, or use a file system with locks; never run two pods on one volume',
-        },
-      };
-  }
+  if (lock.kind === 'busy') throw volumeInUse(path, lock.holder);
+  if (!tryLockDirectory(dataLogDir)) throw volumeInUse(dataLogDir, 'another process');
+  return lock.kind === 'acquired' ? { path } : { problem: notLocked(path, lock) };
+}
+
+function notLocked(subject: string, lock: Exclude<Lock, { kind: 'acquired' | 'busy' }>): Problem {
+  const problem = { id: 'volume-not-locked', severity: 'warning', subject } as const;
+  if (lock.kind === 'impossible')
+    return {
+      ...problem,
+      message: `${subject} cannot be locked (${lock.reason}); a second server on this volume would not be detected`,
+      fix: 'install flock (util-linux) in the image, or use a file system with locks; never run two pods on one volume',
+    };
+  const { reason, fix } = explainFileFailure(subject, lock.code);
+  return {
+    ...problem,
+    message: `${subject} cannot be locked by user ${process.getuid?.()} (${lock.code})${reason}; a second server on this volume may not be detected`,
+    fix: `${fix}; then restart the server`,
+  };
 }
 
 function volumeInUse(path: string, holder: string): OperationalError {

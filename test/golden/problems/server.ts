@@ -9,6 +9,7 @@ import { choosePorts } from '../../../src/tools/local/servers/ports.ts';
 import { checkNotBootstrapped } from '../../../src/volume/changes/without-wait.ts';
 import { lockReleasedOnExit, lockVolume } from '../../../src/volume/lock.ts';
 import { secretExposed } from '../../../src/volume/membership/protect-secrets.ts';
+import { notWritable } from '../../../src/volume/ownership.ts';
 import { emptyVolume } from '../../../src/volume/volume.ts';
 import { buildHost, buildServer } from '../../support/fixtures/settings.ts';
 import { temporaryDirectory } from '../../support/process/run.ts';
@@ -94,6 +95,10 @@ export const serverProblems: readonly ProblemCase[] = [
       const lock = lockVolume('/proc/none');
       return 'problem' in lock ? [lock.problem] : [];
     },
+  },
+  {
+    id: 'volume-file-not-writable',
+    problems: () => [notWritable('/proc/version', 'EROFS', 'ZooKeeper will fail to start')],
   },
   { id: 'volume-not-diagnosed', problems: () => [volumeInUse('/var/lib/zookeeper/data')] },
   { id: 'lock-not-kept', problems: () => [lockReleasedOnExit('/var/lib/zookeeper/data/zk-bootstrap.lock')] },

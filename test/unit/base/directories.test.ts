@@ -15,6 +15,7 @@ import {
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { makeDirectory } from '../../../src/base/directories.ts';
+import { volumeContent } from '../../../src/volume/ownership.ts';
 import { temporaryDirectory } from '../../support/process/run.ts';
 import { catchOperationalError } from './operational-error.ts';
 
@@ -38,7 +39,7 @@ describe('makeDirectory', () => {
     writeFileSync(join(existing, 'version-2', 'log.1'), '');
     writeFileSync(join(existing, 'other'), '');
     for (const path of [created, existing]) {
-      makeDirectory(path, owner);
+      makeDirectory(path, owner, volumeContent);
       expect(statSync(path)).toMatchObject(owner);
     }
     for (const data of ['version-2', 'version-2/log.1'])
@@ -97,7 +98,7 @@ describe.skipIf(!isRoot)('makeDirectory as root', () => {
     linkSync(shadow, join(data, 'log.2'));
     mkdirSync(join(data, 'log.3'));
     writeFileSync(join(data, 'log.4'), '');
-    makeDirectory(directories.userDir, owner);
+    makeDirectory(directories.userDir, owner, volumeContent);
     expect(statSync(shadow).uid).toBe(0);
     expect(lstatSync(join(data, 'log.1')).uid).toBe(0);
     expect(statSync(join(data, 'log.3')).uid).toBe(0);
@@ -107,7 +108,7 @@ describe.skipIf(!isRoot)('makeDirectory as root', () => {
   it('does not follow a version-2 that is a symbolic link', () => {
     using directories = createDirectories();
     symlinkSync(directories.rootDir, join(directories.userDir, 'version-2'));
-    makeDirectory(directories.userDir, owner);
+    makeDirectory(directories.userDir, owner, volumeContent);
     expect(statSync(directories.rootDir).uid).toBe(0);
     expect(statSync(join(directories.rootDir, 'shadow')).uid).toBe(0);
   });

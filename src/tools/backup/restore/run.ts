@@ -17,6 +17,7 @@ import {
   isPartlyApplied,
   isRestorePending,
 } from '../../../volume/changes/staged-restore.ts';
+import { volumeContent } from '../../../volume/ownership.ts';
 import { lockPath, restoreLockPath } from '../../../volume/paths.ts';
 import { requestExpired } from '../../../volume/records/expiry.ts';
 import { type DataDirs, distinctDirs } from '../../../volume/volume.ts';
@@ -160,7 +161,7 @@ function rejectIfAlreadyApplied(dirs: DataDirs): void {
 /** Continues as the server's user, who must own the data, and locks out a second zk-restore. */
 function prepareAndLockOutOtherRestores({ dirs, otherVolume, settings }: RestoreDestination): void {
   const account = process.getuid?.() === 0 ? findAccount(settings.values.user) : undefined;
-  for (const directory of distinctDirs(dirs)) makeDirectory(directory, account);
+  for (const directory of distinctDirs(dirs)) makeDirectory(directory, account, volumeContent);
   if (account) dropPrivileges(account);
   const path = restoreLockPath(dirs.dataDir);
   const lock = lockFile(path);
