@@ -16,6 +16,7 @@ import { isUndoPending } from '../volume/changes/undo-restore.ts';
 import { listUnusedLogs } from '../volume/changes/unused-logs.ts';
 import { diagnose } from '../volume/checks/damage/diagnose.ts';
 import { findRedundancy } from '../volume/checks/redundancy.ts';
+import { suggestAdoption } from '../volume/checks/replaced-data.ts';
 import { checkReadable } from '../volume/checks/rules/files.ts';
 import {
   exceedFreeSpace,
@@ -168,7 +169,7 @@ function chooseResyncOrReport(
 }
 
 function shouldResync(server: MemberServer, dataProblems: readonly VolumeProblem[]): boolean {
-  if (!server.settings.values.autoResync) return false;
+  if (!server.settings.values.autoResync || server.isStandalone) return false;
   // An error prevents startup, so a resync is always tried, and the report then explains any rejection. Warnings allow startup,
   // so they lead to a resync only if the other voters can form the quorum that it needs.
   const isWorthTrying = dataProblems.some(isError) || findRedundancy(server) === 'quorum';
@@ -183,6 +184,7 @@ function diagnoseVolume(server: MemberServer): readonly VolumeProblem[] {
     state: server.volumeState,
     isStandalone: server.isStandalone,
     redundancy: findRedundancy(server),
+    adoption: suggestAdoption({ ...server, state: server.volumeState }),
     recordLimit: recordLimit(server),
   });
 }

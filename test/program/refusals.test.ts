@@ -4,13 +4,14 @@ import { globSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
+import { renderHistory } from '../../src/volume/records/history-json.ts';
 import { type EnsembleIdentity, renderIdentity } from '../../src/zookeeper/ensemble-id.ts';
 import { publishedPath } from '../../src/zookeeper/published-state.ts';
 import { writeData } from '../support/data-files/data-directories.ts';
 import { fakeMember } from '../support/fakes/fake-member.ts';
 import { closedPort, fakeServer } from '../support/fakes/fake-server.ts';
 import { originalIdentity, unrelatedIdentity } from '../support/fixtures/peer-states.ts';
-import { historyOf } from '../support/fixtures/volume.ts';
+import { buildHistory, historyOf } from '../support/fixtures/volume.ts';
 import { ApiServer } from '../support/kubernetes/api-server.ts';
 import { freePorts } from '../support/process/free-port.ts';
 import { until } from '../support/process/poll.ts';
@@ -118,6 +119,19 @@ describe('a resync', () => {
     using member = await createMember();
     await using _peers = await member.startPeers(identity, zxid);
     expect(await member.expectRefusal('resync-refused', resync)).toContain(reason);
+  });
+
+  it('is not attempted automatically by a standalone server', async () => {
+    using member = await createMember();
+    writeFileSync(
+      join(member.dataDir, 'zk-bootstrap.json'),
+      renderHistory(buildHistory([], { loggedZxid: 0x2000000ffn })),
+    );
+    const standalone = { ZK_SERVERS: undefined, ZK_REPLICAS: '1', ZK_AUTO_RESYNC: 'true' };
+    const log = await member.expectRefusal('transactions-missing', ['zk-entrypoint'], standalone);
+    expect(log).toMatch(
+      /put the intact logs back; if you replaced the data on purpose, .*zk-restore --salvage/,
+    );
   });
 
   it('is not repeated automatically on a volume that was corrupt before', async () => {

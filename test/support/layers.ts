@@ -25,7 +25,7 @@ health      check client-port ensemble/conclusion ensemble/desired ensemble/endp
 
 server      derived-settings explain membership-problems mode other-members recovery-flags render render-dynamic render-launch server validate
 
-volume      changes/next-state changes/without-wait checks/damage/load-failures checks/identity-mismatch checks/redundancy checks/rules membership/check membership/client-addresses membership/directory membership/format membership/membership-entries membership/plan membership/start-list paths problems records/expiry records/history records/history-json records/last-served records/marker records/recorded-logs state volume
+volume      changes/next-state changes/without-wait checks/damage/load-failures checks/identity-mismatch checks/redundancy checks/replaced-data checks/rules membership/check membership/client-addresses membership/directory membership/format membership/membership-entries membership/plan membership/start-list paths problems records/expiry records/history records/history-json records/last-served records/marker records/recorded-logs state volume
 
 config      *
 

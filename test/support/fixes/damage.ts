@@ -3,12 +3,14 @@
 
 import { readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import type { ProblemId } from '../../../src/base/problem-ids.ts';
-import { guardRecordPath, logVolumeIdPath } from '../../../src/volume/paths.ts';
+import { guardRecordPath, historyPath, logVolumeIdPath } from '../../../src/volume/paths.ts';
 import { removeGuardRecord, renderGuardRecord } from '../../../src/volume/records/guard-record.ts';
+import { renderHistory } from '../../../src/volume/records/history-json.ts';
 import type { DataDirs } from '../../../src/volume/volume.ts';
 import { listDataFiles } from '../../../src/zookeeper/data/files.ts';
 import { logHeaderBytes } from '../../../src/zookeeper/data/log.ts';
 import { corruptions, lastLog, withTornRecord } from '../data-files/damage.ts';
+import { buildHistory } from '../fixtures/volume.ts';
 import type { Deployment } from './deployment.ts';
 import { confirmRestore } from './files.ts';
 import type { FixCase } from './fix-case.ts';
@@ -60,6 +62,19 @@ function cutLog(server: Deployment): void {
   });
   writeFileSync(guardRecordPath(dirs.dataLogDir), renderGuardRecord('log.1', 6n));
 }
+
+/** Gives a standalone server a history that describes other data than its version-2 directories have. */
+function replaceData(newestLog: bigint, loggedZxid: bigint): FixCase['arrange'] {
+  return (server) => {
+    server.useStandalone();
+    const { dataDir, dataLogDir } = server.hostDirs();
+    writeFileSync(historyPath(dataDir), renderHistory(buildHistory([], { newestLog, loggedZxid })));
+    rmSync(logVolumeIdPath(dataLogDir));
+    removeGuardRecord(dataLogDir);
+  };
+}
+
+const adoptData: FixCase['follow'] = (fix, server) => server.follow(alternative(fix, /on purpose/));
 
 const restoreBackup: FixCase['follow'] = (fix, server) =>
   confirmRestore(server, extract(fix, /run (zk-restore FILE)/).replace('FILE', server.addBackup()));
@@ -136,6 +151,18 @@ export const damageCases: readonly FixCase[] = [
     arrange: cutLog,
     follow: (fix, server) => server.follow(alternative(fix, /accept the loss/)),
     givesUp: ['/last'],
+  },
+  {
+    id: 'transactions-missing',
+    title: 'that was copied in on purpose',
+    arrange: replaceData(1n, 0x99n),
+    follow: adoptData,
+  },
+  {
+    id: 'transaction-logs-older',
+    title: 'that was copied in on purpose',
+    arrange: replaceData(0x90n, 0x99n),
+    follow: adoptData,
   },
   ...epochDamages.map(
     ({ id, apply }): FixCase => ({

@@ -70,10 +70,11 @@ function findSilentLoss(
   replay: VolumeReplay,
   zxidExpectedInLogs: bigint,
 ): VolumeProblem | undefined {
-  const { dataLogDir, redundancy } = server;
+  const { dataLogDir, redundancy, adoption } = server;
   const fix = lostWritesFixes[redundancy];
   const lossWithKnownCause =
-    checkFirstLog(replay, zxidExpectedInLogs, fix) ?? checkLogsForHole(replay, dataLogDir, redundancy);
+    checkFirstLog(replay, zxidExpectedInLogs, fix, adoption) ??
+    checkLogsForHole(replay, dataLogDir, redundancy);
   if (lossWithKnownCause) return lossWithKnownCause;
   // The remaining checks find only that transactions are missing. That adds nothing if a lost snapshot is already reported, or
   // if ZooKeeper stops at a corrupt log, because the loss is then not silent.

@@ -9,6 +9,8 @@ export interface DiagnosedServer extends DataDirs {
   readonly isStandalone: boolean;
   /** Whether the other voters are a quorum, a minority, or do not exist. */
   readonly redundancy: Redundancy;
+  /** The fix for data that was replaced on purpose, if it is safe for this server. */
+  readonly adoption?: string | undefined;
   /** The size in bytes of the largest record that ZooKeeper reads: jute.maxbuffer plus a margin. */
   readonly recordLimit: number;
 }

@@ -10,6 +10,7 @@ import { findLastLoggedZxid, liveCopyHint } from '../../records/recorded-logs.ts
 import type { VolumeReplay } from '../../replay.ts';
 import type { Volume } from '../../volume.ts';
 import { compareMembersFix, lostWritesFixes, verifyPeersFirst } from '../redundancy.ts';
+import { introduceAlternatives } from '../replaced-data.ts';
 import type { DiagnosedServer } from './diagnosed-server.ts';
 import { formatTransactions } from './zxid-gaps.ts';
 
@@ -24,7 +25,7 @@ import { formatTransactions } from './zxid-gaps.ts';
  */
 export function checkLoggedTransactions(
   replay: VolumeReplay,
-  { volume, state: { history, content }, dataLogDir, redundancy }: DiagnosedServer,
+  { volume, state: { history, content }, dataLogDir, redundancy, adoption }: DiagnosedServer,
   zxidExpectedInLogs: bigint,
 ): VolumeProblem | undefined {
   // The startup decision handles a volume that has lost all of its data.
@@ -47,7 +48,7 @@ export function checkLoggedTransactions(
       severity: 'error',
       subject,
       message: `${message}, and ZooKeeper would silently start without them${gap ? '' : `; ${liveCopyHint}`}`,
-      fix: `${isOnlySign ? verifyPeersFirst : 'put the intact logs back, or '}${lostWritesFixes[redundancy]}`,
+      fix: `${isOnlySign ? verifyPeersFirst : `put the intact logs back${introduceAlternatives(adoption)}`}${lostWritesFixes[redundancy]}`,
       isOnlySign,
     };
   const fix = isOnlySign

@@ -9,6 +9,7 @@ import { asidePath, guardRecordPath, legacyGuardRecordPath } from '../../paths.t
 import type { VolumeProblem } from '../../problems.ts';
 import type { VolumeReplay } from '../../replay.ts';
 import { lostWritesFixes, type Redundancy, verifyPeersFirst } from '../redundancy.ts';
+import { introduceAlternatives } from '../replaced-data.ts';
 
 /**
  * True if the log that follows the snapshot is missing.
@@ -36,18 +37,20 @@ export function checkFirstLog(
   { snapshot, logs, onlyInSnapshot }: VolumeReplay,
   logAtLastStartup: bigint,
   replaceDataFix: string,
+  adoption: string | undefined,
 ): VolumeProblem | undefined {
   const [first] = logs;
   if (!snapshot || !first) return undefined;
   // A snapshot can contain transactions after the zxid in its name, and those need no log.
   const lastInSnapshot = onlyInSnapshot?.last ?? snapshot.zxid;
   if (!isFirstLogMissing(lastInSnapshot, logs, logAtLastStartup)) return undefined;
+  const isShownByFiles = isFirstLogMissing(lastInSnapshot, logs, 0n);
   return {
     id: 'first-transaction-log-missing',
     severity: 'error',
     subject: first.path,
     message: `${first.path} is the oldest transaction log, but ${snapshot.name} needs the transactions after zxid ${zxidText(snapshot.zxid)}; ZooKeeper would silently start without those in between`,
-    fix: `put the missing logs back, or ${replaceDataFix}`,
+    fix: `put the missing logs back${introduceAlternatives(isShownByFiles ? undefined : adoption)}${replaceDataFix}`,
   };
 }
 

@@ -7,6 +7,7 @@ import type { VolumeProblem } from '../../problems.ts';
 import { describeLostLog, logName } from '../../records/recorded-logs.ts';
 import type { VolumeFingerprint } from '../../volume.ts';
 import { findRedundancy, lostWritesFixes, replaceDataFixes } from '../redundancy.ts';
+import { suggestAdoption } from '../replaced-data.ts';
 import type { VolumeRuleInput } from './rule.ts';
 
 /** An existing history must be valid. Ignoring it would disable the member list checks, which prevent a split brain. */
@@ -56,12 +57,13 @@ export function checkOlderLogs(input: VolumeRuleInput): VolumeProblem | undefine
   const evidence = describeLostLog(history, volume);
   if (evidence === undefined && !wasLogDirEmptied(history.started.before, fingerprint)) return undefined;
   const subject = `${settings.values.dataLogDir}/version-2`;
+  const adoption = suggestAdoption(input);
   return {
     id: 'transaction-logs-older',
     severity: 'error',
     subject,
     message: `${subject} is missing transaction logs: the newest is ${logName(fingerprint.newestLog)}${evidence ? `, but ${evidence}` : ''}; starting would cause silent data loss`,
-    fix: `restore the logs; if they are lost, ${lostWritesFixes[findRedundancy(input)]}`,
+    fix: `restore the logs; ${adoption ? `${adoption}; otherwise` : 'if they are lost'}, ${lostWritesFixes[findRedundancy(input)]}`,
   };
 }
 

@@ -31,21 +31,23 @@ interface LastRun {
 }
 
 /** Diagnoses a volume that has served, with snapshot.200000006, transactions up to 0x200000009, and the given files. */
-function problemIdsAfter(files: Files, { guardRecord, newestLog, isStandalone = false }: LastRun = {}) {
+function problemsAfter(files: Files, { guardRecord, newestLog, isStandalone = false }: LastRun = {}) {
   const history = parseHistory(historyOf(servers(3)));
   if (!history) throw new Error('invalid history');
   const before = { ...history.started.before, newestLog: newestLog ?? null };
-  const problems = diagnosisAfter(
+  return diagnosisAfter(
     (directories) => {
       withFiles({ currentEpoch: '3', acceptedEpoch: '3', ...files })(directories);
       const started = { ...history.started, before };
       writeFileSync(historyPath(directories.dataDir), renderHistory({ ...history, started }));
       if (guardRecord) writeFileSync(guardRecordPath(directories.dataLogDir), `${guardRecord}\n`);
     },
-    { isStandalone },
+    { isStandalone, adoption: isStandalone ? 'adopt the data' : undefined },
   );
-  return problems.map(({ id }) => id);
 }
+
+const problemIdsAfter = (files: Files, lastRun?: LastRun) =>
+  problemsAfter(files, lastRun).map(({ id }) => id);
 
 /** Builds a log with twenty transactions from 0x20000000a, of about 400 bytes each. */
 function buildLog(change: (index: number) => Partial<LogRecord> = () => ({})): Buffer {
@@ -190,6 +192,13 @@ describe('missing first log detection', () => {
     ],
   ])('reports a missing log %s', (_name, files, lastRun) => {
     expect(problemIdsAfter(files, lastRun)).toEqual(['first-transaction-log-missing']);
+  });
+
+  it('offers to adopt the data only if nothing but the history shows the missing log', () => {
+    const fixAfter = (log: bigint) =>
+      problemsAfter(withOnlyLog(log), { isStandalone: true, newestLog: 0x200000007n })[0]?.fix;
+    expect(fixAfter(0x300000001n)).toMatch(/^put the missing logs back; adopt the data; otherwise, restore/);
+    expect(fixAfter(0x300000002n)).toMatch(/^put the missing logs back, or restore/);
   });
 
   it.each<[string, Files, LastRun]>([
