@@ -109,6 +109,7 @@ export const exampleTests: Readonly<Record<string, Readonly<Record<string, reado
   'docs/repair.md': {
     Resync: [clientSide],
     'Accept a loss': [clientSide],
+    'Replace standalone data': ['test/support/fixes/damage.ts'],
   },
   'docs/restore.md': {
     'Restore at installation': ['test/cluster/restore.scenarios.ts'],

@@ -10,6 +10,7 @@ import type { DataDirs } from '../../../src/volume/volume.ts';
 import { listDataFiles } from '../../../src/zookeeper/data/files.ts';
 import { logHeaderBytes } from '../../../src/zookeeper/data/log.ts';
 import { corruptions, lastLog, withTornRecord } from '../data-files/damage.ts';
+import { readSectionCode } from '../documents/blocks.ts';
 import { buildHistory } from '../fixtures/volume.ts';
 import type { Deployment } from './deployment.ts';
 import { confirmRestore } from './files.ts';
@@ -163,6 +164,14 @@ export const damageCases: readonly FixCase[] = [
     title: 'that was copied in on purpose',
     arrange: replaceData(0x90n, 0x99n),
     follow: adoptData,
+  },
+  {
+    id: 'transaction-logs-older',
+    title: "that a script copies in, with the manual's line",
+    arrange: replaceData(0x90n, 0x99n),
+    // The second run finds no history, as on a new volume.
+    follow: (_fix, server) =>
+      server.succeed(readSectionCode('docs/repair.md', 'Replace standalone data').join().repeat(2)),
   },
   ...epochDamages.map(
     ({ id, apply }): FixCase => ({
