@@ -1,9 +1,10 @@
 // Runs work in a ZooKeeper client session, with a deadline and optional TLS, and always closes the session.
+import type { Socket } from 'node:net';
 import { setTimeout as pause } from 'node:timers/promises';
 import type { ConnectionOptions } from 'node:tls';
 import zookeeper from 'node-zookeeper-client';
 import { addressText } from './address.ts';
-import { localPortOf, openTlsPipe } from './tls-pipe.ts';
+import { openTlsPipe } from './tls-pipe.ts';
 
 export interface SessionServer {
   readonly host: string;
@@ -30,7 +31,7 @@ export async function withSession(
     sessionTimeout: Math.max(timeoutMs, 1000),
     retries,
   });
-  pipe?.acceptOnly(({ remotePort }) => remotePort === localPortOf(client));
+  pipe?.acceptOnly(({ remotePort }) => remotePort === connectionOf(client).socket?.localPort);
   const timeout = Promise.withResolvers<'timeout'>();
   const timer = setTimeout(() => timeout.resolve('timeout'), timeoutMs);
   const libraryCrash = catchLibraryCrash();
@@ -45,10 +46,32 @@ export async function withSession(
   } finally {
     clearTimeout(timer);
     libraryCrash.stop();
-    client.close();
+    close(client);
     // The request to close the session is still in the pipe. Let it reach the server before the pipe is destroyed.
     if (pipe && hasSession) await Promise.race([pipe.closed, pause(closeTimeoutMs)]);
   }
+}
+
+/** The internals of the library that this module uses. */
+interface Connection {
+  readonly socket?: Socket;
+  onSocketConnected(): void;
+}
+
+function connectionOf(client: zookeeper.Client): Connection {
+  return Reflect.get(client, 'connectionManager');
+}
+
+/** Ignores all later replies. A closing client would take a late handshake for a reply, and throw an uncaught exception. */
+function close(client: zookeeper.Client): void {
+  const connection = connectionOf(client);
+  const isConnected = client.getState() === zookeeper.State.SYNC_CONNECTED;
+  client.close();
+  connection.socket?.removeAllListeners('data').resume();
+  if (isConnected) return;
+  connection.socket?.destroy();
+  // The library may have scheduled another attempt, which cannot be canceled.
+  connection.onSocketConnected = () => connection.socket?.destroy();
 }
 
 async function runWhenConnected(

@@ -2,7 +2,6 @@
 import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import type { ConnectionOptions } from 'node:tls';
-import type zookeeper from 'node-zookeeper-client';
 
 type ConnectionFilter = (connection: Socket) => boolean;
 
@@ -57,10 +56,4 @@ export async function openTlsPipe(server: ConnectionOptions): Promise<TlsPipe> {
       for (const socket of sockets) socket.destroy();
     },
   };
-}
-
-/** Returns the local port of the client's connection. This is the only use of the library's internals. */
-export function localPortOf(client: zookeeper.Client): number | undefined {
-  const { connectionManager } = client as unknown as { connectionManager: { socket?: Socket } };
-  return connectionManager.socket?.localPort;
 }
