@@ -123,6 +123,12 @@ export function findMissingMetrics(states: readonly MemberState[]): readonly Pro
       severity: 'note',
       subject: nameOf(state),
       message: `${nameOf(state)} returned no mntr metrics (${state.synced.reason}), so some columns are empty`,
-      fix: `add mntr to 4lw.commands.whitelist (ZK_4LW_COMMANDS_WHITELIST); zk-ok --synced --host ${quoteForShell(state.address)} prints the reason`,
+      fix: `${suggestMetricsFix(state)}; zk-ok --synced --host ${quoteForShell(state.address)} prints the reason`,
     }));
+}
+
+/** Only a server that has answered can have rejected the command. */
+function suggestMetricsFix({ synced }: MemberState): string {
+  if (synced.reason === 'unexpected') return 'add mntr to 4lw.commands.whitelist (ZK_4LW_COMMANDS_WHITELIST)';
+  return synced.reason === 'timeout' ? "check the server's load, or raise --timeout" : 'repeat the check';
 }
