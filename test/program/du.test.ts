@@ -3,7 +3,7 @@ import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { settingsOf, writeData } from '../support/data-files/data-directories.ts';
 import { logOf, operations } from '../support/data-files/transaction-log.ts';
-import { printedIds, run, temporaryDirectory } from '../support/process/run.ts';
+import { launcherPath, printedIds, run, temporaryDirectory } from '../support/process/run.ts';
 
 const directory = temporaryDirectory();
 const archive = `${directory.path}/backup.tar`;
@@ -87,4 +87,15 @@ it.each([
 ])('rejects %j', async (args, expectedStatus, id) => {
   const { status, stderr } = await run('zk-backup', args, server);
   expect([status, ...printedIds(stderr)]).toEqual([expectedStatus, id]);
+});
+
+it.each([
+  ['"$0" du < "$1"', true],
+  ['"$0" deletes < "$1"', true],
+  ['cat "$1" | "$0" du', true],
+  ['"$0" du - < "$1"', false],
+  ['"$0" du < /dev/null', false],
+])('names the volume only if it ignores standard input: %s', async (line, isNamed) => {
+  const { status, stderr } = await run('', [launcherPath('zk-backup'), archive], server, ['sh', '-c', line]);
+  expect([status, stderr.includes(`reading the local volume, ${directory.path}/data`)]).toEqual([0, isNamed]);
 });

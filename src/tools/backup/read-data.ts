@@ -1,6 +1,7 @@
 // Reads the snapshots and transaction logs for `zk-backup du`, `log`, `deletes` and `undelete`, which accept either a backup
 // or the local volume. The server may be running on that volume.
 
+import { fstatSync } from 'node:fs';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { errorCode, OperationalError, type Problem } from '../../base/problem.ts';
 import type { Settings } from '../../settings/resolve.ts';
@@ -17,6 +18,7 @@ import type { Provenance } from './archive/provenance.ts';
 import { extractBackup } from './archive/read.ts';
 import { openSource, type Source } from './archive/source.ts';
 import { findTruncatedLogs } from './check.ts';
+import { logNote } from './diagnostics.ts';
 import { formatDirs, resolveSourceDirs } from './directories.ts';
 import { listingIncomplete, logTruncated, noLogs, rejection, unreadable } from './problems.ts';
 
@@ -65,6 +67,8 @@ async function withVolumeFiles<Result>(
   read: ReadFiles<Result>,
 ): Promise<Result> {
   const { dataDir, dataLogDir } = dirs;
+  if (mayHaveInput())
+    logNote(`reading the local volume, ${formatDirs(dirs)}; to read standard input, pass - as the file`);
   try {
     if (needed === 'snapshots and logs')
       return await read(formatDirs(dirs), openDataSet(dataDir, dataLogDir));
@@ -74,6 +78,12 @@ async function withVolumeFiles<Result>(
     const isFileError = error instanceof Error && 'path' in error;
     throw isFileError ? unreadable(String(error.path), error) : error;
   }
+}
+
+/** `kubectl exec -i` turns a redirected file into a pipe, whose content cannot be checked without consuming it. */
+function mayHaveInput(): boolean {
+  const stdin = fstatSync(0);
+  return stdin.isFIFO() || (stdin.isFile() && stdin.size > 0);
 }
 
 /** Uses the log directory for the snapshots too, so that the data directory need not be readable. */
