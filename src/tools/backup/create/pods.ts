@@ -3,6 +3,8 @@
 import { logProblems } from '../../../base/log.ts';
 import { exitCodes, OperationalError } from '../../../base/problem.ts';
 import { writeStderr } from '../../../base/streams.ts';
+import type { CommandSpec } from '../../../settings/cli/command.ts';
+import type { RawOptions } from '../../../settings/cli/option-values.ts';
 import { ByteStream } from '../archive/byte-stream.ts';
 import type { Manifest } from '../archive/manifest.ts';
 import { readDescription } from '../archive/read-description.ts';
@@ -15,6 +17,22 @@ import { noPodBackedUp, podSkipped } from './problems.ts';
 
 /** The metadata of an archive is within this distance of its start. */
 const metadataBytes = 1024 ** 2;
+
+/** Where each flag applies: in the pod that creates the archive, or in this process, which stores it. */
+const flagScopes: Readonly<Record<keyof typeof backupSpec.options, 'pod' | 'local'>> = {
+  all: 'pod',
+  output: 'local',
+  keep: 'local',
+  pods: 'local',
+  json: 'local',
+};
+
+export function selectPodFlags(options: RawOptions): readonly string[] {
+  const { options: definitions }: CommandSpec = backupSpec;
+  return Object.entries(flagScopes)
+    .filter(([name, scope]) => scope === 'pod' && options.has(name))
+    .map(([name]) => (definitions[name]?.value ? `--${name}=${options.get(name)}` : `--${name}`));
+}
 
 /**
  * Tries the pods in order. A failure of the destination ends the run, because it would affect every pod.

@@ -28,7 +28,7 @@ import type { SurveyPeers } from '../survey.ts';
 import { readCurrentHistory } from './current-ensemble.ts';
 import { type Archive, type Output, openOutput, saveArchive } from './output.ts';
 import { readApiAccess } from './pod-exec.ts';
-import { backUpPods } from './pods.ts';
+import { backUpPods, selectPodFlags } from './pods.ts';
 import { noApiAccess } from './problems.ts';
 import { readSource } from './read-source.ts';
 import { findSourceWarnings } from './source-volume.ts';
@@ -49,7 +49,7 @@ export async function backUp(
   if (!pods) return backUpVolume(options, output, settings, host, surveyPeers);
   const api = readApiAccess(process.env);
   if (!api) throw rejection(noApiAccess());
-  return backUpPods(api, pods, options.has('all') ? ['--all'] : [], output);
+  return backUpPods(api, pods, selectPodFlags(options), output);
 }
 
 async function backUpVolume(

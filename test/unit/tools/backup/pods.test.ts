@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { afterAll, expect, it } from 'vitest';
 import type { Manifest } from '../../../../src/tools/backup/archive/manifest.ts';
 import { collect } from '../../../../src/tools/backup/create/collect.ts';
-import { backUpPods } from '../../../../src/tools/backup/create/pods.ts';
+import { backUpPods, selectPodFlags } from '../../../../src/tools/backup/create/pods.ts';
 import { writeArchive } from '../../../../src/tools/backup/create/write.ts';
 import { openStore } from '../../../../src/tools/backup/store/open.ts';
 import { writeData } from '../../../support/data-files/data-directories.ts';
@@ -111,4 +111,10 @@ it.each(unhealthyPods)('fails and saves nothing if the only pod is "%s"', async 
     problems: [{ id: 'backup-pods-unavailable' }],
   });
   expect(readdirSync(target.path)).toEqual([]);
+});
+
+it('forwards only the flags that select the content of the archive', () => {
+  const local = Object.entries({ pods: 'zk-0', output: '/backups', keep: '7', json: '' });
+  expect(selectPodFlags(new Map(local))).toEqual([]);
+  expect(selectPodFlags(new Map([...local, ['all', '']]))).toEqual(['--all']);
 });
