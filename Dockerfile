@@ -123,14 +123,13 @@ COPY --from=release /release /opt/zookeeper
 # OpenShift runs containers with an arbitrary UID in group 0, so that group needs write access to these directories.
 RUN install -d -o zookeeper -g 0 -m 775 /var/lib/zookeeper /var/log/zookeeper \
  && chown -R zookeeper:0 /opt/zookeeper/conf \
- && chmod -R g=u /opt/zookeeper/conf \
- && cd /opt/zookeeper/bin \
- && ln -s /opt/zk-bootstrap/bin/zk-gen-config zkGenConfig.sh \
- && ln -s /opt/zk-bootstrap/bin/zk-ok zkOk.sh \
- && ln -s /opt/zk-bootstrap/bin/zk-metrics zkMetrics.sh \
- && ln -s /opt/zk-bootstrap/bin/zk-entrypoint start-zookeeper \
- && ln -s /opt/zk-bootstrap/bin/zk-ok zookeeper-ready \
- && ln -s /opt/zk-bootstrap/bin/zk-metrics zookeeper-metrics
+ && chmod -R g=u /opt/zookeeper/conf
+RUN --mount=type=bind,source=docker/add-aliases.sh,target=/add-aliases.sh \
+    cd /opt/zookeeper/bin \
+ && sh /add-aliases.sh zk-gen-config zkGenConfig.sh \
+ && sh /add-aliases.sh zk-ok zkOk.sh zookeeper-ready \
+ && sh /add-aliases.sh zk-metrics zkMetrics.sh zookeeper-metrics \
+ && sh /add-aliases.sh zk-entrypoint start-zookeeper
 COPY --from=node /node /opt/zk-bootstrap/node
 COPY --from=commands /opt/zk-bootstrap /opt/zk-bootstrap
 ENV PATH=/opt/zk-bootstrap/bin:/opt/zookeeper/bin:$PATH
@@ -165,15 +164,15 @@ RUN install -d -o zookeeper -g 0 -m 775 /data /datalog /logs /bitnami/zookeeper/
  && mv /opt/zookeeper/conf /conf \
  && ln -s /conf /opt/zookeeper/conf \
  && ln -s /opt/zookeeper /apache-zookeeper-bin \
- && ln -s /conf /opt/zookeeper/bin /opt/bitnami/zookeeper \
- && bin=/opt/zk-bootstrap/bin scripts=/opt/bitnami/scripts/zookeeper \
- && for name in /docker-entrypoint.sh /entrypoint.sh /run.sh $scripts/entrypoint.sh $scripts/run.sh \
-      /etc/confluent/docker/run /etc/confluent/docker/launch; do ln -s $bin/zk-entrypoint $name; done \
+ && ln -s /conf /opt/zookeeper/bin /opt/bitnami/zookeeper
+RUN --mount=type=bind,source=docker/add-aliases.sh,target=/add-aliases.sh \
+    bitnami=/opt/bitnami/scripts/zookeeper confluent=/etc/confluent/docker \
+ && sh /add-aliases.sh zk-entrypoint /docker-entrypoint.sh /entrypoint.sh /run.sh \
+      $bitnami/entrypoint.sh $bitnami/run.sh $confluent/run $confluent/launch \
  # Scripts call ../docker-entrypoint.sh from the working directory.
- && ln -s $bin/zk-entrypoint /opt/docker-entrypoint.sh \
- && ln -s $bin/zk-gen-config $scripts/setup.sh \
- && ln -s $bin/zk-gen-config /etc/confluent/docker/configure \
- && ln -s $bin/zk-ok $scripts/healthcheck.sh
+ && sh /add-aliases.sh zk-entrypoint /opt/docker-entrypoint.sh \
+ && sh /add-aliases.sh zk-gen-config $bitnami/setup.sh $confluent/configure \
+ && sh /add-aliases.sh zk-ok $bitnami/healthcheck.sh
 COPY --chmod=755 docker/compat/ /usr/local/bin/
 # Custom startup scripts read these variables. src/compat/images/official-*.ts recognize these exact values as defaults.
 ENV ZOO_CONF_DIR=/conf \

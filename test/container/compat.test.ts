@@ -1,5 +1,6 @@
 // Tests the compat image with the commands, variables, mounts, users and probes from manifests written for other
 // ZooKeeper images.
+import { writeFileSync } from 'node:fs';
 import { beforeAll, describe, expect, it } from 'vitest';
 import {
   type ContainerOptions,
@@ -9,6 +10,7 @@ import {
 } from '../support/container/containers.ts';
 import { buildImage } from '../support/container/images.ts';
 import { statusField } from '../support/process/processes.ts';
+import { temporaryDirectory } from '../support/process/run.ts';
 
 /** Settings for low memory use and fast startup. */
 const smallServer = { ZK_JVM_FLAGS: '-XX:+UseSerialGC -XX:TieredStopAtLevel=1', ZK_HEAP_SIZE: '96m' };
@@ -170,4 +172,25 @@ const confPaths = ['/conf', '/opt/zookeeper/conf', '/opt/bitnami/zookeeper/conf'
 it.each(confPaths)('shows a mount at %s in every configuration directory', async (path) => {
   const command = ['stat', '--file-system', '--format=%T', ...confPaths];
   expect((await runContainer({ image, command, tmpfs: [path] })).stdout).toBe('tmpfs\ntmpfs\ntmpfs');
+});
+
+describe("a user's script at another image's path", () => {
+  it('cannot reach a command through a link', async () => {
+    const command = ['find', '/', '-xdev', '-lname', '*zk-bootstrap/bin*'];
+    expect(await runContainer({ image, command })).toMatchObject({ status: 0, stdout: '' });
+  });
+
+  it.each(['/entrypoint.sh', '/opt/zookeeper/bin/start-zookeeper'])(
+    'runs once at %s, and hands PID 1 over',
+    async (path) => {
+      using directory = temporaryDirectory();
+      const wrapper = `#!/bin/sh\n[ "$SEEN" ] && exec echo looped\nSEEN=1 exec /docker-entrypoint.sh /run.sh sh -c 'echo PID $$'\n`;
+      writeFileSync(`${directory.path}/wrapper`, wrapper, { mode: 0o755 });
+      const volumes = [`${directory.path}/wrapper:${path}:ro`];
+      expect(await runContainer({ image, entrypoint: path, volumes })).toMatchObject({
+        stdout: 'PID 1',
+        stderr: '',
+      });
+    },
+  );
 });

@@ -59,13 +59,15 @@ describe('the default image', () => {
     },
   );
 
-  it('links each legacy command name to its replacement', async () => {
-    const names = 'zkGenConfig.sh zkOk.sh zkMetrics.sh start-zookeeper zookeeper-ready zookeeper-metrics';
-    expect(
-      (
-        await execOutput('sh', '-c', `for name in ${names}; do basename $(readlink -f $(which $name)); done`)
-      ).split('\n'),
-    ).toEqual([...['zk-gen-config', 'zk-ok', 'zk-metrics'], ...['zk-entrypoint', 'zk-ok', 'zk-metrics']]);
+  it.each([
+    ['zkGenConfig.sh', 'zk-gen-config'],
+    ['zkOk.sh', 'zk-ok'],
+    ['zkMetrics.sh', 'zk-metrics'],
+    ['start-zookeeper', 'zk-entrypoint'],
+    ['zookeeper-ready', 'zk-ok'],
+    ['zookeeper-metrics', 'zk-metrics'],
+  ])('runs %s as %s', async (alias, command) => {
+    expect(await execOutput(alias, '--help')).toBe(await execOutput(command, '--help'));
   });
 
   it('contains no build tools or sources', async () => {
