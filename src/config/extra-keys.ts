@@ -88,7 +88,7 @@ function checkSupported(
       return checkValue(label, line, version);
     case 'newer': {
       const message = `${label} needs ZooKeeper ${lookup.since} or newer; this is ${version}`;
-      const fix = `remove the line, or use ZooKeeper ${lookup.since} or newer`;
+      const fix = `use ZooKeeper ${lookup.since} or newer, or remove the line to run without that feature`;
       return { id: 'key-needs-newer-zookeeper', severity: 'error', subject, message, fix };
     }
     case 'gone': {

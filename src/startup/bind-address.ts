@@ -97,6 +97,6 @@ export function unbindableAddress(
         severity: 'warning',
         subject: host,
         message: `${cause}, and ${restriction} prevents listening on all addresses; ${consequence}`,
-        fix: `correct the member list, or set ${setting} (in a custom zoo.cfg: quorumListenOnAllIPs=true)`,
+        fix: `correct the member list, or set ${setting} (in a custom zoo.cfg: quorumListenOnAllIPs=true), which opens the quorum and election ports on every interface`,
       };
 }

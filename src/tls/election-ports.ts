@@ -30,7 +30,7 @@ export async function checkElectionPorts(
       severity: 'error',
       subject,
       message: `${subject}: this server would connect with TLS, which is not enabled on ${addresses.join(', ')}; it would never become ready`,
-      fix: `enable TLS in three rolling restarts: ${settingsTable.quorumTls.env}=accept, then ${settingsTable.quorumTls.env}=prefer, then unset it`,
+      fix: `enable TLS in three rolling restarts: ${settingsTable.quorumTls.env}=accept, then ${settingsTable.quorumTls.env}=prefer, then unset it; until the last one, the servers also accept plaintext peers`,
     },
   ];
 }

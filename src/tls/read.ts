@@ -202,7 +202,10 @@ function withoutDuplicates(certificates: readonly ParsedCertificate[]): readonly
 function noTrustedCa({ directory, purpose, settingName, clientAuthName }: Reader, reason: string): Problem {
   const subject = `${directory}/ca.crt`;
   // A ca.crt that exists must be valid even without client authentication.
-  const alternative = purpose === 'client' && reason === 'ENOENT' ? `, or ${clientAuthName}=none` : '';
+  const alternative =
+    purpose === 'client' && reason === 'ENOENT'
+      ? `, or ${clientAuthName}=none, which admits clients without a certificate`
+      : '';
   const message = `${subject} provides no trusted CA for ${settingName} (${reason}); remote certificates cannot be verified`;
   const addFix = `add the CA certificates as ca.crt; ACME issuers do not provide it, so use a private CA${alternative}`;
   const fix = reason === 'EACCES' ? grantAccessFix : addFix;

@@ -44,7 +44,7 @@ export async function checkReverseName(
   // If the hostname does not resolve, no peer can connect anyway.
   if (result === undefined || isValidForHost(result.address, leaf)) return [];
   const path = `${directory}/tls.crt`;
-  const ignoreNamesFix = `set ${displayName(settings, 'quorumTlsNames')}=ignore and use a dedicated quorum CA`;
+  const ignoreNamesFix = `use a dedicated quorum CA and set ${displayName(settings, 'quorumTlsNames')}=ignore, which accepts any certificate from that CA`;
   if ('code' in result) return [lookupFailed(result, path, ignoreNamesFix)];
   const isCovered = result.resolvesBack && result.name !== undefined && isValidForHost(result.name, leaf);
   return isCovered ? [] : [nameNotCovered(result, leaf, path, ignoreNamesFix)];
@@ -68,7 +68,7 @@ function nameNotCovered(answer: DnsAnswer, leaf: Certificate, path: string, igno
     id: 'reverse-name-not-in-certificate',
     severity: 'error',
     finding: `is valid for ${leaf.names.join(', ')}, but reverse DNS returns ${name ?? 'no name'}${remark} for this server's address ${address}; peers would reject it`,
-    fix: `${ignoreNamesFix}, add the SAN ${neededName} to the certificate, or use ZooKeeper 3.9.4 or newer`,
+    fix: `use ZooKeeper 3.9.4 or newer, add the SAN ${neededName} to the certificate, or ${ignoreNamesFix}`,
   });
 }
 

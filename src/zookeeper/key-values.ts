@@ -179,6 +179,24 @@ export function findInvalidValue(
   return { expected, isIgnored, suggestion: findIntendedValue(value, matching(expected, pattern, String)) };
 }
 
+/** The lines that weaken security, with their consequences. */
+const weakeningLines: readonly (readonly [RegExp, string])[] = [
+  [/^skipACL=yes$/, 'turns off all ACL checks'],
+  [/^allowSaslFailedClients=true$/, 'admits clients whose authentication fails'],
+  [/portUnification=true$/, 'accepts plaintext as well as TLS'],
+  [/hostnameVerification=false$/i, 'accepts any certificate from the CA'],
+];
+/** Removing such a line could turn off the protection that it was meant to turn on. */
+const securityKey = /ssl|sasl|auth|https/i;
+
+function suggestCorrection(key: string, suggestion: string | undefined): string {
+  const line = `${key}=${suggestion}`;
+  const [, consequence] = weakeningLines.find(([pattern]) => pattern.test(line)) ?? [];
+  if (consequence) return `remove the line, or write ${line}, which ${consequence}`;
+  const correction = suggestion === undefined ? 'correct the value' : `write ${line}`;
+  return securityKey.test(key) ? correction : `${correction}, or remove the line`;
+}
+
 /** @param origin names the entry and its source in the message */
 export function checkValue(
   origin: string,
@@ -188,7 +206,7 @@ export function checkValue(
   const invalid = findInvalidValue(key, value, version);
   if (invalid === undefined) return undefined;
   const { expected, suggestion, isIgnored } = invalid;
-  const fix = `${suggestion === undefined ? 'correct the value' : `write ${key}=${suggestion}`}, or remove the line`;
+  const fix = suggestCorrection(key, suggestion);
   if (!isIgnored) return invalidValue(origin, expected, value, fix);
   return {
     id: 'value-ignored',

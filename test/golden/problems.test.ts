@@ -100,6 +100,14 @@ it('says so in every fix that discards writes', () => {
   expect(silentFixes.map(({ id, fix }) => `${id}: ${fix}`)).toEqual([]);
 });
 
+it('offers a safe fix first, and names the consequence, wherever a fix weakens security', () => {
+  const weakens =
+    /_NAMES=ignore|_AUTH=none|_AUTH to an empty|skipACL=yes|JMXPORT=|ANONYMOUS_LOGIN=yes|from ZK_REQUIRE_AUTH|unset ZK_(?:TLS_DIR|SECURE_CLIENT_PORT|CLIENT_PORT_ADDRESS)/;
+  const isExplained = new RegExp(`[,;] (?:or|then) .*(?:${weakens.source})[^,;]*, which `);
+  const silentFixes = messages.filter(({ fix }) => weakens.test(fix) && !isExplained.test(fix));
+  expect(silentFixes.map(({ id, fix }) => `${id}: ${fix}`)).toEqual([]);
+});
+
 describe('a fix that affects data', () => {
   const reference = readFileSync(new URL('../../docs/problems.md', import.meta.url), 'utf8');
   const marked = Array.from(reference.matchAll(/^### (\S+)\n\n.*, data fix\)$/gm), ([, id]) => id);

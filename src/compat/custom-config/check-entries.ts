@@ -27,6 +27,7 @@ export function checkEntries(
   const missing = findMissingKeys(zooCfg, settings);
   const problems: Problem[] = [];
   if (missing.length > 0) problems.push(keysMissing(path, missing, dataDir));
+  if (isTlsOnly(settings)) problems.push(plaintextPortMissing(zooCfg));
   if (unreadableDynamicFile) problems.push(dynamicConfigUnreadable(path, unreadableDynamicFile));
   if (new Map(entries).get('db.autocreate')?.toLowerCase() === 'true') problems.push(autocreateEnabled(path));
   return problems;
@@ -38,14 +39,14 @@ function findMissingKeys(
   settings: Origins,
 ): readonly string[] {
   const values = new Map(entries);
-  const memberCount = [...values.keys()].filter((key) => /^server\.\d+$/.test(key)).length;
+  const memberCount = countMembers(entries);
   const isStandalone = memberCount < 2 && values.get('standaloneEnabled')?.toLowerCase() !== 'false';
   const required = isStandalone ? ['dataDir'] : ['dataDir', 'initLimit', 'syncLimit'];
   const missing = required.filter((key) => !values.has(key));
   // An unreadable dynamic configuration file may hold the members, and is reported separately.
   if (!isStandalone && memberCount === 0 && !unreadableDynamicFile) missing.push('server.1');
   // The port may also come from a server.N line.
-  if (!settings.has('clientPort')) missing.push('clientPort');
+  if (!settings.has('clientPort') && !isTlsOnly(settings)) missing.push('clientPort');
   return missing;
 }
 
@@ -65,6 +66,32 @@ const exampleByKey: Readonly<Record<string, string>> = {
   clientPort: '2181',
   'server.1': 'localhost:2888:3888',
 };
+
+function isTlsOnly(settings: Origins): boolean {
+  return settings.has('secureClientPort') && !settings.has('clientPort');
+}
+
+/** ZooKeeper accepts such a file. Without the address, the added port would admit remote clients without a certificate. */
+function plaintextPortMissing({ path, entries }: EffectiveZooCfg): Problem {
+  const numbersInFile = entries.flatMap(([, value]) => value.match(/\d+/g) ?? []).map(Number);
+  let port = Number(exampleByKey.clientPort);
+  while (numbersInFile.includes(port)) port += 1;
+  const limitsOfEnsemble =
+    countMembers(entries) > 1
+      ? `; the members then cannot compare their ensemble IDs or check a resync, so for full protection, replace the file with settings and ${settingsTable.tlsDir.env}`
+      : '';
+  return {
+    id: 'zoo-cfg-incomplete',
+    severity: 'error',
+    subject: path,
+    message: `${path} has only a TLS port, but the startup checks and probes need a local plaintext port`,
+    fix: `add clientPort=${port}, clientPortAddress=127.0.0.1 to ${path}, which admits only local processes without a certificate${limitsOfEnsemble}`,
+  };
+}
+
+function countMembers(entries: readonly ConfigEntry[]): number {
+  return [...new Map(entries).keys()].filter((key) => /^server\.\d+$/.test(key)).length;
+}
 
 function dynamicConfigUnreadable(subject: string, { path, code }: UnreadableFile): Problem {
   return {

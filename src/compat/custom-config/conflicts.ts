@@ -52,7 +52,7 @@ export function checkConflicts(path: string, sources: SettingSources, fromFile: 
       severity: 'error',
       subject: path,
       message: `${conflicts.join(', ')} ${conflicts.length > 1 ? 'conflict' : 'conflicts'} with the user-supplied ${path}, where the value is missing or different`,
-      fix: `add the value to ${path} and unset the variable, or remove the file so that it is generated`,
+      fix: `add the value to ${path} and unset the variable, or remove the file so that it is generated, which drops its other entries, including any for TLS and authentication`,
     },
   ];
 }
@@ -92,7 +92,7 @@ export function conflictsWithImage(
     severity: 'error',
     subject: path,
     message: `the user-supplied ${path} conflicts with ${names}: the ${title} image always generated its configuration from variables`,
-    fix: `remove ${path}, or unset the ${title} variables`,
+    fix: `if the server has run with this file, unset the ${title} variables; only if it has run in the ${title} image, remove ${path}`,
   };
 }
 

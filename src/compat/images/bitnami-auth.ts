@@ -125,7 +125,7 @@ export function clientAuthWithZooCfg({ enabledBy }: ClientAuth, path: string): P
     severity: 'error',
     subject: enabledBy,
     message: `${enabledBy} enables client authentication, but no users are configured with the user-supplied ${path}`,
-    fix: `remove ${path}; or configure SASL in that file and in a JAAS file, then set ${switchName}=no and ALLOW_ANONYMOUS_LOGIN=yes`,
+    fix: `configure SASL in ${path} and in a JAAS file, then set ${switchName}=no and ALLOW_ANONYMOUS_LOGIN=yes, which turns this check off; or remove ${path}, which drops all of its entries`,
   };
 }
 

@@ -50,7 +50,7 @@ function securityNotSupported(
     severity: 'error',
     subject: name,
     message: `${name}=${redact(text)} ${effect} in the ${title} image, but is not supported here; the server would run unprotected`,
-    fix: `configure it with ${securitySettings}, then set ${name}=${offValue}`,
+    fix: `configure it with ${securitySettings}, then set ${name}=${offValue}, which turns this check off even if the server is unprotected`,
   };
 }
 

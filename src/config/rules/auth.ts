@@ -18,6 +18,8 @@ const passwordSettings = ['quorumPassword', 'saslUsers'] as const;
 
 const kerberosExport = '--add-exports=java.security.jgss/sun.security.krb5=';
 
+const withoutSchemes = 'which admits anonymous clients if no scheme remains';
+
 export const authRules = {
   /**
    * To rotate the quorum password, the operator has the servers accept the old and the new login for a while. The JAAS
@@ -81,7 +83,7 @@ export const authRules = {
         .map((name) => ({
           subject: displayName(settings, name),
           message: `${displayName(settings, name)} needs DIGEST-MD5, which ${version === undefined ? 'ZooKeeper' : `ZooKeeper ${version}`} disables with ${fipsMode}; authentication would always fail`,
-          fix: `remove ${fipsMode}, or use certificates instead: ${nativeName(settings, 'quorumTlsDir')}, ${nativeName(settings, 'tlsDir')}`,
+          fix: `use certificates instead (${nativeName(settings, 'quorumTlsDir')}, ${nativeName(settings, 'tlsDir')}), or remove ${fipsMode}, which allows DIGEST-MD5`,
         }));
     },
   },
@@ -154,7 +156,7 @@ function checkRequiredSasl({ settings, jvmFlags }: ConfigContext): Finding | und
   return {
     subject,
     message: `${subject} requires sasl, but no client can authenticate without ${settingsTable.saslUsers.env}`,
-    fix: `set ${describeSaslSource(settings)}, or remove sasl from ${subject}`,
+    fix: `set ${describeSaslSource(settings)}, or remove sasl from ${subject}, ${withoutSchemes}`,
   };
 }
 
@@ -170,7 +172,7 @@ function checkRequiredX509({ settings }: ConfigContext): Finding | undefined {
   return {
     subject,
     message: `${subject} requires x509, but client certificates are not requested without ${settingsTable.tlsDir.env}${otherCause}`,
-    fix: `set ${nativeName(settings, 'tlsDir')}, with ${nativeName(settings, 'tlsClientAuth')}=need or want, or remove x509 from ${subject}`,
+    fix: `set ${nativeName(settings, 'tlsDir')}, with ${nativeName(settings, 'tlsClientAuth')}=need or want, or remove x509 from ${subject}, ${withoutSchemes}`,
   };
 }
 

@@ -84,7 +84,7 @@ export const dynamicRules = {
       return {
         subject,
         message: `${formatAssignment(settings, 'requireAuth')} rejects the sessions that zk-member uses to change the membership`,
-        fix: `${useStatic(settings)}; or set ${subject} to an empty string${addDigest}`,
+        fix: `${useStatic(settings)}; or set ${subject} to an empty string, which admits anonymous clients${addDigest}`,
       };
     },
   },
@@ -118,7 +118,7 @@ export const dynamicRules = {
       return {
         subject,
         message: `${formatAssignment(settings, 'clientPortAddress')} would apply to every member, because dynamic membership stores it in the shared server lines`,
-        fix: `unset ${subject}, or ${useStatic(settings)}`,
+        fix: `${useStatic(settings)}, or unset ${subject}, which opens the client port on all addresses`,
       };
     },
   },

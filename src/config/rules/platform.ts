@@ -113,7 +113,7 @@ function checkSettingVersions(settings: Settings, version: string): readonly Fin
     return {
       subject: origin.displayName,
       message: `${origin.displayName} needs ${needed}; this is ${version}`,
-      fix: `${formatRemoval(origin.displayName)}, or use ${needed}`,
+      fix: `use ${needed}, or ${formatRemoval(origin.displayName)} to run without that feature`,
     };
   });
 }
@@ -133,7 +133,9 @@ function checkAuthSchemes({ settings, mode }: ConfigContext, version: string): r
   const subject = displayName(settings, 'requireAuth');
   // Dynamic membership needs the digest scheme for the zk-member command, so the fix cannot require only sasl.
   const change =
-    mode === 'dynamic' ? `set ${subject} to an empty string` : suggestRequiredAuth(settings, version, 'sasl');
+    mode === 'dynamic'
+      ? `set ${subject} to an empty string, which admits anonymous clients`
+      : suggestRequiredAuth(settings, version, 'sasl');
   const message = `${subject}=${requireAuth.join(',')} needs ZooKeeper 3.7.0 or newer; this is ${version}, which can enforce only sasl`;
-  return [{ subject, message, fix: `${change}, or use ZooKeeper 3.7.0 or newer` }];
+  return [{ subject, message, fix: `use ZooKeeper 3.7.0 or newer, or ${change}` }];
 }

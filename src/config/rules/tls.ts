@@ -59,7 +59,7 @@ export const tlsRules = {
       return {
         subject: displayName(settings, 'secureClientPort'),
         message: `${formatAssignment(settings, 'secureClientPort')} has no key store; the server would start and reset every TLS connection`,
-        fix: `set ${nativeName(settings, 'tlsDir')}, or add ssl.keyStore.location=FILE to ${settingsTable.extraConfig.env}, or ${unsetInstruction(settings, 'secureClientPort')}`,
+        fix: `set ${nativeName(settings, 'tlsDir')}, or add ssl.keyStore.location=FILE to ${settingsTable.extraConfig.env}, or ${unsetInstruction(settings, 'secureClientPort')}, which leaves only plaintext clients`,
       };
     },
   },
@@ -74,7 +74,7 @@ export const tlsRules = {
       return {
         subject,
         message: `${subject}=check has no effect with ${fipsMode}, which disables hostname verification`,
-        fix: `remove ${fipsMode}, or set ${subject}=ignore`,
+        fix: `remove ${fipsMode}, or set ${subject}=ignore, which accepts any certificate from the quorum CA`,
       };
     },
   },

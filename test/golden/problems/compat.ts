@@ -133,6 +133,14 @@ export const compatProblems: readonly ProblemCase[] = [
     problems: fromZooCfg({ ZOO_MY_ID: '1', ZOO_TICK_TIME: '4000' }, 'dataDir=/data\nclientPort=2181\n'),
   },
   { id: 'zoo-cfg-incomplete', problems: fromZooCfg({}, 'tickTime=2000\n') },
+  { id: 'zoo-cfg-incomplete', problems: fromZooCfg({}, 'dataDir=/data\nsecureClientPort=2281\n') },
+  {
+    id: 'zoo-cfg-incomplete',
+    problems: fromZooCfg(
+      { ZOO_MY_ID: '1' },
+      'dataDir=/data\nsecureClientPort=2181\ninitLimit=5\nsyncLimit=2\nserver.1=a:2182:2183\nserver.2=b:2182:2183\n',
+    ),
+  },
   {
     id: 'zoo-cfg-unprotected',
     problems: fromZooCfg({}, 'dataDir=/data\nclientPort=2181\ndb.autocreate=true\n'),

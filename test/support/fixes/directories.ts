@@ -245,6 +245,20 @@ export const directoryCases: readonly FixCase[] = [
       server.addForeignData(defaultDirs);
       server.write('/opt/zookeeper/conf/zoo.cfg', 'dataDir=/tmp/zookeeper\nclientPort=2181\n');
     },
-    follow: (fix, server) => rmSync(server.hostPath(extract(fix, /^remove (\S+),/))),
+    follow: (fix, server) => rmSync(server.hostPath(extract(fix, /remove (\S+)$/))),
+  },
+  {
+    id: 'existing-zoo-cfg',
+    title: 'of the official image, which ignored a Confluent variable',
+    arrange(server) {
+      server.environment = { ZOOKEEPER_SERVERS: 'box' };
+      server.mount('/data', '/opt/zookeeper/conf');
+      server.addForeignData({ dataDir: '/data', dataLogDir: '/data' });
+      server.write('/opt/zookeeper/conf/zoo.cfg', 'dataDir=/data\nclientPort=2181\n');
+    },
+    follow(fix, server) {
+      extract(fix, /^[^;]*(unset the Confluent variables)/);
+      server.environment = {};
+    },
   },
 ];

@@ -69,7 +69,11 @@ describe('a value without an evident meaning', () => {
   it('gets no assignment for any zoo.cfg key', () => {
     const keys = keyValues.flatMap((row) => row.keys.trim().split(/\s+/));
     const fixes = new Set(keys.map((key) => checkValue(key, [key, 'maybe'], undefined)?.fix));
-    expect([...fixes]).toEqual(['correct the value, or remove the line']);
+    expect([...fixes]).toEqual(['correct the value, or remove the line', 'correct the value']);
+  });
+
+  it.each(['sslQuorum', 'enforce.auth.enabled'])('gets no advice to remove the security key %s', (key) => {
+    expect(checkValue(key, [key, 'maybe'], undefined)?.fix).toBe('correct the value');
   });
 
   it("gets no assignment for another image's server ID", () => {

@@ -20,7 +20,7 @@ These templates return any problems, and set in .resolved:
 {{- if and $hadAuth (not $hasOtherUsers) -}}
 {{- template "zk.problem" (list "the running servers have client authentication, but the values configure no users; clients would get NoAuth" (printf "copy the auth values from: helm -n %s get values %s" .Release.Namespace .Release.Name)) -}}
 {{- else if hasKey $derived "allowAnonymousLogin" -}}
-{{- template "zk.problem" (list "allowAnonymousLogin is false, but no users are configured" "set auth.client.enabled and auth.client.serverUsers, or remove it") -}}
+{{- template "zk.problem" (list "allowAnonymousLogin is false, but no users are configured" "set auth.client.enabled and auth.client.serverUsers, or remove it, which admits anonymous clients") -}}
 {{- end -}}
 {{- else if .Values.auth.users.secretName -}}
 {{- template "zk.problem" (list (printf "%senabled and auth.users.secretName both configure the users" $prefix) "remove one of them") -}}
