@@ -8,6 +8,7 @@ import { listDataFiles } from '../../src/zookeeper/data/files.ts';
 import { supportsGuard } from '../../src/zookeeper/guard.ts';
 import { children, create, createWith, read, Writer, withSession } from '../support/client/clients.ts';
 import { lastLog } from '../support/data-files/damage.ts';
+import { extract } from '../support/fixes/printed-fix.ts';
 import { until } from '../support/process/poll.ts';
 import { printedIds } from '../support/process/run.ts';
 import { type Environment, type Pod, Pods } from '../support/server/pods.ts';
@@ -39,6 +40,40 @@ async function expectRefusal(pod: Pod, id = 'transactions-missing'): Promise<voi
   expect(await pod.untilExited()).toBe(78);
   expect(printedIds(pod.output)).toContain(id);
 }
+
+it('warns once if it cannot write its record, and keeps serving', async () => {
+  await using pods = await Pods.create(1, { ZK_EXTRA_CONFIG: 'preAllocSize=64\nsnapCount=4' }, current);
+  const pod = pods.pod(1);
+  // Unlike a file mode, a directory also stops root.
+  mkdirSync(guardRecordPath(pod.dataLogDir), { recursive: true });
+  await restart(pod);
+  for (const path of ['/a', '/b', '/c', '/d']) await create(pod.address, path);
+  expect(listDataFiles(pod.dataLogDir, 'log').length).toBeGreaterThan(1);
+  expect(pod.output.match(/Cannot write the guard's record/g)).toHaveLength(1);
+});
+
+it('serves a seed again after the printed fix, and protects the later writes', async () => {
+  await using pods = await Pods.create(1, smallLogs, current);
+  const pod = pods.pod(1);
+  await restart(pod);
+  await create(pod.address, '/seed');
+  await pod.stop();
+  const inBothDirectories = (line: string) =>
+    Promise.all([pod.dataDir, pod.dataLogDir].map((cwd) => execa('sh', ['-c', line], { cwd })));
+  await inBothDirectories('cp -r version-2 seed');
+  await restart(pod);
+  for (const path of ['/first-run', '/second-run']) {
+    await create(pod.address, path);
+    await pod.stop();
+    await inBothDirectories('rm -r version-2 && cp -r seed version-2');
+    await expectRefusal(pod, 'transaction-logs-older');
+    await execa('sh', ['-c', extract(pod.output, /on purpose, .*?: (mv .*?);/)]);
+    await restart(pod);
+    expect((await children(pod.address, '/')).toSorted()).toEqual(['seed', 'zookeeper']);
+  }
+  await loseLastWrite(pod);
+  await expectRefusal(pod);
+});
 
 describe('the connection factory', () => {
   it.each(releaseMatrix().filter(supportsGuard))(

@@ -31,8 +31,11 @@ final class GuardedTree extends DataTree {
 
   private long lastCreateZxid;
 
-  /** The paths created at lastCreateZxid. The operations of a multi share a zxid, so czxid does not show their order. */
-  private Set<String> lastCreatedPaths = new HashSet<>();
+  /** The first path created at lastCreateZxid. The operations of a multi share a zxid, so czxid does not show their order. */
+  private String firstCreatedPath;
+
+  /** The other paths created at that zxid. A single create, the usual case, leaves the set untouched. */
+  private Set<String> otherCreatedPaths = new HashSet<>();
 
   @Override
   public void createNode(String path, byte[] data, List<ACL> acl, long owner, int cversion, long zxid, long time, Stat stat)
@@ -46,11 +49,16 @@ final class GuardedTree extends DataTree {
       }
       throw exists;
     }
-    if (zxid != lastCreateZxid) {
-      lastCreateZxid = zxid;
-      lastCreatedPaths = new HashSet<>();
+    if (zxid == lastCreateZxid) {
+      otherCreatedPaths.add(path);
+      return;
     }
-    lastCreatedPaths.add(path);
+    lastCreateZxid = zxid;
+    firstCreatedPath = path;
+    if (!otherCreatedPaths.isEmpty()) {
+      // The time for clear() would depend on the largest multi so far.
+      otherCreatedPaths = new HashSet<>();
+    }
   }
 
   /**
@@ -93,7 +101,11 @@ final class GuardedTree extends DataTree {
 
   private boolean isCreatedLater(String path, long zxid) {
     DataNode node = getNode(path);
-    return node != null && node.stat.getCzxid() >= zxid && !(zxid == lastCreateZxid && lastCreatedPaths.contains(path));
+    return node != null && node.stat.getCzxid() >= zxid && !hasJustCreated(path, zxid);
+  }
+
+  private boolean hasJustCreated(String path, long zxid) {
+    return zxid == lastCreateZxid && (path.equals(firstCreatedPath) || otherCreatedPaths.contains(path));
   }
 
   private List<String> listSubtreeBottomUp(String top) {
