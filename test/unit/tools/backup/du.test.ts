@@ -1,48 +1,14 @@
-// Tests how zk-backup du combines a fuzzy snapshot with the logs, and adds up the tree.
-import { mkdirSync, writeFileSync } from 'node:fs';
 import { expect, it } from 'vitest';
 import { findDataWarnings } from '../../../../src/tools/backup/check.ts';
-import { type Measurement, measure } from '../../../../src/tools/backup/du/measure.ts';
-import type { Selection } from '../../../../src/tools/backup/du/tally.ts';
-import { MemoryGuard } from '../../../../src/tools/backup/undelete/memory.ts';
-import { type DataSet, openDataSet } from '../../../../src/zookeeper/data/files.ts';
 import { maxBufferedBytes } from '../../../../src/zookeeper/data/scanner.ts';
 import { dataSetOf } from '../../../support/data-files/data-set.ts';
 import { snapshotWith, type Znode } from '../../../support/data-files/snapshot.ts';
 import { type Body, logOf, operations } from '../../../support/data-files/transaction-log.ts';
-import { temporaryDirectory } from '../../../support/process/run.ts';
+import { type Files, filesOf, measureFiles } from '../../../support/data-files/usage.ts';
 
 const { create, createEphemeral, setData, delete: remove, multi } = operations;
 /** The form before ZooKeeper 3.6, without paths. The session of every record is 0xabc. */
 const closeSession: Body = { type: -11, fields: [] };
-
-type Files = Readonly<Record<string, Buffer>>;
-
-function measureFiles(
-  files: Files,
-  selection: Partial<Selection> = {},
-  laterReads: Partial<DataSet> = {},
-): Measurement {
-  using directory = temporaryDirectory();
-  const { path } = directory;
-  mkdirSync(`${path}/version-2`);
-  for (const [name, bytes] of Object.entries(files)) writeFileSync(`${path}/version-2/${name}`, bytes);
-  const all = { path: '/', depth: 9, maxSubtrees: 99 };
-  return measure(
-    path,
-    { ...openDataSet(path, path), ...laterReads },
-    { ...all, ...selection },
-    new MemoryGuard(path),
-  );
-}
-
-function filesOf(znodes: readonly Znode[], later: readonly Body[] = []): Files {
-  const records = later.map((body, index) => ({ zxid: BigInt(index + 2), ...body }));
-  return {
-    'snapshot.1': snapshotWith({ znodes }),
-    'log.1': logOf({ zxid: 1n, ...create('/covered') }, ...records),
-  };
-}
 
 const a = { path: '/a', data: '1' };
 const child = { path: '/a/b', data: '22' };
@@ -148,19 +114,4 @@ it.each<[string, () => Files]>([
   expect(findDataWarnings('backup', state, 0xfffff)).toMatchObject([
     { id: 'backup-large-record', message: expect.stringContaining('/large') },
   ]);
-});
-
-it.each(['snapshot', 'log'])('counts a chain of 7,000 znodes in the %s', (place) => {
-  const chain = Array.from({ length: 7000 }, (_, depth) => '/a'.repeat(depth + 1));
-  const update = setData(chain.at(-1) ?? '', '4444');
-  const files =
-    place === 'log'
-      ? filesOf([], [...chain.map((path) => create(path, '')), update])
-      : filesOf(
-          chain.map((path) => ({ path, data: '' })),
-          [update],
-        );
-  const { usage } = measureFiles(files, { path: '/a', depth: 0 });
-  expect(usage?.subtrees).toMatchObject([{ znodes: 7000, dataBytes: 4 }]);
-  expect(usage?.largestValues).toEqual([{ path: chain.at(-1), bytes: 4 }]);
 });

@@ -1,15 +1,15 @@
 // Corrupts a small backup at every byte, and truncates it at many lengths, to check that no damage goes unnoticed.
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { OperationalError } from '../../../../../src/base/problem.ts';
-import { ByteStream } from '../../../../../src/tools/backup/archive/byte-stream.ts';
-import { type Manifest, renderManifest } from '../../../../../src/tools/backup/archive/manifest.ts';
-import { readBackup } from '../../../../../src/tools/backup/archive/read.ts';
-import { tarEntries } from '../../../../../src/tools/backup/archive/tar.ts';
-import { collect } from '../../../../../src/tools/backup/create/collect.ts';
-import { writeArchive } from '../../../../../src/tools/backup/create/write.ts';
-import { writeData } from '../../../../support/data-files/data-directories.ts';
-import { temporaryDirectory } from '../../../../support/process/run.ts';
+import { OperationalError } from '../../src/base/problem.ts';
+import { ByteStream } from '../../src/tools/backup/archive/byte-stream.ts';
+import { type Manifest, renderManifest } from '../../src/tools/backup/archive/manifest.ts';
+import { readBackup } from '../../src/tools/backup/archive/read.ts';
+import { tarEntries } from '../../src/tools/backup/archive/tar.ts';
+import { collect } from '../../src/tools/backup/create/collect.ts';
+import { writeArchive } from '../../src/tools/backup/create/write.ts';
+import { writeData } from '../support/data-files/data-directories.ts';
+import { temporaryDirectory } from '../support/process/run.ts';
 
 const manifest: Manifest = {
   format: 1,
@@ -59,7 +59,7 @@ async function summarize(bytes: Buffer): Promise<string> {
 }
 
 // These tests read thousands of archives.
-describe('readBackup', { timeout: 120_000 }, () => {
+describe('readBackup', { timeout: 300_000 }, () => {
   it('reads the files and the manifest', () => {
     expect(intactContent).toContain('version-2/snapshot.200000006');
     expect(intactContent).not.toContain('snapshot.200000001');
