@@ -22,11 +22,13 @@ installJavaTools();
 
 function installPackages() {
   const installed = 'node_modules/.package-lock.json';
-  if (existsSync(installed) && statSync(installed).mtimeMs >= statSync('package-lock.json').mtimeMs) return;
+  // With NODE_ENV=production, npm omits the development packages unless it is told to include them.
+  const isComplete = existsSync(installed) && existsSync('node_modules/esbuild');
+  if (isComplete && statSync(installed).mtimeMs >= statSync('package-lock.json').mtimeMs) return;
   print('installing the packages of package-lock.json');
   // Skip the prepare script, because every caller builds next.
   const status = run(
-    ['npm', 'ci', '--ignore-scripts', '--no-progress', '--loglevel=error'],
+    ['npm', 'ci', '--include=dev', '--ignore-scripts', '--no-progress', '--loglevel=error'],
     ['ignore', 'inherit', 'inherit'],
   );
   if (status !== 0)

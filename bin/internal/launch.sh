@@ -5,7 +5,7 @@ root=${bin_dir%/*}
 [ -d "$root/dist" ] || { root=$(readlink -f "$bin_dir") && root=${root%/*}; }
 bundle=$root/dist/$command_name.cjs
 if ! [ -f "$bundle" ]; then
-  printf '%s: error: the bundle %s does not exist\n  fix: npm run build\n' "$command_name" "$bundle" | "$bin_dir/internal/log-lines"
+  printf '%s: error: the bundle %s does not exist\n  fix: npm run setup\n' "$command_name" "$bundle" | "$bin_dir/internal/log-lines"
   exit 69
 fi
 # Node crashes with a lower open-file limit. At a limit of 21, it crashes before it can print an error.

@@ -1,5 +1,13 @@
 // Tests scripts/setup.mjs in a fake project directory, with stubs for apt-get, dpkg-query, sudo and npm.
-import { copyFileSync, existsSync, mkdirSync, readFileSync, utimesSync, writeFileSync } from 'node:fs';
+import {
+  copyFileSync,
+  existsSync,
+  mkdirSync,
+  readFileSync,
+  rmSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
@@ -12,7 +20,8 @@ const script = fileURLToPath(new URL('../../scripts/setup.mjs', import.meta.url)
 function createProject(stubScripts: Readonly<Record<string, string>> = {}) {
   const directory = temporaryDirectory();
   const bin = join(directory.path, 'bin');
-  for (const name of ['bin', 'scripts', 'node_modules']) mkdirSync(join(directory.path, name));
+  for (const name of ['bin', 'scripts', 'node_modules', 'node_modules/esbuild'])
+    mkdirSync(join(directory.path, name));
   copyFileSync(script, join(directory.path, 'scripts/setup.mjs'));
   for (const file of ['package-lock.json', 'node_modules/.package-lock.json'])
     writeFileSync(join(directory.path, file), '{}\n');
@@ -145,6 +154,30 @@ describe('setup exits with code 69, one error and a fix', () => {
     const { status, stderr } = await project.setUp();
     expect(status).toBe(69);
     expect(stderr).toMatch(/npm error code ENOTFOUND\nsetup: error: npm ci ended with status 1\n {2}fix: /);
-    expect(project.calls()).toEqual(['npm ci --ignore-scripts --no-progress --loglevel=error']);
+    expect(project.calls()).toEqual(['npm ci --include=dev --ignore-scripts --no-progress --loglevel=error']);
   });
+});
+
+it('installs the packages again if npm has omitted the development packages', async () => {
+  using project = createProject({ java: '', mvn: '', npm: '' });
+  rmSync(join(project.path, 'node_modules/esbuild'), { recursive: true });
+  expect((await project.setUp({ NODE_ENV: 'production' })).status).toBe(0);
+  expect(project.calls()).toEqual([expect.stringContaining('npm ci --include=dev')]);
+});
+
+it.each([
+  ['without its packages', false, 'npm run setup'],
+  ['on a Node that cannot run TypeScript', true, 'install Node.js 24, and run the command again'],
+])('prints a fix instead of building %s', async (_title, hasPackages, fix) => {
+  using project = createProject();
+  for (const file of ['package.json', 'scripts/check-build.mjs'])
+    copyFileSync(new URL(`../../${file}`, import.meta.url), join(project.path, file));
+  if (hasPackages) writeFileSync(join(project.path, 'node_modules/esbuild/index.js'), '');
+  const { exitCode, stderr } = await execa(process.execPath, ['--run', 'build'], {
+    cwd: project.path,
+    env: { NODE_OPTIONS: '--no-experimental-strip-types', NODE_PATH: '' },
+    reject: false,
+  });
+  expect(exitCode).not.toBe(0);
+  expect(stderr.split('\n')).toEqual([expect.stringMatching(/^build: error: /), `  fix: ${fix}`]);
 });
