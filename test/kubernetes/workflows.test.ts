@@ -32,6 +32,17 @@ it('ci.yml has jobs for every shard of every tier in .ci/run', () => {
   expect(commands).toEqual(expected);
 });
 
+it('runs the same tests for a dry run as for a tag', () => {
+  const [ci, release] = ['ci', 'release'].map((name) =>
+    parse(readFileSync(`${root}/.github/workflows/${name}.yml`, 'utf8')),
+  );
+  // The two runs differ only in their ref and event.
+  expect(JSON.stringify([ci.jobs, release.jobs.test])).not.toMatch(
+    /github\.(?:ref|event(?!_name == 'schedule'))/,
+  );
+  expect(ci.jobs.tier.env.ZK_TEST_RELEASES).toContain(`github.workflow == '${release.name}'`);
+});
+
 it.each(workflows)('pins the actions in %s to commits, and names no registry', (name) => {
   const text = readFileSync(`${root}/.github/workflows/${name}`, 'utf8');
   const actions = [...text.matchAll(/uses: (?!\.\/)(.*)/g)].map(([, action]) => action);
