@@ -50,6 +50,15 @@ spec:
         - port: {{ .port }}
         {{- end }}
     {{- end }}
+    {{- if and .Values.networkPolicy.clients (not (has (dict "podSelector" dict) $clients)) }}
+    - from: # helm test
+        - podSelector:
+            matchLabels:
+              app.kubernetes.io/instance: {{ quote .Release.Name }}
+              app.kubernetes.io/component: test
+      ports:
+        - port: {{ or .Values.tls.client.secretName .Values.tls.client.volume | empty | ternary .Values.clientPort .Values.tls.client.port | int }}
+    {{- end }}
     {{- end }}
     {{- if and .Values.metrics.enabled $restrictsMetrics }}
     {{- with .Values.networkPolicy.metrics }}
