@@ -2,9 +2,10 @@
 
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import { parse, parseAllDocuments } from 'yaml';
-import { readSectionCode } from '../support/documents/blocks.ts';
+import { readLiteralBlocks, readSectionCode } from '../support/documents/blocks.ts';
 import {
   findManifest,
   helmTemplate,
@@ -39,6 +40,25 @@ it('includes the Service names in the certificate for client connections', () =>
   const { dnsNames } = findResource('Certificate', 'zk-tls').spec;
   const names = [service, `${service}.zookeeper`, `${service}.zookeeper.svc.cluster.local`];
   expect(dnsNames).toEqual(expect.arrayContaining(names));
+});
+
+describe('the addresses that docs/clients.md recommends', () => {
+  const [connectString = ''] = readSectionCode('docs/clients.md', 'Connect strings', 'text');
+  const hosts = connectString.split(',').map((address) => address.split(':')[0]);
+
+  it("are in cert-manager's certificate", () => {
+    const { dnsNames } = findResource('Certificate', 'zk-tls').spec;
+    expect(dnsNames).toEqual(expect.arrayContaining([...hosts, '*.zk-headless.zookeeper']));
+  });
+
+  it('are in the test certificate of docs/tls.md', async () => {
+    const recipe = readLiteralBlocks('docs/tls.md').find(({ code }) =>
+      code.includes('zk-local certificates'),
+    );
+    const stubs = 'ZK=zk-zookeeper; kubectl() { :; }; zk-local() { echo "$4"; }';
+    const { stdout } = await execa('bash', ['-ec', `${stubs}\n${recipe?.code}`]);
+    expect(stdout.split(',')).toEqual(expect.arrayContaining(hosts));
+  });
 });
 
 it('uses separate CAs for quorum and client connections, and defines every referenced resource', () => {

@@ -66,6 +66,7 @@ spec:
     - zk.zookeeper.svc.cluster.local
     - "*.zk-headless.zookeeper.svc.cluster.local"
     - "*.zk-headless.zookeeper.svc"
+    - "*.zk-headless.zookeeper"
     - "*.zk-headless"
     - zk-zookeeper
     - zk-zookeeper.zookeeper
@@ -73,7 +74,14 @@ spec:
     - zk-zookeeper.zookeeper.svc.cluster.local
     - "*.zk-zookeeper-headless.zookeeper.svc.cluster.local"
     - "*.zk-zookeeper-headless.zookeeper.svc"
+    - "*.zk-zookeeper-headless.zookeeper"
     - "*.zk-zookeeper-headless"
+    # The chart's podServices. A wildcard would cover every Service in the namespace.
+    - zk-zookeeper-0-client.zookeeper
+    - zk-zookeeper-1-client.zookeeper
+    - zk-zookeeper-2-client.zookeeper
+    - zk-zookeeper-3-client.zookeeper
+    - zk-zookeeper-4-client.zookeeper
     - localhost # for zkCli.sh in the pod
   ipAddresses: [127.0.0.1]
   usages: [digital signature, key encipherment, server auth, client auth]
