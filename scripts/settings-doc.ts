@@ -12,7 +12,7 @@ import {
   variableNames,
 } from '../src/settings/definition.ts';
 import { groups, settingEntries, settingsTable } from '../src/settings/table.ts';
-import { writeOrCheck } from './document.ts';
+import { formatTable, writeOrCheck } from './document.ts';
 
 const documentPath = 'docs/settings.md';
 const schemaFile = 'deploy/helm/zk-bootstrap/files/values.schema.json';
@@ -100,8 +100,23 @@ function fileName(file: string): string {
 }
 
 function renderOverview(): string {
-  const link = ({ env }: SettingDefinition): string => `[${code(env)}](#${env.toLowerCase()})`;
-  return groups.map((group) => `- **${group}:** ${settingsInGroup(group).map(link).join(', ')}`).join('\n');
+  const rows = groups.flatMap(settingsInGroup).map((setting) => {
+    const { env, unit } = setting;
+    const defaultValue = formatDefault(setting);
+    const amount = defaultValue && unit ? `${defaultValue} ${unit}` : (defaultValue ?? '');
+    return [
+      `[${code(env)}](#${env.toLowerCase()})`,
+      formatFlags(setting),
+      amount,
+      formatShortDestination(setting),
+    ];
+  });
+  return formatTable(['Variable', 'Flag', 'Default', 'Written as'], rows);
+}
+
+function formatShortDestination({ writtenTo }: SettingDefinition): string {
+  if (writtenTo === undefined) return '';
+  return 'key' in writtenTo ? code(writtenTo.key) : `in ${fileName(writtenTo.file)}`;
 }
 
 function settingsInGroup(group: string): readonly SettingDefinition[] {

@@ -21,6 +21,10 @@ describe('settingsDocument', () => {
     },
   );
 
+  it('shows the flag, default and key of a setting in one row of the overview', () => {
+    expect(text).toMatch(/^\| \[`ZK_TICK_TIME`\].*`--tick-time`.*`2000`.*`tickTime` +\|$/m);
+  });
+
   it('never prints undefined, null or [object Object]', () => {
     expect(text).not.toMatch(/undefined|null|\[object/);
   });
