@@ -62,7 +62,10 @@ function isRunningInOldEnsemble({ proposedIdentity }: LocalState, state: PeerSta
 function whyWaitForRunningPeer(self: LocalState, id: number, peers: PeerStates): ReasonToWait {
   // A restore that replaces an ensemble needs every member to restart and wait (restore.ts).
   if (self.replacedEnsembleId)
-    return { reason: 'has not been restarted yet', cause: 'ensemble-still-running' };
+    return {
+      reason: 'has not been restarted yet, or did not reach this server at startup',
+      cause: 'ensemble-still-running',
+    };
   // A standalone server's zxids cannot be compared with a peer's, so the source waits even with `--discard-newer`. A restored
   // backup is recorded as a standalone server's data, so the same applies to a restore.
   if (wasStandalone(self)) return { reason: 'is running with different data', cause: 'conflicting-data' };

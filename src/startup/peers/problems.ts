@@ -15,6 +15,8 @@ import type { WaitingPeer } from '../decision/state.ts';
 export const dnsFix =
   'check DNS: the nameserver lines in /etc/resolv.conf, and on Kubernetes the DNS pods in kube-system and the network policies; if DNS works, start the servers that do not resolve';
 
+const parallelPodsFix = `if their pods do not exist, set podManagementPolicy: Parallel, which cannot be edited in place: ${pauseSync}, delete the StatefulSet with --cascade=orphan, and apply it again`;
+
 /** The fix for each cause of waiting, in order of priority. A note shows only the first fix that applies. */
 const fixes: Readonly<Record<BlockCause, string>> = {
   'source-standalone': 'move its data with zk-backup and zk-restore instead of attaching to it',
@@ -64,13 +66,12 @@ const fixes: Readonly<Record<BlockCause, string>> = {
   'on-hold': 'run the fix that these servers print in their logs',
   'may-have-data':
     'wait for an election; if a majority of the volumes is lost, run zk-member recover on the server with the newest data and restart it, which discards the writes that it lacks',
-  'name-not-found':
-    "start these servers; on Kubernetes, check that the headless Service exists, is the StatefulSet's serviceName and has publishNotReadyAddresses: true",
+  'name-not-found': `start these servers; on Kubernetes, check that the headless Service exists, is the StatefulSet's serviceName and has publishNotReadyAddresses: true; ${parallelPodsFix}`,
   'unexpected-process':
     'check what listens on the client port at these addresses, and the hosts and ports in the member list',
   'tls-failed':
     "check that these servers use TLS, and that their certificates and this server's trust each other",
-  'too-few-members': `start these servers, or ${pauseSync} and scale the StatefulSet up to its previous size; if they are running, correct their addresses in the member list or in DNS; to start without waiting, set ZK_WAIT_FOR_QUORUM=false, which lets another ensemble's volume overwrite this ensemble's data; if a majority of the volumes is lost, run zk-member recover on the server with the newest data, which discards the writes that it lacks`,
+  'too-few-members': `start these servers, or ${pauseSync} and scale the StatefulSet up to its previous size, with podManagementPolicy: Parallel; if they are running, correct their addresses in the member list or in DNS; to start without waiting, set ZK_WAIT_FOR_QUORUM=false, which lets another ensemble's volume overwrite this ensemble's data; if a majority of the volumes is lost, run zk-member recover on the server with the newest data, which discards the writes that it lacks`,
   down: 'start these servers, with empty volumes if theirs are lost',
   'also-waiting': 'check the logs of these servers to see what they are waiting for',
   'no-data':
@@ -93,7 +94,7 @@ export function waitingForPeers(
   const causes: readonly string[] = blockers.map(({ cause }) => cause);
   const firstMatch = Object.entries(fixes).find(([cause]) => causes.includes(cause));
   const isRestoreBlocked = replacedEnsembleId !== undefined && firstMatch?.[0] === 'ensemble-still-running';
-  const fix = isRestoreBlocked ? restoreFix(replacedEnsembleId) : (firstMatch?.[1] ?? '');
+  const fix = isRestoreBlocked ? restoreFix(replacedEnsembleId, blockers, members) : (firstMatch?.[1] ?? '');
   return {
     id: 'waiting-for-peers',
     severity: 'note',
@@ -103,8 +104,12 @@ export function waitingForPeers(
   };
 }
 
-function restoreFix(ensembleId: string): string {
-  return `to keep the other members' data, wait until the restore expires, or run zk-member resync --ensemble=${ensembleId} here; to complete the restore, which discards every write that is not in the backup, restart all other members`;
+/** A member that is already waiting must not restart, because it could then miss this server and resume the old ensemble. */
+function restoreFix(ensembleId: string, blockers: readonly Blocker[], members: readonly Member[]): string {
+  const running = blockers
+    .filter(({ cause }) => cause === 'ensemble-still-running')
+    .map(({ id }) => serverName(id, members));
+  return `to keep the other members' data, wait until the restore expires, or run zk-member resync --ensemble=${ensembleId} here; to complete the restore, which discards every write that is not in the backup, restart all other members that are not waiting yet: ${running.join(', ')}; restart only the process or container, because a firewall can admit a new address too late (docs/restore.md#restart-in-place)`;
 }
 
 export function unknownPeer(id: number): Problem {
