@@ -102,6 +102,7 @@ function stampCommands(text: string, plan: Plan): string {
   return text
     .replace(/^ *<!-- unreleased -->\n.*?<!-- \/unreleased -->\n/gms, '')
     .replace('<!-- install -->', renderInstallation(plan))
+    .replace('image: registry.example/zk-bootstrap:0.1.0', `image: ${plan.image}:${plan.version}`)
     .replace(
       /(\bhelm (?:[^\n`]* )?(?:install|upgrade|template) [^\n`]*)deploy\/helm\/zk-bootstrap(?![\w/])/g,
       `$1${chartArguments(plan)}`,

@@ -30,15 +30,13 @@ describe('backups', () => {
   scenario('point-in-time', async () => {
     const zkCli = (input: string) => release.runShell(`printf '${input}' | kubectl exec -i zk-0 -- zkCli.sh`);
     await zkCli('create /app before\\ndelete /app\\ncreate /later\\n');
-    const [save, find, test = '', stage = '', restart] = readSectionCode(
-      'docs/restore.md',
-      'Point-in-time recovery',
-    );
+    const [save, find, test = '', stage = ''] = readSectionCode('docs/restore.md', 'Point-in-time recovery');
     const [, zxid = ''] =
       /(0x\w+) +0x\w+ +delete +\/app/.exec(await release.runShell(`${save}${find}`)) ?? [];
     const dryRun = test.replace('0x200000009', zxid);
     const [confirmation = ''] =
       /--replace-ensemble=\w+/.exec((await release.namespace.tryShell(dryRun)).text) ?? [];
+    const restart = readSectionCode('docs/restore.md', 'Restore over a serving ensemble').slice(2).join('');
     const [setTarget] = dryRun.split('\n');
     await release.runAndSettle(
       `${setTarget}\n${stage.replace(/--replace-ensemble=\w+/, confirmation)}${restart}`,
@@ -46,6 +44,25 @@ describe('backups', () => {
     );
     expect(await zkCli('ls /\\n')).toContain('[app, zookeeper]');
     return { note: 'the deleted znode is back, and the later write is gone' };
+  });
+
+  scenario('backup-download', async () => {
+    const spec = { accessModes: ['ReadWriteOnce'], resources: { requests: { storage: '1Gi' } } };
+    await release.namespace.apply({
+      apiVersion: 'v1',
+      kind: 'PersistentVolumeClaim',
+      metadata: { name: 'backups' },
+      spec,
+    });
+    await release.upgrade('backup.enabled=true,backup.claimName=backups', 3);
+    await release.runShell(runJob);
+    const [list = '', copy = ''] = readSectionCode('docs/restore.md', 'From a PVC');
+    const [path] = /\/backups\/\S+\.tar/.exec(await release.runShell(list)) ?? [];
+    await release.runShell(
+      `BACKUP=${path}\n${copy}kubectl exec -i zk-0 -- zk-backup verify - < zookeeper.tar`,
+    );
+    await release.upgrade('backup.enabled=false', 3);
+    return { note: 'the copy is intact' };
   });
 
   scenario('backup-s3', async () => {

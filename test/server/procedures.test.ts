@@ -73,7 +73,7 @@ describe.each(['static', 'dynamic'])('with %s membership', { timeout: 300_000 },
       );
     });
     await until('zk-1 to report that zk-0 is waiting', () => second.output.includes('has data and waits'));
-    await set.run(blocks('Recover from a lost majority', 1, 'recovery').join());
+    await set.run(blocks('Recover from a lost majority', 2, 'recovery').join(''));
     await set.untilReady();
     await expectFoo(pods.all);
     const recovered = await ensembleId(pods);
@@ -169,6 +169,13 @@ it('restores volume snapshots, then puts set-aside data back into service', {
   await expectFoo(pods.all);
   expect(await read(second.address, '/after-resync')).toBeUndefined();
   expect(await ensembleId(pods)).not.toBe(recovered);
+
+  const [list = '', remove = ''] = blocks('Delete set-aside data', 2, 'repair');
+  const listCopies = async () =>
+    (await set.run(list)).split('\n').filter((path) => path.startsWith(third.directory));
+  expect(await listCopies()).toEqual(expect.arrayContaining(setAside));
+  for (const path of await listCopies()) await set.run(`COPY=${path}\n${remove}`);
+  expect(await listCopies()).toEqual([]);
 });
 
 describe('docs/scaling.md', () => {

@@ -26,6 +26,7 @@ const backupJob = 'test/cluster/backup.scenarios.ts';
 const restricted = 'test/cluster/restricted.scenarios.ts';
 const move = 'test/cluster/move.scenarios.ts';
 const otherChart = 'test/cluster/bitnami-migration.scenarios.ts';
+const awsCli = 'needs the AWS CLI';
 const argoCd = 'needs Argo CD';
 
 /** For each page and heading, lists one entry per `sh` or `console` block: its test, or the reason why it has none. */
@@ -93,7 +94,7 @@ export const exampleTests: Readonly<Record<string, Readonly<Record<string, reado
     'Rename or copy an ensemble': [procedures],
   },
   'docs/recovery.md': {
-    'Recover from a lost majority': [clientSide, procedures],
+    'Recover from a lost majority': [clientSide, procedures, procedures],
     'Restore volume snapshots': [procedures, procedures],
     'Put set-aside data back into service': [procedures],
     'Reuse a volume from another ensemble': [procedures],
@@ -108,6 +109,7 @@ export const exampleTests: Readonly<Record<string, Readonly<Record<string, reado
   'docs/moving.md': { Attach: [move], 'Cut over': [move], 'Retire the source': [clientSide] },
   'docs/repair.md': {
     Resync: [clientSide],
+    'Delete set-aside data': [procedures, procedures],
     'Accept a loss': [clientSide],
     'Replace standalone data': ['test/support/fixes/damage.ts'],
   },
@@ -115,8 +117,10 @@ export const exampleTests: Readonly<Record<string, Readonly<Record<string, reado
     'Restore at installation': ['test/cluster/restore.scenarios.ts'],
     'Restore a single server': ['test/program/backup.test.ts'],
     'Restore onto empty volumes': [clientSide],
-    'Restore over a serving ensemble': [plain, plain, plain, plain],
-    'Point-in-time recovery': [backupJob, backupJob, backupJob, backupJob, backupJob],
+    'Restore over a serving ensemble': [plain, plain, plain, plain, plain],
+    'Point-in-time recovery': [backupJob, backupJob, backupJob, backupJob],
+    'From a bucket': [awsCli, awsCli],
+    'From a PVC': [backupJob, backupJob],
   },
   'docs/rollout-check.md': { 'If the check fails': ['test/cluster/lifecycle.scenarios.ts', restricted] },
   'docs/scaling.md': {
@@ -140,6 +144,7 @@ export const exampleTests: Readonly<Record<string, Readonly<Record<string, reado
     'Get an overwritten value back': [znodeProcedures, znodeProcedures],
     'End an ACL lockout': [znodeProcedures],
   },
+  'docs/upgrading.md': { 'Upgrade an ensemble': [clientSide, clientSide] },
   'docs/size-limit.md': { 'Find what fills the tree': [containers] },
   'docs/troubleshooting.md': {
     'Start here': [containers],

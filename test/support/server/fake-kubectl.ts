@@ -81,10 +81,10 @@ socket.on('end', () => {
     return this.#pods.all.slice(0, this.#replicas);
   }
 
-  /** Runs a code block from the manual, unmodified. */
-  async run(block: string): Promise<void> {
+  /** Runs a code block from the manual, unmodified, and returns its stdout. */
+  async run(block: string): Promise<string> {
     const PATH = `${this.#directory.path}:${process.env.PATH}`;
-    await execa('bash', ['-euc', block], { env: { PATH }, timeout: 170_000 });
+    return (await execa('bash', ['-euc', block], { env: { PATH }, timeout: 170_000 })).stdout;
   }
 
   /** Waits until every pod is serving and, unless the update strategy is OnDelete, runs the latest revision. */
@@ -159,8 +159,10 @@ socket.on('end', () => {
   }
 
   async #kubectl(args: readonly string[]): Promise<PodCommand | undefined> {
-    if (args[0] === 'exec') return this.#toPodCommand(args);
-    await this.#control(args);
+    if (args[0] !== 'exec') await this.#control(args);
+    // The pods share this machine's processes, so this command must never run.
+    else if (/\bkill\b/.test(args.join(' '))) await this.whileStopped(this.#findPod(args[1] ?? ''), () => {});
+    else return this.#toPodCommand(args);
     return undefined;
   }
 

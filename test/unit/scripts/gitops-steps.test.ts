@@ -38,6 +38,17 @@ it('links to the pause before such a step in each section of the manual', () => 
   ]);
 });
 
+it('resumes the sync in each procedure that pauses it', () => {
+  // A problem's fix is not a procedure, and the linked section also describes how to resume.
+  const sections = globSync('docs/*.md', { cwd: root, exclude: ['docs/problems.md'] }).flatMap((file) =>
+    readFileSync(join(root, file), 'utf8').split(/^##+ /m),
+  );
+  const leftPaused = sections.filter(
+    (text) => pause.test(text) && !text.includes('gitops.md#resume-the-sync'),
+  );
+  expect(leftPaused.map((text) => text.split('\n')[0])).toEqual([]);
+});
+
 it('names the pause before such a step in each printed fix', () => {
   const commentOrLineBreak = /\/\*[\s\S]*?\*\/|\/\/ .*|\n/;
   const sources = ['src/**/*.ts', 'deploy/helm/**/*.{ts,tpl,txt,yaml}'];

@@ -66,7 +66,11 @@ describe('the released files', () => {
     'shows the published chart in %s, with absolute links',
     (path) => {
       expect(stamped(path)).toContain(`helm install zk ${chart}`);
-      expect(stamped(path).match(/\]\((?!https:|#)[^)]*\)|--set image\.\S+/g)).toBeNull();
+      expect(
+        stamped(path).match(
+          /\]\((?!https:|#)[^)]*\)|--set image\.\S+|image: registry\.example\/zk-bootstrap:0\.1\.0/g,
+        ),
+      ).toBeNull();
     },
   );
 
