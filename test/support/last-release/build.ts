@@ -16,7 +16,8 @@ export async function buildRelease(commit: string): Promise<string> {
   const archive = execa('git', ['archive', commit], { cwd: project, encoding: 'buffer' });
   await archive.pipe('tar', ['x', '-C', staging]);
   symlinkSync(join(project, 'node_modules'), join(staging, 'node_modules'));
-  await execa(process.execPath, ['scripts/build.ts'], { cwd: staging });
+  // The build runs tsc, which only an npm script has on its PATH.
+  await execa(process.execPath, ['scripts/build.ts'], { cwd: staging, preferLocal: true });
   // Rename last, because the next run treats an existing directory as a complete build.
   renameSync(staging, directory);
   return directory;
