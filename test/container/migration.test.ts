@@ -12,6 +12,7 @@ import {
 } from '../support/container/containers.ts';
 import { buildImage } from '../support/container/images.ts';
 import { freePort } from '../support/process/free-port.ts';
+import { printedIds } from '../support/process/run.ts';
 
 const smallServer = { ZK_JVM_FLAGS: '-XX:+UseSerialGC -XX:TieredStopAtLevel=1', ZK_HEAP_SIZE: '96m' };
 const ids = [1, 2, 3] as const;
@@ -172,4 +173,26 @@ describe.each(sourceImages)('$name', (source) => {
     await writer.stop();
     for (const port of ports.values()) expect(await writer.missingOn(`127.0.0.1:${port}`)).toEqual([]);
   });
+});
+
+it("still locks and guards Bitnami's volume after its variables are replaced with settings", async () => {
+  await using volume = await createVolume();
+  const data = '/bitnami/zookeeper/data';
+  const container = { image, volumes: [`${volume.name}:/bitnami/zookeeper`] };
+  const variables = { ZOO_SERVER_ID: '1', ALLOW_ANONYMOUS_LOGIN: 'yes', ...smallServer };
+  const settings = { ZK_REPLICAS: '1', ZK_DATA_DIR: data, ZK_DATA_LOG_DIR: data, ...smallServer };
+  const refusals = async () => printedIds((await runContainer({ ...container, env: settings })).stderr);
+  for (const [env, uid] of [
+    [variables, '1001'],
+    [settings, '1000'],
+  ] as const) {
+    await using server = await startContainer({ ...container, env });
+    await server.untilSucceeds(['zk-ok', '--session', '--write']);
+    expect((await server.exec(['stat', '-c', '%u', `${data}/guard-record`])).stdout).toBe(uid);
+    if (env === settings) expect(await refusals()).toContain('volume-in-use');
+  }
+  // Only the first record, which opens a session, remains.
+  const cutLog = `log=$(ls -t ${data}/version-2/log.* | head -1); truncate -s 120 $log; truncate -s 1M $log`;
+  await runContainer({ ...container, command: ['sh', '-ec', cutLog] });
+  expect(await refusals()).toContain('transactions-missing');
 });
