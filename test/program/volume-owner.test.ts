@@ -40,7 +40,7 @@ writeFileSync(join(toolkit.path, 'dist/guard/bin/java'), '#!/bin/sh\n', { mode: 
 async function createVolume(name: string, access: 'readable' | 'private' = 'readable') {
   const directory = temporaryDirectory();
   onTestFinished(() => directory[Symbol.dispose]());
-  unpackRecording('826e7303', 'start-failed', directory.path);
+  unpackRecording('7f9e93b8', 'start-failed', directory.path);
   const root = join(directory.path, 'zk-0');
   const path = join(root, name);
   mkdirSync(name.endsWith('/') ? path : dirname(path), { recursive: true });

@@ -30,6 +30,7 @@ export const volumeCommits = [
   '0534cffe',
   'b11a3385',
   '826e7303',
+  '7f9e93b8',
 ] as const;
 
 /** The recorded releases that support dynamic membership and backups. */
@@ -41,6 +42,7 @@ export const dynamicCommits = [
   '0534cffe',
   'b11a3385',
   '826e7303',
+  '7f9e93b8',
 ] as const;
 
 export type Scenario = 'served' | 'start-failed' | 'dynamic';
