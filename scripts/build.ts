@@ -46,6 +46,8 @@ const sharedBundles: Readonly<Record<string, Readonly<Record<string, string>>>> 
 const helpSource = 'src/settings/cli/help.ts';
 // This bundle is mostly the AWS SDK, and is minified too.
 const s3Source = 'src/tools/backup/store/s3-client.ts';
+// This bundle repeats half of the startup bundle, so it omits whitespace. It keeps its names for stack traces.
+const deploymentSource = 'src/startup/deployment.ts';
 // Maps each lazily imported source file to the name of its bundle.
 const lazyBundles: Readonly<Record<string, string>> = {
   [helpSource]: 'help',
@@ -53,7 +55,7 @@ const lazyBundles: Readonly<Record<string, string>> = {
   'src/settings/cli/problems.ts': 'flag-problems',
   'src/zookeeper/session.ts': 'session',
   'src/health/ensemble/run.ts': 'ensemble-health',
-  'src/startup/deployment.ts': 'deployment',
+  [deploymentSource]: 'deployment',
   'src/health/certificates.ts': 'certificates',
   'src/health/full-volume.ts': 'full-volume',
   'src/base/problem-reference.ts': 'problems',
@@ -118,7 +120,7 @@ const bundles = await Promise.all([
     entryPoints: [
       { in: 'src/zk-ok.ts', out: 'zk-ok' },
       ...Object.entries(lazyBundles).flatMap(([file, out]) =>
-        [helpSource, s3Source].includes(file) ? [] : { in: file, out },
+        [helpSource, s3Source, deploymentSource].includes(file) ? [] : { in: file, out },
       ),
     ],
   }),
@@ -134,6 +136,12 @@ const bundles = await Promise.all([
       outfile: `dist/${bundle}.cjs`,
     }),
   ),
+  build({
+    ...options,
+    entryPoints: [{ in: deploymentSource, out: 'deployment' }],
+    minifyWhitespace: true,
+    lineLimit: 200,
+  }),
   // Third-party code is minified.
   build({
     ...options,

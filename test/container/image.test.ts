@@ -77,7 +77,7 @@ describe('the default image', () => {
     expect(await execOutput('which', '-a', 'node')).toBe('');
   });
 
-  // The AWS SDK and the settings loader of zk-ok --all take 0.44 MiB each. Both are loaded only on demand.
+  // The AWS SDK and the settings loader of zk-ok --all take about 0.4 MiB each. Both are loaded only on demand.
   it('keeps the toolkit under 5 MiB, excluding Node', async () => {
     const sizes = await execOutput('du', '-sb', '--exclude=node', '/opt/zk-bootstrap');
     expect(Number.parseInt(sizes, 10)).toBeLessThan(5 * mebibyte);
