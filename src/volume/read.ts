@@ -4,7 +4,7 @@
 
 import { readdirSync, statSync } from 'node:fs';
 import { ignoreErrors, readText } from '../base/files.ts';
-import { errorCode } from '../base/problem.ts';
+import { errorCode, errorPath } from '../base/problem.ts';
 import {
   type DataFile,
   type DataSet,
@@ -120,8 +120,10 @@ class Reader {
       const code = errorCode(error);
       // A file in place of a directory (ENOTDIR) is reported later, when the directory is created.
       const isAbsent = code === 'ENOENT' || code === 'ENOTDIR';
-      const isReported = this.unreadable.some((entry) => entry.path === path);
-      if (!isAbsent && !isReported) this.unreadable.push({ path, code });
+      // Reading a directory can fail at a file in it, and then only that file needs fixing.
+      const failedPath = errorPath(error) ?? path;
+      const isReported = this.unreadable.some((entry) => entry.path === failedPath);
+      if (!isAbsent && !isReported) this.unreadable.push({ path: failedPath, code });
       return undefined;
     }
   }
