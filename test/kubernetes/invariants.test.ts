@@ -191,15 +191,21 @@ describe.each(deployments)('$name', ({ all, statefulSet, pod, server }) => {
     }
     expect(headless.spec.ports.map(({ name }: Manifest) => name).sort()).toEqual(Object.keys(ports).sort());
     for (const { spec } of all.filter(({ kind }) => kind === 'NetworkPolicy')) {
-      const [peerPorts, clientPorts, metricsPorts] = spec.ingress.map((rule: Manifest) =>
-        rule.ports.map(({ port }: Manifest) => port),
+      const portsOf = (rule: Manifest) => rule.ports.map(({ port }: Manifest) => port);
+      const testRule = spec.ingress.find(
+        ({ from }: Manifest) =>
+          from?.[0].podSelector?.matchLabels?.['app.kubernetes.io/component'] === 'test',
       );
+      const [peerPorts, clientPorts, metricsPorts] = spec.ingress
+        .filter((rule: Manifest) => rule !== testRule)
+        .map(portsOf);
       const { metrics, client, 'secure-client': secure, ...others } = ports;
       // Peers may reach every port except metrics. Clients may reach the plaintext port only if TLS is off or optional.
       const forServers = [client, secure].filter((port) => port !== undefined);
       const forClients = environment.ZK_CLIENT_TLS === 'allow' ? [secure, client] : [secure ?? client];
       expect(peerPorts.sort()).toEqual([...forServers, ...Object.values(others)].sort());
       expect(clientPorts).toEqual(forClients);
+      if (testRule) expect(portsOf(testRule)).toEqual([secure ?? client]);
       expect(metricsPorts).toEqual(metrics === undefined ? undefined : [metrics]);
     }
   });
