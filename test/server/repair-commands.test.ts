@@ -286,7 +286,6 @@ describe('automatic resync', () => {
   type Member = Awaited<ReturnType<typeof createMember>>;
   // Each row has the text that the error must contain, extra settings, and a step that makes a resync unsafe.
   it.each<[string, Environment, (server: Member) => unknown]>([
-    ['a standalone server', standalone, withFiles({ currentEpoch: null, acceptedEpoch: null })],
     ['lets an empty volume vote', { ZK_VERSION: '3.5.10' }, () => {}],
     ['no quorum', {}, ({ peers }) => peers.modes.pop()],
     ['newer transactions', {}, withFiles({ 'log.200000030': Buffer.alloc(99) })],
@@ -305,6 +304,17 @@ describe('automatic resync', () => {
     const before = readDataFiles(server);
     const outcome = await server.start({ ...auto, ...environment });
     expect(outcome).toMatchObject({ status: 78, stderr: expect.stringContaining(reason) });
+    expect(readDataFiles(server)).toEqual(before);
+  });
+
+  it('moves no data on a standalone server, and reports only the damage', async () => {
+    const server = await createMember();
+    withFiles({ currentEpoch: null, acceptedEpoch: null })(server);
+    zeroLog(server);
+    const before = readDataFiles(server);
+    const { status, stderr } = await server.start({ ...auto, ...standalone });
+    expect([status, errorIds(stderr)]).toEqual([78, ['transaction-log-corrupt']]);
+    expect(stderr).not.toContain('resync-refused');
     expect(readDataFiles(server)).toEqual(before);
   });
 
