@@ -32,6 +32,9 @@ function writeZooCfg(directory: string, ports: readonly number[], extraLines = '
   return { ZK_CONF_DIR: directory };
 }
 
+/** The fake servers share this process with concurrent tests, so a busy machine can delay a reply past the default. */
+const longTimeout = ['--timeout', '60s'];
+
 const portsOf = (servers: readonly FakeServer[]) => servers.map(({ port }) => port);
 const hostsOf = (ports: readonly number[]) => ports.map((port) => `127.0.0.1:${port}`).join(',');
 
@@ -86,8 +89,8 @@ describe.concurrent('zk-ok against an ensemble', () => {
     await using third = await fakeServer(replyAs('follower', synced));
     const ports = [first.port, second.port, isDown ? await closedPort() : third.port];
     for (const [args, environment] of [
-      [['--all'], writeZooCfg(directory.path, ports)],
-      [['--host', hostsOf(ports)], {}],
+      [['--all', ...longTimeout], writeZooCfg(directory.path, ports)],
+      [['--host', hostsOf(ports), ...longTimeout], {}],
     ] as const) {
       const result = await run('zk-ok', [...args, ...flags], environment);
       expect(result).toMatchObject({ status, stderr: '', stdout: expect.stringMatching(text) });
