@@ -28,6 +28,15 @@ export function readThreads(pids: readonly number[]): UsageByThread {
   return threads;
 }
 
+/** Returns the fraction of the threads' CPU time that the JIT compilers have used. */
+export function measureCompilerShare(before: UsageByThread, after: UsageByThread): number {
+  const sum = (pools: RegExp): number =>
+    [...after]
+      .filter(([, { pool }]) => pools.test(pool))
+      .reduce((total, [id, { cpuMicros }]) => total + cpuMicros - (before.get(id)?.cpuMicros ?? 0), 0);
+  return sum(/^C[12] Compiler/) / sum(/^/);
+}
+
 /** Formats each pool's usage per request. It omits threads that have exited, such as those that write snapshots. */
 export function formatThreads(before: UsageByThread, after: UsageByThread, requests: number): string {
   const pools = Map.groupBy(after, ([, { pool }]) => pool).set('All', [...after]);

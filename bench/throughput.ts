@@ -7,7 +7,7 @@ import { Ensemble, type Launcher } from './ensemble.ts';
 import { withImage } from './image.ts';
 import { mixedRequests } from './load.ts';
 import { writeSection } from './readme.ts';
-import { formatThreads, readThreads } from './threads.ts';
+import { formatThreads, measureCompilerShare, readThreads } from './threads.ts';
 import { baseline, formatRows, headers, type Sample, writeHeadline } from './throughput-report.ts';
 import { loadInTurns } from './turns.ts';
 import { startWithData, volumes } from './volumes.ts';
@@ -52,7 +52,11 @@ const options = yargs(process.argv.slice(2))
     },
     rounds: { number: true, default: Number(process.env.ROUNDS ?? 5) },
     warming: { number: true, default: 200_000, describe: 'The number of requests after startup' },
-    warm: { number: true, default: 100_000, describe: 'The number of requests after those' },
+    warm: {
+      number: true,
+      default: 200_000,
+      describe: 'The number of requests after compilation has settled',
+    },
     samples: { string: true, describe: 'A file that collects the samples of several runs for one table' },
     threads: { boolean: true, describe: 'Print the CPU time and context switches of each thread pool' },
     write: { boolean: true, default: true, describe: 'Update the pages; --no-write only prints the table' },
@@ -80,6 +84,24 @@ const phases = Object.entries({ Warming: options.warming, Warm: options.warm })
   .filter(([, count]) => count > 0)
   .map(([phase, count]) => ({ phase, requests: mixedRequests(volumes.small.znodes, count) }));
 
+/** Compilation never ends completely, because snapshots and new sessions keep reaching rarely used code. */
+const settledCompilerShare = 0.02;
+const settlingRequests = mixedRequests(volumes.small.znodes, 100_000);
+const maxSettlingBatches = 30;
+
+async function loadUntilCompiled(ensembles: readonly Ensemble[]): Promise<void> {
+  for (let batch = 0; batch < maxSettlingBatches; batch++) {
+    const readings = ensembles.map(({ pids }) => ({ pids, before: readThreads(pids) }));
+    await loadInTurns(ensembles, settlingRequests);
+    const shares = readings.map(({ pids, before }) => measureCompilerShare(before, readThreads(pids)));
+    console.error(
+      `the compilers use ${shares.map((share) => `${(100 * share).toFixed(1)}%`).join(' and ')} of the CPU time`,
+    );
+    if (Math.max(...shares) < settledCompilerShare) return;
+  }
+  throw new Error('compilation has not settled');
+}
+
 async function measureRound(
   image: string,
   { servers, size, cpus }: Case,
@@ -97,6 +119,7 @@ async function measureRound(
   const round = randomUUID();
   const samples: Sample[] = [];
   for (const { phase, requests } of phases) {
+    if (phase === 'Warm') await loadUntilCompiled(ensembles);
     const threads = new Map(ensembles.map((ensemble) => [ensemble, readThreads(ensemble.pids)]));
     for (const [ensemble, result] of await loadInTurns(ensembles, requests)) {
       const variant = names.get(ensemble) ?? '';
