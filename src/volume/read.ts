@@ -47,11 +47,12 @@ export function readVolume(
   dataLogDir: string,
   inspection: Inspection = 'contents',
 ): { readonly volume: Volume; readonly unreadable: readonly UnreadablePath[] } {
-  const dirs = { dataDir, dataLogDir };
   const reader = new Reader();
   // A running server updates the guard record after the logs, so the record is read first.
   const guardRecords = readGuardRecords(dataLogDir);
-  const { data, misplaced, lacksLogDirectory } = listData(reader, dirs);
+  // So is this time: if the first log appeared just after the listing, a newer time would suggest that logs were deleted.
+  const logDirModifiedMs = dataDir === dataLogDir ? null : reader.modifiedMs(`${dataLogDir}/version-2`);
+  const { data, misplaced, lacksLogDirectory } = listData(reader, { dataDir, dataLogDir });
   const marker = readMarker(reader, dataLogDir);
   const snapshots = inspectSnapshots(data, inspection);
   const { newestValid, torn } = snapshots;
@@ -87,7 +88,10 @@ export function readVolume(
     epochFilesAtMinusOne: findEpochFilesAtMinusOne(reader, dataDir),
     logVolumeId: dataDir === dataLogDir ? undefined : reader.text(logVolumeIdPath(dataLogDir))?.trim(),
     fingerprint: {
-      ...readFingerprint(reader, dirs, data.logs.at(-1), newestValid),
+      epoch: readEpoch(reader, dataDir),
+      newestLog: data.logs.at(-1)?.zxid ?? null,
+      newestSnapshot: newestValid?.zxid ?? null,
+      logDirModifiedMs,
       ...(parsesFiles ? confirmLoggedZxid(reader, dataLogDir, guardRecord?.loggedZxid) : {}),
     },
     hasPendingRestore: reader.text(restoreRequestPath(dataDir)) !== undefined,
@@ -257,20 +261,10 @@ function findEpochFilesAtMinusOne(reader: Reader, dataDir: string): readonly Epo
   return epochFiles.filter((file) => reader.text(epochPath(dataDir, file))?.trim() === '-1');
 }
 
-function readFingerprint(
-  reader: Reader,
-  { dataDir, dataLogDir }: DataDirs,
-  newestLog: DataFile | undefined,
-  newestSnapshot: DataFile | undefined,
-): VolumeFingerprint {
+function readEpoch(reader: Reader, dataDir: string): VolumeFingerprint['epoch'] {
   const epoch = reader.text(epochPath(dataDir, 'currentEpoch'));
   const writtenMs = reader.modifiedMs(epochPath(dataDir, 'currentEpoch'));
-  return {
-    epoch: epoch === undefined || writtenMs === null ? null : { value: Number(epoch) || 0, writtenMs },
-    newestLog: newestLog?.zxid ?? null,
-    newestSnapshot: newestSnapshot?.zxid ?? null,
-    logDirModifiedMs: dataDir === dataLogDir ? null : reader.modifiedMs(`${dataLogDir}/version-2`),
-  };
+  return epoch === undefined || writtenMs === null ? null : { value: Number(epoch) || 0, writtenMs };
 }
 
 /** Returns the SASL users in the ACLs of the newest valid snapshot. Ignores read errors, which `readVolume` reports. */

@@ -1,7 +1,16 @@
 // Tests readVolume against real files in temporary data and log directories.
-import { mkdirSync, renameSync, rmdirSync, rmSync, symlinkSync, utimesSync, writeFileSync } from 'node:fs';
+import fs, {
+  mkdirSync,
+  renameSync,
+  rmdirSync,
+  rmSync,
+  symlinkSync,
+  utimesSync,
+  writeFileSync,
+} from 'node:fs';
+import { syncBuiltinESMExports } from 'node:module';
 import { join } from 'node:path';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, onTestFinished, vi } from 'vitest';
 import { readVolume } from '../../../src/volume/read.ts';
 import { emptyVolume, hasData, type Volume } from '../../../src/volume/volume.ts';
 import { withFiles } from '../../support/data-files/diagnosis.ts';
@@ -26,6 +35,26 @@ function readWithoutErrors(dataDir: string, dataLogDir: string): Volume {
 describe('readVolume', () => {
   it('returns an empty volume if the directories do not exist', () => {
     expect(readVolume('/nowhere/data', '/nowhere/log')).toEqual({ volume: emptyVolume, unreadable: [] });
+  });
+
+  it('does not report a changed log directory without the log that a running server has just created', () => {
+    using root = temporaryDirectory();
+    const [dataDir, dataLogDir] = createVolume(root.path, {});
+    utimesSync(`${dataLogDir}/version-2`, 1, 1);
+    const { readdirSync } = fs;
+    const listing = vi.spyOn(fs, 'readdirSync').mockImplementation((path, options) => {
+      const names = readdirSync(path, options);
+      if (path === `${dataLogDir}/version-2`) writeFileSync(`${path}/log.1`, '');
+      return names;
+    });
+    syncBuiltinESMExports();
+    onTestFinished(() => {
+      listing.mockRestore();
+      syncBuiltinESMExports();
+    });
+    const { fingerprint } = readWithoutErrors(dataDir, dataLogDir);
+    expect(readdirSync(`${dataLogDir}/version-2`)).toEqual(['log.1']);
+    expect(fingerprint).toMatchObject({ newestLog: null, logDirModifiedMs: 1000 });
   });
 
   it('reads myid, the marker and the history', () => {
