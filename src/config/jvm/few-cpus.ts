@@ -7,16 +7,20 @@ import { findKeyOrFlag } from './flags.ts';
 /** Flags that change the JVM's CPU count, and options files, which may contain any flag. */
 const overridingFlag = /^(?:-XX:(?:ActiveProcessorCount=|-UseContainerSupport$|(?:Flags|VMOptionsFile)=)|@)/;
 
+const inliningLimits: readonly string[] = ['-XX:FreqInlineSize=120', '-XX:InlineSmallCode=1000'];
+const earlierInliningLimits: readonly string[] = ['-XX:FreqInlineSize=50', '-XX:InlineSmallCode=500'];
+
 /**
  * Limits inlining, which cuts the work of the optimizing compiler. After a startup, that compiler otherwise takes a third of
- * the server's CPU time.
+ * the server's CPU time. Lower limits shorten the warm-up further, but slow the warm server by up to a tenth.
  * @param usesArchive a class archive shows that the runtime is HotSpot's server VM; others may reject these flags
  */
 export function inliningFlags(context: ConfigContext, usesArchive: boolean): readonly string[] {
   const isMeasuredRuntime = usesArchive && context.installation.java?.release === 25;
   const isSetByUser = context.allJvmFlags.some(({ flag }) => /^-XX:[\w+-]*Inline/.test(flag));
   if (!isMeasuredRuntime || isSetByUser) return [];
-  return upToCpus(2, ['-XX:FreqInlineSize=50', '-XX:InlineSmallCode=500'], context);
+  const keepsEarlierLimits = readOnlyJavaEnv(context)?.includes(earlierInliningLimits.join(' '));
+  return upToCpus(2, keepsEarlierLimits ? earlierInliningLimits : inliningLimits, context);
 }
 
 /**
@@ -35,11 +39,15 @@ export function commitWorkerFlags(context: ConfigContext): readonly string[] {
 }
 
 function upToCpus(maxCpus: number, flags: readonly string[], context: ConfigContext): readonly string[] {
-  const { allJvmFlags, confFiles, cpuCount = Infinity } = context;
+  const { allJvmFlags, cpuCount = Infinity } = context;
   if (allJvmFlags.some(({ flag }) => overridingFlag.test(flag))) return [];
-  // Startup fails if it has to change a read-only java.env, which may have been generated with other CPUs.
-  const javaEnv = confFiles['java.env'];
-  if (javaEnv?.isReadOnly && javaEnv.author === 'toolkit')
-    return flags.filter((flag) => javaEnv.text.includes(flag));
+  const javaEnv = readOnlyJavaEnv(context);
+  if (javaEnv !== undefined) return flags.filter((flag) => javaEnv.includes(flag));
   return cpuCount <= maxCpus ? flags : [];
+}
+
+/** Startup fails if it has to change a read-only java.env, which may have been generated with other CPUs or by an earlier release. */
+function readOnlyJavaEnv({ confFiles }: ConfigContext): string | undefined {
+  const javaEnv = confFiles['java.env'];
+  return javaEnv?.isReadOnly && javaEnv.author === 'toolkit' ? javaEnv.text : undefined;
 }

@@ -35,21 +35,32 @@ it.each<[string, Record<string, string>, ServerOverrides, boolean]>([
   expect(files.get(path)?.includes(flag(0))).toBe(isRemoved);
 });
 
+const limits = ['-XX:FreqInlineSize=120', '-XX:InlineSmallCode=1000'];
+const earlierLimits = ['-XX:FreqInlineSize=50', '-XX:InlineSmallCode=500'];
+
 it.each([
-  { title: 'limits inlining on two CPUs', isLimited: true },
+  { title: 'limits inlining on two CPUs', flags: limits },
+  { title: 'keeps the limits of a read-only java.env', files: readOnly(limits.join(' ')), flags: limits },
+  {
+    title: "keeps the limits of an earlier release's read-only java.env",
+    files: readOnly(earlierLimits.join(' ')),
+    flags: earlierLimits,
+  },
   { title: 'keeps inlining on three CPUs', cpuCount: 3 },
   { title: 'keeps inlining on Java 21', release: 21 },
   { title: 'keeps inlining without the class archive', usesArchive: false },
   { title: "yields to the user's inlining flags", JAVA_TOOL_OPTIONS: '-XX:FreqInlineSize=325' },
-])('$title', ({ cpuCount = 2, release = 25, usesArchive = true, JAVA_TOOL_OPTIONS = '', isLimited }) => {
-  const java = { path: '/usr/bin/java', release, isOpenJ9: false };
-  const installation = { zkServer: '/zkServer.sh', version: '3.9.5', java, javaHome: undefined };
-  const server = buildServer({ ZK_REPLICAS: '1' }, buildHost('zk-0'), {
-    cpuCount,
-    installation,
-    jvmEnvironment: { JAVA_TOOL_OPTIONS },
-  });
-  expect(inliningFlags(server, usesArchive)).toEqual(
-    isLimited ? ['-XX:FreqInlineSize=50', '-XX:InlineSmallCode=500'] : [],
-  );
-});
+])(
+  '$title',
+  ({ cpuCount = 2, release = 25, usesArchive = true, JAVA_TOOL_OPTIONS = '', files, flags = [] }) => {
+    const java = { path: '/usr/bin/java', release, isOpenJ9: false };
+    const installation = { zkServer: '/zkServer.sh', version: '3.9.5', java, javaHome: undefined };
+    const server = buildServer({ ZK_REPLICAS: '1' }, buildHost('zk-0'), {
+      ...files,
+      cpuCount,
+      installation,
+      jvmEnvironment: { JAVA_TOOL_OPTIONS },
+    });
+    expect(inliningFlags(server, usesArchive)).toEqual(flags);
+  },
+);
