@@ -19,6 +19,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { findInstallation } from '../../src/zookeeper/installation.ts';
 import { withSession } from '../support/client/clients.ts';
 import { freePorts } from '../support/process/free-port.ts';
 import { launcherPath, run, temporaryDirectory } from '../support/process/run.ts';
@@ -28,7 +29,8 @@ import { memberStarter, type OneShotServer, startServer } from '../support/serve
 import { Pods } from '../support/server/pods.ts';
 import { current } from '../support/server/zookeeper-jars.ts';
 
-const runtimes = javaRuntimes().filter(({ release }) => release >= 13);
+const supportsArchive = (release = 0) => release >= 13;
+const runtimes = javaRuntimes().filter(({ release }) => supportsArchive(release));
 
 it('finds a Java runtime that can create a class archive', () => {
   expect(runtimes).not.toEqual([]);
@@ -178,11 +180,12 @@ describe.each(runtimes)('a class archive for Java $release', ({ home: javaHome, 
   });
 });
 
-it('shares a cached archive with the servers of other tests', async () => {
-  await using pods = await Pods.create(1, { JVMFLAGS: '-Xlog:class+load' }, current);
+it('shares a cached archive with the servers of other tests, if their Java supports one', async () => {
+  await using pods = await Pods.create(1, { JVMFLAGS: '-verbose:class' }, current);
   pods.pod(1).start();
   await pods.untilAllServe();
-  expect(pods.pod(1).output).toContain('server.ZooKeeperServer source: shared objects file');
+  const isShared = pods.pod(1).output.includes('server.ZooKeeperServer source: shared objects file');
+  expect(isShared).toBe(supportsArchive(findInstallation(undefined, process.env).java?.release));
 });
 
 it('sends training requests that a real server accepts', async () => {
