@@ -22,7 +22,7 @@ import {
   renderRedirect,
 } from '../config/java-env.ts';
 import { outOfMemoryFlags, syncFlags } from '../config/jvm/default-flags.ts';
-import { commitWorkerFlags, inliningFlags } from '../config/jvm/few-cpus.ts';
+import { commitWorkerFlags, keptInliningFlags } from '../config/jvm/few-cpus.ts';
 import { heapFlags, type ServerHeap } from '../config/jvm/heap.ts';
 import { clientMaxBufferFlags, serverMaxBufferFlags } from '../config/jvm/max-buffer.ts';
 import { identityAfter, type PlannedFile } from '../volume/changes/next-state.ts';
@@ -138,7 +138,7 @@ function listJvmFlags(server: MemberServer, configuration: ValidConfiguration): 
     ...dnsCache.flags,
     ...(archive.flag ? [archive.flag] : []),
     ...runtimeFlags,
-    ...inliningFlags(server, archive.flag !== undefined),
+    ...keptInliningFlags(server),
     ...jaasFlags(settings.values, confFiles),
     ...serverMaxBufferFlags(settings),
     // The user's flags come last, so that they take precedence.

@@ -177,9 +177,6 @@ describe.each([
   });
 
   it('is tuned for its limit of one CPU', async () => {
-    expect((await release.pod(0).exec(['cat', '/opt/zookeeper/conf/java.env'])).stdout).toContain(
-      '-XX:FreqInlineSize=',
-    );
     expect(await release.pod(0).logs()).toContain('Configuring CommitProcessor with no worker threads');
   });
 

@@ -1,11 +1,5 @@
 import { expect, it } from 'vitest';
-import { inliningFlags } from '../../../../src/config/jvm/few-cpus.ts';
-import {
-  buildHost,
-  buildServer,
-  renderFiles,
-  type ServerOverrides,
-} from '../../../support/fixtures/settings.ts';
+import { buildHost, renderFiles, type ServerOverrides } from '../../../support/fixtures/settings.ts';
 
 const key = 'commitProcessor.numWorkerThreads';
 const flag = (count: number): string => `-Dzookeeper.${key}=${count}`;
@@ -35,32 +29,24 @@ it.each<[string, Record<string, string>, ServerOverrides, boolean]>([
   expect(files.get(path)?.includes(flag(0))).toBe(isRemoved);
 });
 
-const limits = ['-XX:FreqInlineSize=120', '-XX:InlineSmallCode=1000'];
-const earlierLimits = ['-XX:FreqInlineSize=50', '-XX:InlineSmallCode=500'];
+const limits = '-XX:FreqInlineSize=50 -XX:InlineSmallCode=500';
 
-it.each([
-  { title: 'limits inlining on two CPUs', flags: limits },
-  { title: 'keeps the limits of a read-only java.env', files: readOnly(limits.join(' ')), flags: limits },
-  {
-    title: "keeps the limits of an earlier release's read-only java.env",
-    files: readOnly(earlierLimits.join(' ')),
-    flags: earlierLimits,
-  },
-  { title: 'keeps inlining on three CPUs', cpuCount: 3 },
-  { title: 'keeps inlining on Java 21', release: 21 },
-  { title: 'keeps inlining without the class archive', usesArchive: false },
-  { title: "yields to the user's inlining flags", JAVA_TOOL_OPTIONS: '-XX:FreqInlineSize=325' },
-])(
-  '$title',
-  ({ cpuCount = 2, release = 25, usesArchive = true, JAVA_TOOL_OPTIONS = '', files, flags = [] }) => {
-    const java = { path: '/usr/bin/java', release, isOpenJ9: false };
-    const installation = { zkServer: '/zkServer.sh', version: '3.9.5', java, javaHome: undefined };
-    const server = buildServer({ ZK_REPLICAS: '1' }, buildHost('zk-0'), {
-      ...files,
-      cpuCount,
-      installation,
-      jvmEnvironment: { JAVA_TOOL_OPTIONS },
-    });
-    expect(inliningFlags(server, usesArchive)).toEqual(flags);
-  },
-);
+it.each<[string, Record<string, string>, ServerOverrides, string]>([
+  ['leaves inlining to the JVM', {}, {}, ''],
+  ['adds no inlining limits to a read-only java.env', {}, readOnly(''), ''],
+  ["keeps the inlining limits of an earlier release's read-only java.env", {}, readOnly(limits), limits],
+  [
+    'drops them from a writable java.env',
+    {},
+    { confFiles: { 'java.env': { path, text: limits, author: 'toolkit', isReadOnly: false } } },
+    '',
+  ],
+  ["does not repeat the user's inlining limits", { ZK_JVM_FLAGS: limits }, readOnly(limits), limits],
+])('%s', (_title, environment, machine, expected) => {
+  const files = renderFiles({ ZK_REPLICAS: '1', ...environment }, buildHost('zk-0'), {
+    cpuCount: 2,
+    ...machine,
+  });
+  const flags = files.get(path)?.match(/-XX:\w*Inline\w*=\d+/g) ?? [];
+  expect(flags.join(' ')).toBe(expected);
+});
