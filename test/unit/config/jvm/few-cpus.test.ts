@@ -38,7 +38,7 @@ it.each<[string, Record<string, string>, ServerOverrides, string]>([
   [
     'drops them from a writable java.env',
     {},
-    { confFiles: { 'java.env': { path, text: limits, author: 'toolkit', isReadOnly: false } } },
+    { confFiles: { 'java.env': { path, text: limits, author: 'toolkit' } } },
     '',
   ],
   ["does not repeat the user's inlining limits", { ZK_JVM_FLAGS: limits }, readOnly(limits), limits],
