@@ -23,7 +23,7 @@ export interface Exploration {
   readonly procedure?: readonly Action[];
   /** The documented fix if a replica is not serving after the procedure. */
   readonly remedy?: Action;
-  /** How often the remedy may be applied. The default is 5. */
+  /** How often the remedy may be applied. Each fault that `--extra` adds allows one more. */
   readonly maxRemedies?: number;
   /** The documented exceptions that can occur. Any other violation is a counterexample. */
   readonly exceptions?: readonly Exception[];
@@ -52,12 +52,15 @@ interface Node extends Step {
   readonly position: number;
 }
 
+const defaultMaxRemedies = 5;
+
 export function explore(
   product: Product,
-  exploration: Exploration,
+  original: Exploration,
   { extra = 0, maxStates = 1_000_000, maxCounterexamples = 1 }: Limits = {},
 ): Result {
-  let last = startingNode(product, exploration, extra);
+  const exploration = withExtraFaults(original, extra);
+  let last = startingNode(product, exploration);
   const nodes = new Map([[keyOf(last), last]]);
   const exceptions = new Set<Exception>();
   const counterexamples = new Map<string, readonly string[]>();
@@ -91,7 +94,7 @@ export function walk(
   exploration: Exploration,
   choices: readonly number[],
 ): readonly string[] | undefined {
-  let node = startingNode(product, exploration, 0);
+  let node = startingNode(product, exploration);
   for (const choice of choices) {
     const candidates = successors(node, product, exploration);
     for (const candidate of candidates) {
@@ -110,13 +113,22 @@ export function walk(
   return undefined;
 }
 
-function startingNode(product: Product, { setup, budgets }: Exploration, extra: number): Node {
+function withExtraFaults(exploration: Exploration, extra: number): Exploration {
+  const { budgets, maxRemedies = defaultMaxRemedies } = exploration;
+  return {
+    ...exploration,
+    budgets: budgets.map(([limit, action], index) => [index === 0 ? limit + extra : limit, action]),
+    maxRemedies: maxRemedies + extra,
+  };
+}
+
+function startingNode(product: Product, { setup, budgets }: Exploration): Node {
   const state = setup.reduce((before, action, index) => {
     const [step] = action(settle(before, product), product);
     if (!step) throw new Error(`action ${index + 1} of the setup is not possible`);
     return canonical(step.state);
   }, initialState);
-  const remaining = budgets.map(([limit], index) => (index === 0 ? limit + extra : limit));
+  const remaining = budgets.map(([limit]) => limit);
   return { name: 'setup', state, parent: undefined, remaining, position: 0 };
 }
 
@@ -151,7 +163,7 @@ function successors(parent: Node, product: Product, exploration: Exploration): r
 function operatorSteps(
   parent: Node,
   product: Product,
-  { procedure = [], remedy, maxRemedies = 5 }: Exploration,
+  { procedure = [], remedy, maxRemedies = defaultMaxRemedies }: Exploration,
 ): readonly Node[] {
   const { state, position } = parent;
   const outage = checkServing(state);

@@ -30,7 +30,16 @@ import {
 } from '../model/actions.ts';
 import { forceResync, stageRestore, timePasses } from '../model/requests.ts';
 import type { Exploration } from '../search.ts';
-import { crash, firstOf, install, resyncIfRejected, rollingRestart, serving, settled } from './setup.ts';
+import {
+  crash,
+  firstOf,
+  install,
+  restartUnready,
+  resyncIfRejected,
+  rollingRestart,
+  serving,
+  settled,
+} from './setup.ts';
 
 export function commonExplorations(membership: 'static' | 'dynamic'): Readonly<Record<string, Exploration>> {
   const three = serving(membership, 3);
@@ -120,6 +129,8 @@ export function commonExplorations(membership: 'static' | 'dynamic'): Readonly<R
       ],
       budgets: [[0, crash]],
       procedure: [],
+      remedy: firstOf(restartUnready, stop(2, 3, 4, 5)),
+      maxRemedies: 0,
     },
     'procedure: recover while an empty server is running': {
       // Server 2 starts in order to sync, and the quorum is lost before it has.
@@ -229,6 +240,8 @@ export function commonExplorations(membership: 'static' | 'dynamic'): Readonly<R
         [1, timePasses],
       ],
       procedure: [timePasses],
+      remedy: restartUnready,
+      maxRemedies: 0,
     },
     'procedure: the source of a restore fails after it has accepted': {
       setup: [
@@ -279,6 +292,9 @@ export function commonExplorations(membership: 'static' | 'dynamic'): Readonly<R
       setup: [...firstLags, confirmRename(1, 2, 3), rename],
       budgets: [[1, fault]],
       procedure: [],
+      // After two interruptions, the others can form the ensemble while the lagging server is still unconfirmed.
+      remedy: resyncIfRejected(1),
+      maxRemedies: 0,
     },
     'procedure: upgrade and rollback': {
       setup: [...three, dropIdentity(1, 2, 3)],

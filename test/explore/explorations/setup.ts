@@ -45,6 +45,12 @@ export function firstOf(...actions: readonly Action[]): Action {
 export const resyncUnready: Action = (state, product) =>
   state.servers.flatMap(({ id, jvm, leader }) => (jvm && !leader ? resync()(id)(state, product) : []));
 
+/** Restarts the members that a waiting restore names in its log: those that run without a quorum. */
+export const restartUnready: Action = (state, product) => {
+  const ids = state.servers.filter(({ jvm, leader }) => jvm && !leader).map(({ id }) => id);
+  return ids.length > 0 ? stop(...ids)(state, product) : [];
+};
+
 /** Resyncs a server if its startup fails, which keeps it out of the ensemble. */
 export function resyncIfRejected(id: number): Action {
   return (state, product) =>
