@@ -7,7 +7,7 @@ mkdir -p $data $log
   echo "dataLogDir=$log"
   echo "tickTime=2000"
   echo "initLimit=5"
-  echo "syncLimit=2"
+  echo "syncLimit=${ZK_SYNC_LIMIT:-2}"
   echo "autopurge.snapRetainCount=3"
   echo "autopurge.purgeInterval=0"
   echo "maxClientCnxns=60"

@@ -34,6 +34,9 @@ const cases: Readonly<Record<string, Case>> = {
 
 const official: Variant = { name: baseline, launcher: 'official', settings: {} };
 
+/** One slow turn can suspend the other ensemble for longer than the official default of two ticks. */
+const sharedSettings = { ZK_SYNC_LIMIT: '10' } as const;
+
 /** The control repeats the baseline, so its ratios show how large a difference must be to count. */
 const launchers: Readonly<Record<string, Launcher>> = {
   toolkit: 'toolkit',
@@ -111,7 +114,7 @@ async function measureRound(
   const names = new Map<Ensemble, string>();
   for (const variant of variants) {
     const { IMAGE = image, ...settings } = variant.settings;
-    const ensemble = stack.use(await Ensemble.create(IMAGE, size, settings, cpus));
+    const ensemble = stack.use(await Ensemble.create(IMAGE, size, { ...sharedSettings, ...settings }, cpus));
     await startWithData(ensemble, variant.launcher, volumes.small);
     names.set(ensemble, variant.name);
   }
