@@ -45,17 +45,26 @@ export function formatRows(samples: readonly Sample[]): readonly (readonly strin
   );
 }
 
-/** States the lowest and highest of the table's median ratios, so that the README cannot pick a favorable case. */
+const headlinePatterns: Readonly<Record<string, RegExp>> = {
+  Warm: /(?<=#throughput\) of a warm server is )[\d.]+ to [\d.]+/,
+  Warming: /(?<=While the JVM warms up, it is )[\d.]+ to [\d.]+/,
+};
+
+/** States the lowest and highest median ratio of each phase, so that the README cannot pick a favorable case. */
 export function writeHeadline(samples: readonly Sample[]): void {
-  const ratios = groupByCase(samples).map((group) =>
-    median(findRatios(group, 'toolkit', 'requestsPerSecond')),
-  );
-  const range = `${Math.min(...ratios).toFixed(2)} to ${Math.max(...ratios).toFixed(2)}`;
   const path = new URL('../README.md', import.meta.url);
-  const readme = readFileSync(path, 'utf8');
-  const pattern = /(?<=#throughput\) is ).*?(?= times)/;
-  if (!pattern.test(readme)) throw new Error('README.md does not state the throughput');
-  writeFileSync(path, readme.replace(pattern, range));
+  let readme = readFileSync(path, 'utf8');
+  for (const [phase, own] of Map.groupBy(samples, (sample) => sample.phase)) {
+    const ratios = groupByCase(own).map((group) => median(findRatios(group, 'toolkit', 'requestsPerSecond')));
+    const pattern = headlinePatterns[phase];
+    if (!pattern?.test(readme))
+      throw new Error(`README.md does not state the throughput of the phase ${phase}`);
+    readme = readme.replace(
+      pattern,
+      `${Math.min(...ratios).toFixed(2)} to ${Math.max(...ratios).toFixed(2)}`,
+    );
+  }
+  writeFileSync(path, readme);
 }
 
 function groupByCase(samples: readonly Sample[]): readonly (readonly Sample[])[] {
