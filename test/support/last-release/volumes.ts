@@ -31,6 +31,7 @@ export const volumeCommits = [
   'b11a3385',
   '826e7303',
   '7f9e93b8',
+  '5dcbbb0d',
 ] as const;
 
 /** The recorded releases that support dynamic membership and backups. */
@@ -43,6 +44,7 @@ export const dynamicCommits = [
   'b11a3385',
   '826e7303',
   '7f9e93b8',
+  '5dcbbb0d',
 ] as const;
 
 export type Scenario = 'served' | 'start-failed' | 'dynamic';
