@@ -109,6 +109,7 @@ function parseCalendarTime(text: string): ParseResult<number> {
   if (localTime === undefined || !/^[A-Z/_]*$/.test(zoneName)) return { ok: false, expected: expectedTime };
   // These zone names invert the sign of their offset: Etc/GMT+5 is five hours behind UTC.
   if (offset && zoneName === 'ETC/GMT') return { ok: false, expected: expectedTime };
+  if (isTimeRange(text, zoneName)) return { ok: false, expected: expectedTime };
 
   const [zoneOffset, ...otherOffsets] = offset ? [formatOffset(offset)] : (zoneOffsets[zoneName] ?? []);
   if (zoneOffset === undefined) {
@@ -123,6 +124,17 @@ function parseCalendarTime(text: string): ParseResult<number> {
   if (!clock) return { ok: false, expected: 'a time of day after the date', suggestion: timestamp };
   const value = Date.parse(timestamp);
   return Number.isNaN(value) ? { ok: false, expected: expectedTime } : { ok: true, value };
+}
+
+/** True for `14:30-15:00 UTC`. The end of a range looks like a negative offset, as in `09:30-05:00 EST`. */
+function isTimeRange(text: string, zoneName: string): boolean {
+  const times = /(?<![\d:])(\d\d?:\d\d) ?-(\d\d?:\d\d)/.exec(text)?.slice(1) ?? [];
+  const [start, end] = times.map((time) => time.padStart(5, '0'));
+  if (start === undefined || end === undefined) return false;
+  // No zone is more than 12 hours behind UTC.
+  if (end > '12:00' || /^[AP]M$/.test(zoneName)) return true;
+  const offsets = zoneOffsets[zoneName];
+  return offsets ? !offsets.includes(`-${end}`) : zoneName !== '' && end > start;
 }
 
 /** Extracts the date, the time of day and the offset, in that order. Whatever remains should be a zone name. */
