@@ -89,6 +89,8 @@ const datePatterns = [
   /(?<year>\d{4})[-/](?<month>\d\d)[-/](?<day>\d\d)T?/,
   // 1 Mar 2026 or 01/Mar/2026.
   new RegExp(`\\b(?<day>\\d\\d?)[ /-]${monthName}[ ,/-]+(?<year>\\d{4}):?`),
+  // `date` in a British locale: 1 Mar 14:30:00 GMT 2026.
+  new RegExp(`\\b(?<day>\\d\\d?) ${monthName} (?<clockAndZone>\\d\\d?:.*?) (?<year>\\d{4})\\b`),
   // Mar 1, 2026. `date` and git print the time of day before the year: Mar 1 14:30:00 UTC 2026.
   new RegExp(`${monthName} (?<day>\\d\\d?)\\b(?<clockAndZone>.*?) (?<year>\\d{4})\\b`),
 ];

@@ -27,6 +27,8 @@ it.each([
   'Sun Mar  1 15:37:00 CET 2026',
   'Sun Mar  1 11:37:00 -03 2026',
   'Sun Mar  1 02:37:00 PM UTC 2026',
+  'Sun  1 Mar 14:37:00 GMT 2026',
+  'Sun  1 Mar 20:22:00 +0545 2026',
   'Sun 01 Mar 2026 09:37:00 AM EST',
   'Mon Mar  2 12:37:00 AM AEST 2026',
   'Sun, 01 Mar 2026 14:37:00 GMT',
@@ -61,6 +63,7 @@ it.each([
   ['2026-03-01', '2026-03-01T00:00:00Z'],
   ['2026-03-01 UTC', '2026-03-01T00:00:00Z'],
   ['Sun Mar  1 08:37:00 CST 2026', '2026-03-01T08:37:00-06:00'],
+  ['Wed  1 Jul 15:37:00 BST 2026', '2026-07-01T15:37:00+01:00'],
   ['2026-03-01 20:07 IST', '2026-03-01T20:07:00+05:30'],
 ])('rejects %s and suggests %s', (text, suggestion) => {
   expect(parseTime(text, nowMs)).toMatchObject({
