@@ -101,7 +101,10 @@ function buildArgv(file: string, args: readonly string[]): readonly [string, ...
     const fix = `chmod +x ${quoteForShell(file)}, or correct the path`;
     throw cannotExecute(file, `is not executable by user ${process.getuid?.()}`, fix);
   }
-  const interpreter = /^#!\s*(\S+)/.exec(header)?.[1];
+  // The kernel ends the interpreter's path only at a space, a tab or a line feed.
+  const interpreter = /^#![ \t]*([^ \t\n]+)/.exec(Buffer.from(header, 'latin1').toString())?.[1];
+  if (interpreter?.endsWith('\r'))
+    throw cannotExecute(file, 'has Windows line endings (CRLF)', 'save it with Unix line endings (LF)');
   if (interpreter && !isExecutable(interpreter)) {
     const fix = "install the interpreter, or correct the script's first line";
     throw cannotExecute(

@@ -1,8 +1,9 @@
 import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
-import { findExecutable, isExecutable } from '../../../src/base/exec.ts';
+import { findExecutable, isExecutable, resolveCommand } from '../../../src/base/exec.ts';
 import { temporaryDirectory } from '../../support/process/run.ts';
+import { catchOperationalError } from './operational-error.ts';
 
 /**
  * Creates the PATH directories `one` and `two`, each with the executable `tool`. `plain` is executable only in `two`, and
@@ -64,5 +65,24 @@ describe('isExecutable', () => {
   ])('returns $expected for $name', ({ name, expected }) => {
     using commands = createCommands();
     expect(isExecutable(commands.at(name))).toBe(expected);
+  });
+});
+
+describe('resolveCommand', () => {
+  it('rejects a script whose interpreter is followed by a carriage return', () => {
+    using commands = createCommands();
+    const script = commands.at('one/tool');
+    writeFileSync(script, '#!/bin/sh\r\ntrue\r\n');
+    expect(catchOperationalError(() => resolveCommand([script], {})).problems).toMatchObject([
+      { id: 'program-not-executable', message: expect.stringContaining('CRLF') },
+    ]);
+  });
+
+  it('finds an interpreter whose path is not ASCII', () => {
+    using commands = createCommands();
+    const [script, interpreter] = [commands.at('one/tool'), commands.at('voilà')];
+    writeFileSync(interpreter, '', { mode: 0o755 });
+    writeFileSync(script, `#!${interpreter}\n`);
+    expect(resolveCommand([script], {})).toEqual([script]);
   });
 });
