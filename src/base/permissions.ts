@@ -1,6 +1,6 @@
 // Explains why a path is not accessible, and suggests securityContext values that fit the directory's owner and mode.
 import { accessSync, constants, existsSync, statSync } from 'node:fs';
-import { dirname } from 'node:path';
+import { dirname, resolve } from 'node:path';
 import { shell } from './shell.ts';
 
 /** The ownership and mode of an existing directory. */
@@ -52,7 +52,7 @@ export function explainWriteFailure(directory: string, code: string): WriteFailu
   if (code === 'ENOSPC' || code === 'EDQUOT')
     return { reason: '', fix: `free space on the volume that holds ${directory}, or enlarge it` };
   if (code !== 'EACCES' && code !== 'EPERM') return undefined;
-  const nearest = findNearestDirectory(directory);
+  const nearest = findNearestDirectory(resolve(directory));
   return nearest && explainPermissions(directory, nearest, process.getgid?.() ?? 0);
 }
 

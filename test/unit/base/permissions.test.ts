@@ -1,4 +1,5 @@
 // Tests the explanation and the fix that are printed when the server's user cannot write to a directory.
+import { execFileSync } from 'node:child_process';
 import { chmodSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -46,6 +47,22 @@ describe('explainWriteFailure', () => {
     chmodSync(existing, 0o750);
     const { reason } = explainWriteFailure(join(existing, 'a', 'b'), 'EACCES') ?? {};
     expect(reason).toBe(`: ${existing} belongs to ${process.getuid?.()}:${process.getgid?.()}, mode 0750`);
+  });
+
+  it('explains a relative path in a working directory that the user cannot enter', () => {
+    using directory = temporaryDirectory();
+    const source = new URL('../../../src/base/permissions.ts', import.meta.url);
+    const script = `
+      import { chmodSync } from 'node:fs';
+      import { explainWriteFailure } from ${JSON.stringify(source)};
+      chmodSync('.', 0o600);
+      if (process.getuid() === 0) process.setuid(12345);
+      console.log(explainWriteFailure('.', 'EACCES').reason);`;
+    const output = execFileSync(process.execPath, ['--input-type=module', '-e', script], {
+      cwd: directory.path,
+      encoding: 'utf8',
+    });
+    expect(output).toContain('belongs to');
   });
 
   it.each([
