@@ -121,7 +121,9 @@ const atKeyStart = String.raw`(?<![\w./-])`;
 const equalsOrColon = String.raw`["']?[ \t]*[=:][ \t]*`;
 /** Matches the separator in `ssl.keyStore.password value`, which a Properties file allows. */
 const spaceAfterDottedPassword = String.raw`(?<=\.\w{0,40}password)[ \t]+`;
-const separator = `(?:${equalsOrColon}|${spaceAfterDottedPassword})`;
+/** Matches the ports of a member, whose host can be named like a secret: `token-zk-0:2888:3888`. */
+const memberPorts = String.raw`:\d{4,5}:\d{4,5}\b`;
+const separator = `(?!${memberPorts})(?:${equalsOrColon}|${spaceAfterDottedPassword})`;
 /** Includes continuation lines, which follow a trailing backslash. */
 const restOfLine = String.raw`\S(?:\\\r?\n|.)*`;
 /** Matches a secret property or variable anywhere in a line, even in a comment. Captures the key with its separator. */
