@@ -22,6 +22,8 @@ export interface Certificate {
 /** The contents of a certificate directory. */
 export interface CertificateBundle {
   readonly directory: string;
+  /** The name of the file that holds the chain. */
+  readonly certificateFile: string;
   /** The errors found while reading. If there are any, the other fields may be incomplete. */
   readonly problems: readonly Problem[];
   /** The server's certificate, followed by its issuers. */

@@ -55,7 +55,7 @@ export function readCertificateBundle(
     problems: [],
   };
   const problem = checkHasAnyFile(reader);
-  if (problem) return { directory, problems: [problem], ...noContents };
+  if (problem) return { directory, certificateFile: 'tls.crt', problems: [problem], ...noContents };
   return readContents(reader, settings.values.tlsPassphrase);
 }
 
@@ -80,6 +80,7 @@ function readContents(reader: Reader, passphrase: string | undefined): Certifica
   );
   return {
     directory,
+    certificateFile,
     problems,
     chain: built.chain.map(({ certificate }) => certificate),
     authorities: authorities.map(({ certificate }) => certificate),

@@ -34,7 +34,7 @@ export type ReverseName = DnsAnswer | DnsFailure;
 export async function checkReverseName(
   settings: Settings,
   ensemble: Ensemble,
-  { chain: [leaf], directory }: CertificateBundle,
+  { chain: [leaf], directory, certificateFile }: CertificateBundle,
   nameCheck: NameCheck,
   lookUpReverseName = findReverseName,
 ): Promise<readonly Problem[]> {
@@ -43,7 +43,7 @@ export async function checkReverseName(
   const result = await lookUpReverseName(host);
   // If the hostname does not resolve, no peer can connect anyway.
   if (result === undefined || isValidForHost(result.address, leaf)) return [];
-  const path = `${directory}/tls.crt`;
+  const path = `${directory}/${certificateFile}`;
   const ignoreNamesFix = `use a dedicated quorum CA and set ${displayName(settings, 'quorumTlsNames')}=ignore, which accepts any certificate from that CA`;
   if ('code' in result) return [lookupFailed(result, path, ignoreNamesFix)];
   const isCovered = result.resolvesBack && result.name !== undefined && isValidForHost(result.name, leaf);

@@ -48,7 +48,8 @@ export function validateCertificates(server: TlsServer): readonly Problem[] {
 function validateBundle(contents: CertificateBundle, purpose: Purpose, server: TlsServer) {
   const [leaf] = contents.chain;
   if (contents.problems.length > 0 || leaf === undefined) return contents.problems;
-  const bundle: ReadableBundle = { ...contents, purpose, leaf, path: `${contents.directory}/tls.crt` };
+  const path = `${contents.directory}/${contents.certificateFile}`;
+  const bundle: ReadableBundle = { ...contents, purpose, leaf, path };
   return [
     ...bundle.chain.map((certificate) => checkDates(certificate, bundle.path, server.time)),
     checkIssuer(bundle),
@@ -90,12 +91,13 @@ function checkDates(certificate: Certificate, path: string, time: string): Probl
 }
 
 /** Reports an issuer that is not in ca.crt. For the client port this is a warning, because clients may trust other CAs. */
-function checkIssuer({ untrusted, directory, authorities, purpose }: ReadableBundle): Problem | undefined {
+function checkIssuer(bundle: ReadableBundle): Problem | undefined {
+  const { untrusted, directory, certificateFile, authorities, purpose } = bundle;
   if (!untrusted) return undefined;
   const subject = `${directory}/ca.crt`;
   const trustedNames = authorities.map((authority) => authority.subject).join('; ');
-  const message = `${subject} does not contain the CA ${untrusted.issuer}, which issued ${untrusted.subject} in tls.crt; it contains ${trustedNames}`;
-  const useOneSecret = 'mount tls.crt and ca.crt from the same Secret';
+  const message = `${subject} does not contain the CA ${untrusted.issuer}, which issued ${untrusted.subject} in ${certificateFile}; it contains ${trustedNames}`;
+  const useOneSecret = `mount ${certificateFile} and ca.crt from the same Secret`;
   if (purpose === 'quorum') {
     const fix = `${useOneSecret}; during CA rotation, ca.crt must contain both CAs`;
     return { id: 'certificate-untrusted', severity: 'error', subject, message, fix };

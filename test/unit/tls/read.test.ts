@@ -30,6 +30,14 @@ describe('an invalid certificate directory', () => {
     expect(ids).toContain(id);
   });
 
+  it('names tls-combined.pem if the certificate comes from that file', () => {
+    using directory = temporaryDirectory();
+    writeFiles(directory.path, { ...combined(), 'ca.crt': clientAuthority.certificate });
+    const problems = validateDirectory(directory.path, { time: '2030-01-01T00:00:00Z' });
+    expect(problems.map(({ id }) => id)).toEqual(['certificate-expired', 'certificate-untrusted']);
+    expect(JSON.stringify(problems)).not.toContain('tls.crt');
+  });
+
   it.each([
     ['a missing directory', () => {}],
     ['an empty directory', (path: string) => mkdirSync(path)],

@@ -36,6 +36,7 @@ function bundle(leaf: Partial<Certificate> = {}, authority: Partial<Certificate>
   const anchor = certificate({ subject: 'CN=ca', pem: 'ca', ...authority });
   return {
     directory: '/tls',
+    certificateFile: 'tls.crt',
     problems: [],
     chain: [certificate(leaf)],
     authorities: [anchor],
