@@ -195,7 +195,9 @@ function checkHostname({ leaf, path, purpose }: ReadableBundle, server: TlsServe
   if (host === undefined || !hasPeers(server) || isValidForHost(host, leaf)) return undefined;
   const finding = `is valid for ${leaf.names.join(', ') || 'no name'}, not for this server's hostname ${host}`;
   // The wildcard replaces the first label: zk-0.zk.svc becomes *.zk.svc.
-  const fix = `reissue it with the SAN ${host} or *.${host.replace(/^[^.]*\./, '')}`;
+  const wildcard = `*.${host.replace(/^[^.]*\./, '')}`;
+  const alternative = isValidForHost(host, { ...leaf, names: [wildcard] }) ? ` or ${wildcard}` : '';
+  const fix = `reissue it with the SAN ${host}${alternative}`;
   const peersVerifyName = purpose === 'quorum' && server.nameCheck !== 'none';
   if (!peersVerifyName)
     return certificateProblem(path, leaf, {

@@ -106,6 +106,15 @@ describe('certificate names', () => {
     ).toEqual([]);
   });
 
+  it.each([
+    ['zk-0.zk.test', 'SAN zk-0.zk.test or *.zk.test'],
+    ['zoo1', 'SAN zoo1'],
+    ['10.0.0.1', 'SAN 10.0.0.1'],
+  ])('suggests only names that would cover %s', (host, names) => {
+    const server = serverWith({ quorum: bundle() }, { ZK_SERVERS: `${host}:1:2 b:1:2 c:1:2`, ZK_MY_ID: '1' });
+    expect(validateCertificates(server)[0]?.fix).toBe(`reissue it with the ${names}`);
+  });
+
   it('reports a certificate without names', () => {
     expect(validateCertificates(serverWith({ quorum: bundle({ names: [] }) }))[0]?.message).toContain(
       'no name',
