@@ -36,7 +36,8 @@ export function describeCertificate(x509: X509Certificate): Certificate {
   const altNames = x509.subjectAltName?.matchAll(/(?:^|, )(DNS|IP Address):("?)([^",]*)\2/g);
   const commonName = /^CN=(.*)$/m.exec(x509.subject)?.[1];
   return {
-    subject: formatDistinguishedName(x509.subject),
+    // cert-manager leaves the subject empty if a Certificate has only dnsNames.
+    subject: formatDistinguishedName(x509.subject) || '(no subject)',
     issuer: formatDistinguishedName(x509.issuer),
     // The common name is used only if there is no subjectAltName extension.
     names: altNames

@@ -38,6 +38,17 @@ describe('an invalid certificate directory', () => {
     expect(JSON.stringify(problems)).not.toContain('tls.crt');
   });
 
+  it('labels a certificate without a subject', () => {
+    using directory = temporaryDirectory();
+    const leaf = issueWithOpenSsl({
+      by: authority,
+      subject: '/',
+      extensions: [`subjectAltName=critical,DNS:${host}`],
+    });
+    writeFiles(directory.path, { ...validFiles, 'tls.crt': leaf.certificate });
+    expect(validateDirectory(directory.path)[0]?.message).toContain('certificate (no subject);');
+  });
+
   it.each([
     ['a missing directory', () => {}],
     ['an empty directory', (path: string) => mkdirSync(path)],
