@@ -95,7 +95,11 @@ function checkIssuer(bundle: ReadableBundle): Problem | undefined {
   const { untrusted, directory, certificateFile, authorities, purpose } = bundle;
   if (!untrusted) return undefined;
   const subject = `${directory}/ca.crt`;
-  const trustedNames = authorities.map((authority) => authority.subject).join('; ');
+  const trustedNames = authorities
+    .map(({ subject: name }) =>
+      name === untrusted.issuer ? `${name} with another key or without CA:TRUE and keyCertSign` : name,
+    )
+    .join('; ');
   const message = `${subject} does not contain the CA ${untrusted.issuer}, which issued ${untrusted.subject} in ${certificateFile}; it contains ${trustedNames}`;
   const useOneSecret = `mount ${certificateFile} and ca.crt from the same Secret`;
   if (purpose === 'quorum') {

@@ -7,6 +7,7 @@ import { actAs } from '../../../src/base/accounts.ts';
 import { isValidForHost } from '../../../src/tls/certificate.ts';
 import { describeCertificate } from '../../../src/tls/x509.ts';
 import { temporaryDirectory } from '../../support/process/run.ts';
+import { createAuthority } from '../../support/tls/authority.ts';
 import { issueWithOpenSsl } from '../../support/tls/openssl.ts';
 import {
   exportKey,
@@ -47,6 +48,15 @@ describe('an invalid certificate directory', () => {
     });
     writeFiles(directory.path, { ...validFiles, 'tls.crt': leaf.certificate });
     expect(validateDirectory(directory.path)[0]?.message).toContain('certificate (no subject);');
+  });
+
+  it('distinguishes the issuer from a regenerated CA of the same name', () => {
+    using directory = temporaryDirectory();
+    const validity = { notBefore: new Date('2025-12-01'), notAfter: new Date('2026-06-01') };
+    writeFiles(directory.path, secretFiles(issue(), [createAuthority('quorum', validity)]));
+    expect(validateDirectory(directory.path)).toMatchObject([
+      { id: 'certificate-untrusted', message: expect.stringContaining('another key') },
+    ]);
   });
 
   it.each([
