@@ -3,6 +3,7 @@ import type { Problem } from '../base/problem.ts';
 import { certificateProblem } from './certificate.ts';
 import { constrainedNames, hasUnknownExtension } from './extensions.ts';
 import {
+  canBeTrustedCa,
   findUnsupportedCurve,
   hasSigned,
   isSameCertificate,
@@ -35,10 +36,13 @@ export function buildChain(
     const child = next;
     chain.push(child);
     const anchor = latestFirst.find(
-      (authority) => isSameCertificate(authority, child) || hasSigned(authority, child),
+      (authority) =>
+        isSameCertificate(authority, child) || (canBeTrustedCa(authority) && hasSigned(authority, child)),
     );
     if (anchor !== undefined) return { chain, anchor, untrusted: undefined };
-    next = candidates.find((candidate) => !chain.includes(candidate) && hasSigned(candidate, child));
+    next = candidates.find(
+      (candidate) => !chain.includes(candidate) && candidate.x509.ca && hasSigned(candidate, child),
+    );
   }
   return { chain, anchor: undefined, untrusted: authorities.length > 0 ? chain.at(-1) : undefined };
 }

@@ -16,6 +16,7 @@ interface Extension {
 }
 
 // The DER tags of the ASN.1 fields that are read below.
+const versionTag = 0xa0;
 const extensionsTag = 0xa3;
 const booleanTag = 0x01;
 const integerTag = 0x02;
@@ -78,10 +79,19 @@ function findExtensionContent(x509: X509Certificate, oid: string): Buffer | unde
   return parseDer(extension?.value)[0]?.content;
 }
 
-function parseExtensions(x509: X509Certificate): readonly Extension[] {
+/** Version 1 is the default, so its certificates omit the version field. They cannot have extensions. */
+export function isVersionOne(x509: X509Certificate): boolean {
+  return parseFields(x509)[0]?.tag !== versionTag;
+}
+
+function parseFields(x509: X509Certificate): readonly DerValue[] {
   const [outer] = parseDer(x509.raw);
   const [tbsCertificate] = parseDer(outer?.content);
-  const field = parseDer(tbsCertificate?.content).find(({ tag }) => tag === extensionsTag);
+  return parseDer(tbsCertificate?.content);
+}
+
+function parseExtensions(x509: X509Certificate): readonly Extension[] {
+  const field = parseFields(x509).find(({ tag }) => tag === extensionsTag);
   const [list] = parseDer(field?.content);
   return parseDer(list?.content).map(({ content }) => {
     const [id, ...rest] = parseDer(content);

@@ -3,7 +3,7 @@
 
 import type { KeyObject, X509Certificate } from 'node:crypto';
 import { type Certificate, normalizeAddress } from './certificate.ts';
-import { allowsSignatures, pathLength } from './extensions.ts';
+import { allowsSignatures, isVersionOne, pathLength } from './extensions.ts';
 import { unsupportedCurve } from './private-key.ts';
 
 export interface ParsedCertificate {
@@ -107,9 +107,14 @@ export function isSameCertificate(a: ParsedCertificate, b: ParsedCertificate): b
   return a.x509.fingerprint256 === b.x509.fingerprint256;
 }
 
+/** Java and OpenSSL also trust a version 1 root, which has no extension to mark it as a CA. */
+export function canBeTrustedCa({ x509 }: ParsedCertificate): boolean {
+  return x509.ca || (isVersionOne(x509) && x509.subject === x509.issuer);
+}
+
 export function hasSigned({ x509: authority }: ParsedCertificate, { x509 }: ParsedCertificate): boolean {
   try {
-    return authority.ca && x509.checkIssued(authority) && x509.verify(authority.publicKey);
+    return x509.checkIssued(authority) && x509.verify(authority.publicKey);
   } catch {
     return false;
   }

@@ -1,5 +1,5 @@
 // Uses openssl to issue certificates that zk-local's CA cannot: unusual usages, constraints, key types and hashes.
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import { createPrivateKey } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -18,6 +18,8 @@ export interface OpenSslRequest {
   readonly hash?: string;
   /** The validity period, starting now. */
   readonly days?: number;
+  /** Further arguments of `openssl req`. */
+  readonly flags?: readonly string[];
 }
 
 const ecKey = ['ec', '-pkeyopt', 'ec_paramgen_curve:prime256v1'];
@@ -29,6 +31,7 @@ export function issueWithOpenSsl({
   key = ecKey,
   hash = 'sha256',
   days = 90,
+  flags = [],
 }: OpenSslRequest): CertifiedKey {
   using directory = temporaryDirectory();
   const path = (name: string) => join(directory.path, name);
@@ -41,9 +44,15 @@ export function issueWithOpenSsl({
   const issuer = by ? ['-CA', path('ca.crt'), '-CAkey', path('ca.key')] : [];
   const validity = ['-days', String(days)];
   const files = ['-config', path('openssl.cnf'), '-keyout', path('key'), '-out', path('crt')];
-  const args = ['req', '-x509', '-nodes', `-${hash}`, '-subj', subject, '-newkey', ...key];
+  const args = ['req', '-x509', '-nodes', `-${hash}`, '-subj', subject, '-newkey', ...key, ...flags];
   execFileSync('openssl', [...args, ...validity, ...issuer, ...files], {
     stdio: ['ignore', 'ignore', 'pipe'],
   });
   return { certificate: readFileSync(path('crt'), 'utf8'), key: createPrivateKey(readFileSync(path('key'))) };
+}
+
+export function createVersionOneRoot(): CertifiedKey {
+  // OpenSSL 3.2 added this flag. Earlier releases use version 1 whenever there are no extensions.
+  const hasFlag = spawnSync('openssl', ['req', '-help']).output.join('').includes('-x509v1');
+  return issueWithOpenSsl({ subject: '/CN=root', flags: hasFlag ? ['-x509v1'] : [] });
 }

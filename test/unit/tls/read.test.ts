@@ -8,7 +8,7 @@ import { isValidForHost } from '../../../src/tls/certificate.ts';
 import { describeCertificate } from '../../../src/tls/x509.ts';
 import { temporaryDirectory } from '../../support/process/run.ts';
 import { createAuthority } from '../../support/tls/authority.ts';
-import { issueWithOpenSsl } from '../../support/tls/openssl.ts';
+import { createVersionOneRoot, issueWithOpenSsl } from '../../support/tls/openssl.ts';
 import {
   exportKey,
   keyPassphrase,
@@ -121,6 +121,13 @@ describe('a valid certificate directory', () => {
     writeFiles(directory.path, files);
     const environment = { ZK_TLS_CLIENT_AUTH: 'none' };
     expect(validateDirectory(directory.path, { purpose: 'client', environment })).toEqual([]);
+  });
+
+  it('is accepted with a version 1 root CA, which cannot have basic constraints', () => {
+    using directory = temporaryDirectory();
+    const root = createVersionOneRoot();
+    writeFiles(directory.path, secretFiles(issueWithOpenSsl({ by: root }), [root]));
+    expect(readBundle(directory.path)).toMatchObject({ problems: [], anchor: { subject: 'CN=root' } });
   });
 
   it('is accepted with an intermediate CA in the chain', () => {
