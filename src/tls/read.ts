@@ -188,7 +188,7 @@ function readAuthorities(reader: Reader): readonly ParsedCertificate[] {
   try {
     const authorities = parseCertificates(readText(join(reader.resolvedDirectory, 'ca.crt')));
     if (authorities?.length && authorities.every(isIntact)) return withoutDuplicates(authorities);
-    reader.problems.push(noTrustedCa(reader, authorities?.length === 0 ? 'empty' : 'damaged'));
+    reader.problems.push(noTrustedCa(reader, authorities?.length === 0 ? 'no PEM certificate' : 'damaged'));
   } catch (error) {
     const code = errorCode(error);
     if (code !== 'ENOENT' || reader.needsAuthority) reader.problems.push(noTrustedCa(reader, code));
@@ -200,15 +200,19 @@ function withoutDuplicates(certificates: readonly ParsedCertificate[]): readonly
   return [...new Map(certificates.map((parsed) => [parsed.x509.fingerprint256, parsed])).values()];
 }
 
-function noTrustedCa({ directory, purpose, settingName, clientAuthName }: Reader, reason: string): Problem {
-  const subject = `${directory}/ca.crt`;
-  // A ca.crt that exists must be valid even without client authentication.
-  const alternative =
-    purpose === 'client' && reason === 'ENOENT'
-      ? `, or ${clientAuthName}=none, which admits clients without a certificate`
-      : '';
-  const message = `${subject} provides no trusted CA for ${settingName} (${reason}); remote certificates cannot be verified`;
-  const addFix = `add the CA certificates as ca.crt; ACME issuers do not provide it, so use a private CA${alternative}`;
-  const fix = reason === 'EACCES' ? grantAccessFix : addFix;
-  return { id: 'authority-missing', severity: 'error', subject, message, fix };
+function noTrustedCa(reader: Reader, reason: string): Problem {
+  const subject = `${reader.directory}/ca.crt`;
+  const message = `${subject} provides no trusted CA for ${reader.settingName} (${reason}); remote certificates cannot be verified`;
+  return { id: 'authority-missing', severity: 'error', subject, message, fix: suggestCaFix(reader, reason) };
+}
+
+function suggestCaFix({ purpose, needsAuthority, clientAuthName }: Reader, reason: string): string {
+  if (reason === 'EACCES') return grantAccessFix;
+  const replaceFix = 'replace ca.crt with the CA certificates in PEM format';
+  if (!needsAuthority) return `${replaceFix}, or remove ca.crt, which ${clientAuthName}=none does not need`;
+  if (reason !== 'ENOENT') return replaceFix;
+  const addFix = 'add the CA certificates as ca.crt; ACME issuers do not provide it, so use a private CA';
+  return purpose === 'client'
+    ? `${addFix}, or ${clientAuthName}=none, which admits clients without a certificate`
+    : addFix;
 }

@@ -1,6 +1,6 @@
 // Tests the reading and validation of certificate directories, with real keys and certificates on disk.
 import { X509Certificate } from 'node:crypto';
-import { chmodSync, mkdirSync } from 'node:fs';
+import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { actAs } from '../../../src/base/accounts.ts';
@@ -57,6 +57,22 @@ describe('an invalid certificate directory', () => {
     expect(validateDirectory(directory.path)).toMatchObject([
       { id: 'certificate-untrusted', message: expect.stringContaining('another key') },
     ]);
+  });
+
+  it.each([
+    [
+      'in DER format',
+      new X509Certificate(authority.certificate).raw,
+      'need',
+      /no PEM certificate.*PEM format/,
+    ],
+    ['empty and optional', '', 'none', /remove ca\.crt/],
+  ])('suggests a fix that applies if ca.crt is %s', (_title, content, clientAuth, expected) => {
+    using directory = temporaryDirectory();
+    writeFileSync(join(writeFiles(directory.path, validFiles), 'ca.crt'), content);
+    const environment = { ZK_TLS_CLIENT_AUTH: clientAuth };
+    const [problem] = validateDirectory(directory.path, { purpose: 'client', environment });
+    expect(`${problem?.message} ${problem?.fix}`).toMatch(expected);
   });
 
   it.each([
