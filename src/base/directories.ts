@@ -206,14 +206,15 @@ function untrustedLinkError(path: string, link: string): OperationalError {
 function notWritableError(path: string, cause: unknown): OperationalError {
   const code = errorCode(cause);
   const failure = explainWriteFailure(path, code);
+  const fallbackFix = ['EEXIST', 'ENOTDIR'].includes(code)
+    ? 'correct the path or its mount: the path or one of its parents exists, but is not a directory'
+    : `mount a volume at ${dirname(path)} that this user may write (fsGroup in the pod, or chown), or choose another directory`;
   const problem: Problem = {
     id: 'folder-not-writable',
     severity: 'error',
     subject: path,
     message: `${path} cannot be created as a directory by user ${process.getuid?.()} (${code})${failure?.reason ?? ''}`,
-    fix:
-      failure?.fix ??
-      `mount a volume at ${dirname(path)} that this user may write (fsGroup in the pod, or chown), or choose another directory`,
+    fix: failure?.fix ?? fallbackFix,
   };
   return new OperationalError(exitCodes.files, problem, { cause });
 }

@@ -27,6 +27,8 @@ const groupWriteAndSearch = 0o030;
 export const notPrivateCode = 'chmod failed';
 
 const fixesByCode: Readonly<Record<string, string>> = {
+  EISDIR:
+    'correct the path or its mount: it names a directory, which Docker creates if the file to mount does not exist',
   EMFILE: 'raise the limit on open files: ulimit -n, or with Docker --ulimit nofile',
   ENFILE: "raise the system's limit on open files, fs.file-max",
   ENOTDIR: 'correct the path: one of its parents is not a directory',

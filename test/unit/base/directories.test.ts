@@ -129,3 +129,10 @@ describe.skipIf(!isRoot)('makeDirectory as root', () => {
     expect(catchOperationalError(() => makeDirectory(join(directory.path, 'a'), owner)).status).toBe(74);
   });
 });
+
+it.each(['file', 'file/data'])('does not blame permissions if a file is in the way of %s', (name) => {
+  using directory = temporaryDirectory();
+  writeFileSync(join(directory.path, 'file'), '');
+  const { problems } = catchOperationalError(() => makeDirectory(join(directory.path, name), undefined));
+  expect(problems[0]?.fix).toContain('not a directory');
+});

@@ -126,6 +126,7 @@ describe('writeFile', () => {
     const error = catchOperationalError(() => writeFile(path, 'a=1\n'));
     expect(error).toMatchObject({ status: 74, problems: [{ id: 'file-not-writable', subject: path }] });
     expect(error.message).toMatch(/EISDIR/);
+    expect(error.problems[0]?.fix).toContain('names a directory');
     expect(readdirSync(directory.path)).toEqual(['zoo.cfg']);
   });
 
