@@ -16,6 +16,7 @@ export const joinRules = {
   'join-conflicts': {
     severity: 'error',
     reads: ['joinServers', 'membership', 'restoreFrom'],
+    withCustomConfig: 'unchanged',
     find({ settings, mode }) {
       const { joinServers, restoreFrom } = settings.values;
       if (joinServers === undefined) return undefined;

@@ -12,6 +12,7 @@ export const memoryRules = {
   'heap-exceeds-limit': {
     severity: 'error',
     reads: ['heapSize', 'jvmFlags'],
+    withCustomConfig: 'unchanged',
     find(context) {
       const { heap, memoryLimitBytes: limit } = context;
       if (limit === undefined || heap.max.bytes <= limit) return undefined;
@@ -56,6 +57,7 @@ export const memoryRules = {
   'initial-heap-exceeds-maximum': {
     severity: 'error',
     reads: ['heapSize', 'jvmFlags'],
+    withCustomConfig: 'unchanged',
     find({ heap: { initial, max } }) {
       const { sourceFlag } = initial;
       if (sourceFlag === undefined || initial.bytes <= max.bytes) return undefined;

@@ -30,6 +30,7 @@ export const tlsRules = {
   'setting-without-effect': {
     severity: 'error',
     reads: ['tlsDir', 'quorumTlsDir', 'quorumPassword', 'restoreFrom'],
+    withCustomConfig: 'unchanged',
     find({ settings }) {
       return dependents
         .filter(({ prerequisites }) => prerequisites.every((name) => settings.values[name] === undefined))

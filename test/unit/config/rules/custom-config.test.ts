@@ -17,6 +17,16 @@ describe('rules with a user-supplied zoo.cfg', () => {
     expect(problems).toMatchObject([{ id: 'ports-collide', fix: expect.stringContaining('/conf/zoo.cfg') }]);
   });
 
+  it.each([
+    ['heap-exceeds-limit', { ZK_HEAP_SIZE: '2g' }],
+    ['initial-heap-exceeds-maximum', { ZK_JVM_FLAGS: '-Xms2g' }],
+    ['setting-without-effect', { ZK_RESTORE_TO_TIME: '2026-01-01T00:00:00Z' }],
+    ['join-conflicts', { ZK_JOIN_SERVERS: 'server.11=old:2888:3888' }],
+  ])('keeps the fix of %s, which the file cannot correct', (id, environment) => {
+    const problems = findRuleProblems(environment, { memoryLimitBytes: 1024 ** 3, customConfig });
+    expect(problems).toMatchObject([{ id, fix: expect.not.stringContaining(customConfig.path) }]);
+  });
+
   it('leaves rules about the machine unchanged', () => {
     const environment = { ZK_USER: 'kafka' };
     const problems = findRuleProblems(environment, { uid: 0, customConfig });
