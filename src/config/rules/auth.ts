@@ -3,7 +3,7 @@
 // user-supplied zoo.cfg (see rule.ts).
 
 import { quote } from '../../base/problem.ts';
-import { displayName, nativeName, type Settings } from '../../settings/resolve.ts';
+import { displayName, nativeName } from '../../settings/resolve.ts';
 import { settingsTable } from '../../settings/table.ts';
 import { isAtLeast, rejectsPasswordsInFips } from '../../zookeeper/version.ts';
 import type { ConfigContext } from '../context.ts';
@@ -146,11 +146,12 @@ export const authRules = {
   },
 } as const satisfies Rules;
 
-function checkRequiredSasl({ settings, jvmFlags }: ConfigContext): Finding | undefined {
+function checkRequiredSasl(context: ConfigContext): Finding | undefined {
+  const { settings, allJvmFlags } = context;
   const { requireAuth = [], saslUsers } = settings.values;
   const hasCustomSasl =
-    hasCustomProvider(settings, 'SASLAuthenticationProvider') &&
-    findProperty(jvmFlags, jaasProperty) !== undefined;
+    hasCustomProvider(context, 'SASLAuthenticationProvider') &&
+    findProperty(allJvmFlags, jaasProperty) !== undefined;
   if (!requireAuth.includes('sasl') || saslUsers !== undefined || hasCustomSasl) return undefined;
   const subject = displayName(settings, 'requireAuth');
   return {
@@ -160,11 +161,12 @@ function checkRequiredSasl({ settings, jvmFlags }: ConfigContext): Finding | und
   };
 }
 
-function checkRequiredX509({ settings }: ConfigContext): Finding | undefined {
+function checkRequiredX509(context: ConfigContext): Finding | undefined {
+  const { settings } = context;
   const { requireAuth = [], tlsDir, tlsClientAuth } = settings.values;
   const requestsCertificates =
     tlsDir === undefined
-      ? hasCustomProvider(settings, 'X509AuthenticationProvider')
+      ? hasCustomProvider(context, 'X509AuthenticationProvider')
       : tlsClientAuth !== 'none';
   if (!requireAuth.includes('x509') || requestsCertificates) return undefined;
   const subject = displayName(settings, 'requireAuth');
@@ -176,6 +178,10 @@ function checkRequiredX509({ settings }: ConfigContext): Finding | undefined {
   };
 }
 
-function hasCustomProvider({ values: { extraConfig = [] } }: Settings, className: string): boolean {
-  return extraConfig.some(([key, value]) => key.startsWith('authProvider.') && value.includes(className));
+function hasCustomProvider({ settings, allJvmFlags }: ConfigContext, className: string): boolean {
+  const { extraConfig = [] } = settings.values;
+  return (
+    extraConfig.some(([key, value]) => key.startsWith('authProvider.') && value.includes(className)) ||
+    allJvmFlags.some(({ flag }) => flag.startsWith('-Dzookeeper.authProvider.') && flag.includes(className))
+  );
 }

@@ -49,12 +49,12 @@ export const tlsRules = {
   'secure-port-without-key-store': {
     severity: 'error',
     reads: ['secureClientPort', 'tlsDir', 'extraConfig', 'jvmFlags'],
-    find({ settings, jvmFlags }) {
+    find({ settings, allJvmFlags }) {
       const { secureClientPort, tlsDir, extraConfig = [] } = settings.values;
       const hasCertificate = certificateKeys.some(
         (key) =>
           extraConfig.some(([extraKey, value]) => extraKey === key && value !== '') ||
-          jvmFlags.some(({ flag }) => flag.startsWith(`-Dzookeeper.${key}=`)),
+          allJvmFlags.some(({ flag }) => flag.startsWith(`-Dzookeeper.${key}=`)),
       );
       if (secureClientPort === undefined || tlsDir !== undefined || hasCertificate) return undefined;
       return {

@@ -287,6 +287,17 @@ describe('checkRules', () => {
     expect(findRuleProblems({ ZK_SERVERS: `${member} b:1:2 c:1:2` })[0]?.message).toContain(expected);
   });
 
+  it.each([
+    [{ ZK_SECURE_CLIENT_PORT: '2281' }, '-Dzookeeper.ssl.keyStore.location=/a'],
+    [{ ZK_REQUIRE_AUTH: 'x509' }, '-Dzookeeper.authProvider.1=a.X509AuthenticationProvider'],
+    [
+      { ZK_REQUIRE_AUTH: 'sasl' },
+      '-Dzookeeper.authProvider.1=a.SASLAuthenticationProvider -Djava.security.auth.login.config=/a',
+    ],
+  ])('accepts %j with JAVA_TOOL_OPTIONS=%s', (environment, flags) => {
+    expect(findRuleProblems(environment, { jvmEnvironment: { JAVA_TOOL_OPTIONS: flags } })).toEqual([]);
+  });
+
   it('suggests a heap size that causes no warning', () => {
     const machine = { memoryLimitBytes: 1000 * 1024 ** 2 };
     const fix = findRuleProblems({ ZK_HEAP_SIZE: '2g' }, machine)[0]?.fix;
