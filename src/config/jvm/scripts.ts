@@ -82,7 +82,7 @@ function extractFlags(path: string, code: string): readonly JvmFlag[] {
   return splitFlags(path, words).filter(({ flag }) => flag.startsWith('-') && !isComputedHeapFlag(flag));
 }
 
-/** True for a flag such as -Xmx${HEAP}m, whose size is known only when the script runs. */
+/** True if the size is known only when the script runs: -Xmx${HEAP}m, or the end of ${FLAGS:-... -Xmx1g} or an array. */
 function isComputedHeapFlag(flag: string): boolean {
-  return /^-(?:Xm[sx]|XX:(?:Max|Initial)HeapSize=)(?:$|.*[$`])/.test(flag);
+  return /^-(?:Xm[sx]|XX:(?:Max|Initial)HeapSize=)(?:$|.*[$`})])/.test(flag);
 }

@@ -16,6 +16,8 @@ it.each([
   ['CLIENT_JVMFLAGS="-Xmx64m\n-Da=b"\nJVMFLAGS=-Xint', ['-Xint']],
   [`JVMFLAGS="-Xmx\${HEAP}m -Xms"$HEAP`, []],
   [`JVMFLAGS="-Da=b\${JVMFLAGS:+ $JVMFLAGS}"`, ['-Da=b']],
+  [`JVMFLAGS="\${JVMFLAGS:--Xms512m -Xmx1g}"`, []],
+  ['flags=(-Xms512m -Xmx1g)', []],
   ['export ZK_SERVER_HEAP=512', ['-Xmx512m']],
   ['JVMFLAGS="-Djaas=$ZOOCFGDIR/jaas.conf"', ['-Djaas=/conf/jaas.conf']],
 ])('finds the possible flags in %j', (text, flags) => {
