@@ -153,7 +153,9 @@ export function parseLastHeapFlag(
   if (!sourceFlag) return undefined;
   const text = pattern.exec(sourceFlag.flag)?.[1] ?? '';
   const [, count, unit = ''] = /^(\d+|0x[\da-f]+)([kmgt]?)$/i.exec(text) ?? [];
-  if (count === undefined) return invalidFlag(sourceFlag, settings);
+  // -Xmx512 means 512 bytes, with which no JVM starts.
+  const lacksUnit = bound === 'max' && unit === '' && Number(count) < mebibyte;
+  if (count === undefined || lacksUnit) return invalidFlag(sourceFlag, settings);
   return { text, bytes: Number(count) * 1024 ** units.indexOf(unit.toLowerCase()), sourceFlag };
 }
 

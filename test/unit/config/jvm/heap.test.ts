@@ -107,6 +107,10 @@ describe('resolveHeap', () => {
     expect(resolve({}, { JVMFLAGS: flag })).toMatchObject({ max: { bytes } });
   });
 
+  it('rejects a maximum in megabytes without the unit', () => {
+    expect(resolve({}, { JVMFLAGS: '-Xmx512' })).toMatchObject({ id: 'invalid-heap-flag' });
+  });
+
   it('records the flag that sets the size', () => {
     expect(resolve({}, { JVMFLAGS: '-Xmx1g' })).toMatchObject({
       max: { bytes: 1024 * mebibyte, sourceFlag: { flag: '-Xmx1g', from: 'JVMFLAGS' } },
