@@ -15,6 +15,8 @@ export interface MaxBuffer {
 
 /** ZK_MAX_BUFFER is passed on the command line, so it overrides a flag in these variables. Any other flag overrides it. */
 const weakerSources = ['JAVA_TOOL_OPTIONS', 'JDK_JAVA_OPTIONS'];
+/** Java removes the quotes in these variables. zkServer.sh passes on the quotes in its own. */
+const unquotingSources = [...weakerSources, '_JAVA_OPTIONS'];
 
 /**
  * Returns undefined if nothing sets the limit.
@@ -52,9 +54,9 @@ export function clientMaxBufferFlags(settings: Settings, jvmFlags: readonly JvmF
 }
 
 /** Splits -DNAME=VALUE. Both parts are empty for any other kind of flag. */
-export function splitProperty({ flag }: JvmFlag): { readonly name: string; readonly value: string } {
+export function splitProperty({ flag, from }: JvmFlag): { readonly name: string; readonly value: string } {
   const [, name = '', value = ''] = /^-D([^=]*)=?(.*)$/.exec(flag) ?? [];
-  return { name, value };
+  return { name, value: unquotingSources.includes(from) ? value.replace(/^(["'])(.*)\1$/, '$2') : value };
 }
 
 /** Parses a positive number as Integer.getInteger does, which silently uses the default for any text that it cannot parse. */

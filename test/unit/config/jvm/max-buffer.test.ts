@@ -30,6 +30,7 @@ it.each<[Environment, number | undefined]>([
   [{ ZK_JVM_FLAGS: '-Djute.maxbuffer=01000' }, 512],
   [{ ZK_EXTRA_CONFIG: 'jute.maxbuffer=5000' }, 5000],
   [{ JAVA_TOOL_OPTIONS: '-Djute.maxbuffer=5000' }, 5000],
+  [{ JAVA_TOOL_OPTIONS: '-Djute.maxbuffer="5000"' }, 5000],
   [{ ZK_MAX_BUFFER: '4M', JAVA_TOOL_OPTIONS: '-Djute.maxbuffer=5000' }, 4_194_304],
   [{ ZK_MAX_BUFFER: '4M', JVMFLAGS: '-Djute.maxbuffer=5000' }, 5000],
   [{ ZK_MAX_BUFFER: '4M', JVMFLAGS: '-Djute.maxbuffer=4m' }, 0xfffff],
