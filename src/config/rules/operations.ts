@@ -70,10 +70,13 @@ export const timingRules = {
       const { syncLimit, tickTime } = settings.values;
       const seconds = (syncLimit * tickTime) / 1000;
       if (seconds <= 60) return undefined;
+      const isTickTooLong = syncLimit <= Number(settingsTable.syncLimit.default);
       return {
         subject: displayName(settings, 'syncLimit'),
         message: `${formatAssignment(settings, 'syncLimit')} is ${seconds} s with ticks of ${tickTime} ms; a dead follower stays in the quorum that long`,
-        fix: `specify it in ticks, not milliseconds, or ${unsetInstruction(settings, 'syncLimit')} for the default (${settingsTable.syncLimit.default})`,
+        fix: isTickTooLong
+          ? `shorten the tick, or ${unsetInstruction(settings, 'tickTime')} for the default (${settingsTable.tickTime.default} ms)`
+          : `specify it in ticks, not milliseconds, or ${unsetInstruction(settings, 'syncLimit')} for the default (${settingsTable.syncLimit.default})`,
       };
     },
   },

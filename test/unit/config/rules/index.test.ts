@@ -298,6 +298,10 @@ describe('checkRules', () => {
     expect(findRuleProblems(environment, { jvmEnvironment: { JAVA_TOOL_OPTIONS: flags } })).toEqual([]);
   });
 
+  it('blames the tick if the default sync limit is too long', () => {
+    expect(findRuleProblems({ ZK_TICK_TIME: '15000' })[0]?.fix).toContain('unset ZK_TICK_TIME');
+  });
+
   it('suggests a heap size that causes no warning', () => {
     const machine = { memoryLimitBytes: 1000 * 1024 ** 2 };
     const fix = findRuleProblems({ ZK_HEAP_SIZE: '2g' }, machine)[0]?.fix;
