@@ -148,10 +148,11 @@ export const quorumRules = {
       const subject = displayName(settings, memberSource(settings));
       const count = listVoters(ensemble).length;
       if (count <= 7) return undefined;
+      const method = settings.values.members ? `:observer in ${subject}` : nativeName(settings, 'observers');
       return {
         subject,
         message: `${subject} results in ${count} voters; each write waits for ${majorityOf(count)} of them`,
-        fix: `use five voters and make the other members observers (${nativeName(settings, 'observers')}), one member per rolling restart`,
+        fix: `use five voters and make the other members observers (${method}), one member per rolling restart`,
       };
     },
   },

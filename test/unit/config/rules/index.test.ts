@@ -302,6 +302,11 @@ describe('checkRules', () => {
     expect(findRuleProblems({ ZK_TICK_TIME: '15000' })[0]?.fix).toContain('unset ZK_TICK_TIME');
   });
 
+  it('suggests observers in a list that has too many voters', () => {
+    const members = Array.from({ length: 9 }, (_, ordinal) => `zk-${ordinal}:2888:3888`);
+    expect(findRuleProblems(list(...members))[0]?.fix).toContain(':observer in ZK_SERVERS');
+  });
+
   it('suggests a heap size that causes no warning', () => {
     const machine = { memoryLimitBytes: 1000 * 1024 ** 2 };
     const fix = findRuleProblems({ ZK_HEAP_SIZE: '2g' }, machine)[0]?.fix;
