@@ -92,7 +92,9 @@ export const tlsRules = {
       return {
         subject,
         message: `${subject}: hostname verification between servers is disabled; any certificate from the quorum CA is accepted`,
-        fix: `upgrade to ZooKeeper 3.9.4 or newer, use a dedicated quorum CA, or set ${nativeName(settings, 'quorumTlsNames')}=check if reverse DNS returns the pod hostnames`,
+        fix: isFipsRequested(context)
+          ? `use a dedicated quorum CA, or remove ${fipsMode}, which disables hostname verification`
+          : `upgrade to ZooKeeper 3.9.4 or newer, use a dedicated quorum CA, or set ${nativeName(settings, 'quorumTlsNames')}=check if reverse DNS returns the pod hostnames`,
       };
     },
   },

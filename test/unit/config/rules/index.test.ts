@@ -307,6 +307,11 @@ describe('checkRules', () => {
     expect(findRuleProblems(list(...members))[0]?.fix).toContain(':observer in ZK_SERVERS');
   });
 
+  it('names FIPS mode if it disables hostname verification', () => {
+    const environment = { ZK_QUORUM_TLS_DIR: '/tls', ZK_EXTRA_CONFIG: 'fips-mode=true' };
+    expect(findRuleProblems(environment, { version: '3.9.5' })[0]?.fix).toContain('remove fips-mode=true');
+  });
+
   it('suggests a heap size that causes no warning', () => {
     const machine = { memoryLimitBytes: 1000 * 1024 ** 2 };
     const fix = findRuleProblems({ ZK_HEAP_SIZE: '2g' }, machine)[0]?.fix;
