@@ -120,7 +120,7 @@ export const memberSettingRules = {
       const isEnabled = settings.values.extraConfig?.some(
         ([key, value]) => key === 'reconfigEnabled' && value.toLowerCase() === 'true',
       );
-      if (!isEnabled) return undefined;
+      if (!isEnabled || context.mode === 'dynamic') return undefined;
       return {
         subject,
         message: `reconfigEnabled=true in ${subject} allows membership changes that the next restart reverts`,

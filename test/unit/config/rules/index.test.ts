@@ -312,6 +312,11 @@ describe('checkRules', () => {
     expect(findRuleProblems(environment, { version: '3.9.5' })[0]?.fix).toContain('remove fips-mode=true');
   });
 
+  it('reports reconfigEnabled only as a managed key with dynamic membership', () => {
+    const environment = { ZK_MEMBERSHIP: 'dynamic', ZK_EXTRA_CONFIG: 'reconfigEnabled=true' };
+    expect(findRuleProblems(environment)).toMatchObject([{ id: 'dynamic-managed-key' }]);
+  });
+
   it('suggests a heap size that causes no warning', () => {
     const machine = { memoryLimitBytes: 1000 * 1024 ** 2 };
     const fix = findRuleProblems({ ZK_HEAP_SIZE: '2g' }, machine)[0]?.fix;
