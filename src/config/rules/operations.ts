@@ -172,9 +172,11 @@ export const commandRules = {
   'probe-words-missing': {
     severity: 'warning',
     reads: ['commandWhitelist'],
-    find({ settings }) {
+    find({ settings, version }) {
       const { commandWhitelist } = settings.values;
-      const missing = ['ruok', 'srvr'].filter((command) => !commandWhitelist.split(', ').includes(command));
+      const alwaysAllowsSrvr = version !== undefined && isAtLeast(version, '3.5.3');
+      const required = alwaysAllowsSrvr ? ['ruok'] : ['ruok', 'srvr'];
+      const missing = required.filter((command) => !commandWhitelist.split(', ').includes(command));
       if (commandWhitelist === '*' || missing.length === 0) return undefined;
       return {
         subject: displayName(settings, 'commandWhitelist'),

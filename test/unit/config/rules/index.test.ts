@@ -317,6 +317,11 @@ describe('checkRules', () => {
     expect(findRuleProblems(environment)).toMatchObject([{ id: 'dynamic-managed-key' }]);
   });
 
+  it('accepts a whitelist without srvr if ZooKeeper always allows that command', () => {
+    const environment = { ZK_4LW_COMMANDS_WHITELIST: 'mntr,conf,ruok' };
+    expect(findRuleProblems(environment, { version: '3.5.10' })).toEqual([]);
+  });
+
   it('suggests a heap size that causes no warning', () => {
     const machine = { memoryLimitBytes: 1000 * 1024 ** 2 };
     const fix = findRuleProblems({ ZK_HEAP_SIZE: '2g' }, machine)[0]?.fix;
