@@ -111,8 +111,9 @@ export class Deployment implements AsyncDisposable {
       warn: (warnings) => problems.push(...warnings),
     };
     const directories = ['data-dir', 'data-log-dir', 'conf-dir'].map((flag) => `--${flag}=${this.dataDir}`);
+    const port = args.some((arg) => arg.startsWith('--client-port=')) ? [] : [`--client-port=${this.port}`];
     const status = await dispatch(
-      [...directories, `--client-port=${this.port}`, ...args],
+      [...directories, ...port, ...args],
       command === 'undelete'
         ? { ...undeleteSpec, run: (invocation) => undelete(invocation, context) }
         : { ...deletesSpec, run: (invocation) => listDeletes(invocation, context) },

@@ -10,6 +10,7 @@ import { queryTarget } from '../../../health/query.ts';
 import { readTargets } from '../../../health/targets.ts';
 import { passwordPath } from '../../../server/runtime-files.ts';
 import type { Settings } from '../../../settings/resolve.ts';
+import type { SettingName } from '../../../settings/table.ts';
 import { historyPath } from '../../../volume/paths.ts';
 import { addressText } from '../../../zookeeper/address.ts';
 import type { SessionServer } from '../../../zookeeper/client.ts';
@@ -36,12 +37,11 @@ const standardInput = 0;
  * zk-ok health check, so that both commands choose the same address, port and TLS files.
  * @throws {OperationalError} unless the server is serving
  */
-export async function findServer(
-  options: UndeleteOptions,
-  { origins, values }: Settings,
-): Promise<SessionServer> {
+export async function findServer(options: UndeleteOptions, settings: Settings): Promise<SessionServer> {
+  const { origins, values } = settings;
   // Pass the port only if it came from --client-port. Otherwise `readTargets` finds it in the environment or in zoo.cfg.
   const portFlag = origins.clientPort?.source === 'flag' ? String(values.clientPort) : undefined;
+  if (portFlag !== undefined) assertValid(settings, 'clientPort');
   const [target, ...others] = readTargets(options.host, portFlag, options.tls, process.env);
   if (!target || others.length > 0)
     throw invalidFlag('--host', 'one server', options.host ?? '', 'zk-0:2181');
@@ -117,19 +117,25 @@ function readDigests(path: string): readonly Login[] {
 }
 
 /** Returns the login for --sasl-user. Without that flag or --host, defaults to ZK_SUPER_USER if it is a SASL user. */
-function findSaslUser(
-  options: UndeleteOptions,
-  { values: { superUser, saslUsers } }: Settings,
-): Login | undefined {
+function findSaslUser(options: UndeleteOptions, settings: Settings): Login | undefined {
+  const { superUser, saslUsers } = settings.values;
   const requested = options['sasl-user'];
   const localSuperUser =
     options.host === undefined && superUser?.scheme === 'sasl' ? superUser.name : undefined;
   const login = saslUsers?.find(({ name }) => name === (requested ?? localSuperUser));
   if (login || requested === undefined) return login;
+  assertValid(settings, 'saslUsers');
   throw new OperationalError(
     exitCodes.usage,
     credentialsInvalid(`--sasl-user=${requested}`, 'a user in ZK_SASL_USERS'),
   );
+}
+
+/** An invalid setting has its default value, which would hide the mistake. */
+function assertValid({ invalid, problems }: Settings, name: SettingName): void {
+  if (!invalid.has(name)) return;
+  const errors = problems.filter(({ severity }) => severity === 'error');
+  throw new OperationalError(exitCodes.usage, errors);
 }
 
 function readSecret(path: string): string {

@@ -1,7 +1,7 @@
 // Tests whole runs of `zk-backup undelete` against a simulated server.
 import { execFileSync } from 'node:child_process';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { formatUndeleteCommand } from '../../../../../src/tools/backup/undelete/report.ts';
 import { Deployment } from '../../../../support/undelete/deployment.ts';
 import { errorCodes } from '../../../../support/undelete/simulated-server.ts';
@@ -244,4 +244,23 @@ it('says when to stop and restart the clients, unless there is nothing to restor
     'restart every client that ran during the delete',
   );
   expect((await zk.undo(incident)).advice).toEqual([]);
+});
+
+it('rejects an invalid --client-port instead of using the default port', async () => {
+  await using zk = await Deployment.start();
+  zk.create('/app');
+  const { outcome } = await zk.undo(zk.delete('/app'), '--client-port=218l', `--host=127.0.0.1:${zk.port}`);
+  expect(outcome).toEqual([64, 'invalid-value']);
+});
+
+it('names an unreadable ZK_SASL_USERS_FILE only if --sasl-user needs it', async () => {
+  await using zk = await Deployment.start();
+  zk.create('/app');
+  const incident = zk.delete('/app');
+  vi.stubEnv('ZK_SASL_USERS_FILE', `${zk.dataDir}/missing`);
+  expect(await zk.undo(incident, '--sasl-user=app')).toMatchObject({
+    status: 64,
+    problems: [{ subject: 'ZK_SASL_USERS_FILE' }],
+  });
+  expect((await zk.undo(incident)).outcome).toEqual([0]);
 });
