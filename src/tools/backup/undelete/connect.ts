@@ -2,7 +2,7 @@
 
 import { existsSync, readFileSync } from 'node:fs';
 import { ignoreErrors } from '../../../base/files.ts';
-import { type Login, userList } from '../../../base/parsers.ts';
+import type { Login } from '../../../base/parsers.ts';
 import { exitCodes, OperationalError } from '../../../base/problem.ts';
 import { evaluateReply } from '../../../health/check.ts';
 import { now } from '../../../health/clock.ts';
@@ -110,10 +110,21 @@ function readDigestSuperUser(settings: Settings): readonly Login[] {
   return existsSync(path) ? [{ name: 'super', password: readSecret(path).trim() }] : [];
 }
 
+/** Unlike SASL credentials, these never go into a JAAS file, so its restrictions do not apply. A name can have several passwords. */
 function readDigests(path: string): readonly Login[] {
-  const result = userList.parse(readSecret(path));
-  if (result.ok) return result.value;
-  throw new OperationalError(exitCodes.usage, credentialsInvalid(`--digest-file=${path}`, result.expected));
+  const logins = readSecret(path)
+    .replace(/^\ufeff/, '')
+    .split(/[\r\n]/)
+    .filter((line) => line.trim() !== '')
+    .map((line) => {
+      const [, name, password] = /^(?!\s)([^:\p{Cc}]+):(.+)$/su.exec(line) ?? [];
+      return name && password ? { name, password } : undefined;
+    });
+  if (logins.length > 0 && logins.every((login) => login !== undefined)) return logins;
+  throw new OperationalError(
+    exitCodes.usage,
+    credentialsInvalid(`--digest-file=${path}`, 'lines of NAME:PASSWORD'),
+  );
 }
 
 /** Returns the login for --sasl-user. Without that flag or --host, defaults to ZK_SUPER_USER if it is a SASL user. */

@@ -2,7 +2,13 @@
 import { execFileSync } from 'node:child_process';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { describe, expect, it, vi } from 'vitest';
+import { OperationalError } from '../../../../../src/base/problem.ts';
+import { readToolSettings } from '../../../../../src/server/target/settings.ts';
+import { parseOptionValues } from '../../../../../src/settings/cli/option-values.ts';
+import { readCredentials } from '../../../../../src/tools/backup/undelete/connect.ts';
+import { undeleteSpec } from '../../../../../src/tools/backup/undelete/options.ts';
 import { formatUndeleteCommand } from '../../../../../src/tools/backup/undelete/report.ts';
+import { temporaryDirectory } from '../../../../support/process/run.ts';
 import { Deployment } from '../../../../support/undelete/deployment.ts';
 import { errorCodes } from '../../../../support/undelete/simulated-server.ts';
 
@@ -263,4 +269,30 @@ it('names an unreadable ZK_SASL_USERS_FILE only if --sasl-user needs it', async 
     problems: [{ subject: 'ZK_SASL_USERS_FILE' }],
   });
   expect((await zk.undo(incident)).outcome).toEqual([0]);
+});
+
+describe('--digest-file', () => {
+  function readDigests(content: string): readonly string[] {
+    using directory = temporaryDirectory();
+    const file = `${directory.path}/credentials`;
+    writeFileSync(file, content);
+    const options = parseOptionValues(undeleteSpec.options, new Map([['digest-file', file]]));
+    const { digests } = readCredentials(options, readToolSettings(new Map([['conf-dir', [directory.path]]])));
+    return digests.map(({ name, password }) => `${name}:${password}`);
+  }
+
+  it.each(['CORP\\app:secret', 'solr admin:a:b ', 'app:x${y', 'app:old\napp:new'])(
+    'accepts %j, as ZooKeeper does',
+    (content) => {
+      expect(readDigests(content)).toEqual(content.split('\n'));
+    },
+  );
+
+  it('ignores a byte order mark, CRLF and blank lines', () => {
+    expect(readDigests('\ufeffa:b\r\n\r\nc:d\r\n')).toEqual(['a:b', 'c:d']);
+  });
+
+  it.each(['', 'secret', 'app:', ':secret', ' app:secret', 'app:secret\nsecret'])('rejects %j', (content) => {
+    expect(() => readDigests(content)).toThrow(OperationalError);
+  });
 });
