@@ -11,7 +11,7 @@ import { parseOptionValues } from '../../../settings/cli/option-values.ts';
 import { listDataFiles } from '../../../zookeeper/data/files.ts';
 import { loadSettings } from '../cli.ts';
 import { resolveSourceDirs } from '../directories.ts';
-import { backupSpec, overlapsPeriod } from '../options.ts';
+import { backupSpec, invalidFlag, overlapsPeriod } from '../options.ts';
 import { withDataFiles } from '../read-data.ts';
 import { adviseOnIncidents } from './advice.ts';
 import { UndeleteTransactions } from './authorship.ts';
@@ -97,6 +97,8 @@ export async function undelete(
   const { incident: zxidRanges, path } = options;
   if (zxidRanges === undefined || path === undefined)
     throw new OperationalError(exitCodes.usage, selectionMissing());
+  if (file === '-' && options['digest-file'] === '-')
+    throw invalidFlag('--digest-file', 'a file, because standard input carries the backup', '-', 'FILE');
   const credentials = readCredentials(options, settings);
   using values = new ZnodeDataStore();
   // The transactions of earlier undeletes, which distinguish a restored znode from one that an application recreated.

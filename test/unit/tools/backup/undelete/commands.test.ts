@@ -296,3 +296,9 @@ describe('--digest-file', () => {
     expect(() => readDigests(content)).toThrow(OperationalError);
   });
 });
+
+it('refuses to read both the backup and the credentials from standard input', async () => {
+  await using zk = await Deployment.start();
+  zk.create('/app');
+  expect((await zk.undo(zk.delete('/app'), '--digest-file=-', '-')).outcome).toEqual([64, 'invalid-value']);
+});
