@@ -43,6 +43,8 @@ export class SimulatedServer {
   maxRequestBytes = 0xfffff;
   /** The reply to `envi`. */
   environment = '';
+  /** The mode in the reply to `srvr`. */
+  mode = 'leader';
   zxid = 0n;
   /** Returns the error code with which the server rejects a client's operation. */
   reject: (name: Change['name'] | 'read' | 'auth', path: string) => number | undefined = () => undefined;
@@ -87,7 +89,7 @@ export class SimulatedServer {
       received = Buffer.concat([received, chunk]);
       const word = received.toString('latin1', 0, 4);
       if (word === 'srvr' || word === 'envi')
-        socket.end(word === 'srvr' ? srvrReply('leader') : this.environment);
+        socket.end(word === 'srvr' ? srvrReply(this.mode) : this.environment);
       else
         while (received.length >= 4 && !socket.destroyed) {
           const end = 4 + received.readInt32BE();

@@ -22,7 +22,7 @@ import { resolveDataDirs } from '../directories.ts';
 import { invalidFlag } from '../options.ts';
 import { attemptRead } from '../problems.ts';
 import type { UndeleteOptions } from './options.ts';
-import { credentialsInvalid, serverUnavailable } from './problems.ts';
+import { credentialsInvalid, serverNotReady } from './problems.ts';
 import {
   checkProvenance,
   type EnsembleProvenance,
@@ -50,9 +50,14 @@ export async function findServer(options: UndeleteOptions, settings: Settings): 
   const flags = { ...options, tls: options.tls || undefined, timeout: undefined };
   const context = { flags, environment: process.env };
   const { host, port, tls, reply } = await queryTarget(context, target, 'srvr', now() + options.timeout);
-  const { reason, text } = evaluateReply({ host, port, level: 'ready', allowReadOnly: false }, reply);
-  if (reason !== 'ok') throw new OperationalError(exitCodes.unavailable, serverUnavailable(text));
-  return { host, port, tls };
+  const { reason, address, text } = evaluateReply(
+    { host, port, level: 'ready', allowReadOnly: false },
+    reply,
+  );
+  if (reason === 'ok') return { host, port, tls };
+  // The text for a read-only server suggests a flag that only zk-ok has.
+  const cause = reason === 'read-only' ? `${address} serves only reads because it has no quorum` : text;
+  throw new OperationalError(exitCodes.unavailable, serverNotReady(cause));
 }
 
 /**

@@ -228,6 +228,15 @@ export function serverUnavailable(reason: string): Problem {
   };
 }
 
+/** @param reason a clause that names the server */
+export function serverNotReady(reason: string): Problem {
+  return {
+    ...serverUnavailable(reason),
+    message: `nothing was written: ${reason}`,
+    fix: 'rerun the command once the server is ready, or select a server with --host=HOST:PORT',
+  };
+}
+
 interface Withheld {
   /** 0 if only sequence counters are left out. */
   readonly znodeCount: number;

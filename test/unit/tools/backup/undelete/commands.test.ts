@@ -302,3 +302,12 @@ it('refuses to read both the backup and the credentials from standard input', as
   zk.create('/app');
   expect((await zk.undo(zk.delete('/app'), '--digest-file=-', '-')).outcome).toEqual([64, 'invalid-value']);
 });
+
+it('suggests only applicable flags if the server is not ready before the first write', async () => {
+  await using zk = await Deployment.start();
+  zk.create('/app');
+  zk.server.mode = 'read-only';
+  const { outcome, problems } = await zk.undo(zk.delete('/app'));
+  expect(outcome).toEqual([69, 'undelete-server-unavailable']);
+  expect(JSON.stringify(problems).match(/--[a-z-]+/g)).toEqual(['--host']);
+});
