@@ -13,7 +13,7 @@ import type { LowerVersionCause } from './versions.ts';
 export const logBytesPerIncrement = 200;
 const maxNamedPaths = 3;
 const credentialsFix =
-  'pass credentials with --digest-file, --sasl-user or --cert; a superuser (ZK_SUPER_USER) bypasses all ACLs';
+  'pass credentials with --digest-file, --sasl-user or --tls --cert; a superuser (ZK_SUPER_USER) bypasses all ACLs';
 
 export function selectionMissing(): Problem {
   return {
@@ -152,7 +152,7 @@ export function versionsLowered(
 ): Problem {
   const explanations: Readonly<Record<LowerVersionCause, readonly [reason: string, remedy?: string]>> = {
     'too-large': ['the increments do not fit into one transaction'],
-    'not-writable': ['this session lacks the WRITE permission', '--digest-file, --sasl-user or --cert'],
+    'not-writable': ['this session lacks the WRITE permission', '--digest-file, --sasl-user or --tls --cert'],
     'over-budget': [
       'the total exceeds --max-version-increments',
       `--max-version-increments=${neededIncrements}`,
