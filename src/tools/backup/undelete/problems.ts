@@ -180,7 +180,7 @@ export function valueTooLarge(paths: readonly string[], neededBytes: number, lim
     severity: 'error',
     subject,
     message: `the data of ${subject} does not fit into the ${limit} bytes that the server accepts in one request`,
-    fix: `add -Djute.maxbuffer=${neededBytes} to ZK_JVM_FLAGS on every server, or restore other parts with a narrower --path`,
+    fix: `raise the limit to at least ${neededBytes} on every server, in ZK_MAX_BUFFER or in an existing -Djute.maxbuffer flag, or restore other parts with a narrower --path`,
   };
 }
 
