@@ -1,5 +1,5 @@
 // Looks up the account that the server runs as, and switches from root to that account.
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { errorCode, exitCodes, OperationalError, type Problem } from './problem.ts';
 
 declare global {
@@ -26,7 +26,8 @@ export function findAccount(
   account: { readonly name: string } | Owner,
   passwordFile = '/etc/passwd',
 ): ServerAccount | undefined {
-  for (const line of readFileSync(passwordFile, 'utf8').split('\n')) {
+  const entries = existsSync(passwordFile) ? readFileSync(passwordFile, 'utf8') : '';
+  for (const line of entries.split('\n')) {
     const [name, , uid, gid] = line.split(':');
     if (!name || !uid || !gid) continue;
     if ('name' in account && account.name === name) return { name, uid: Number(uid), gid: Number(gid) };

@@ -296,10 +296,17 @@ export const fourLetterCommands: Parser<string> = matching(
 /** The account that the server runs as, by name or by numeric IDs. */
 export type Account = { readonly name: string } | { readonly uid: number; readonly gid: number };
 
+/** IDs have 32 bits, and system calls read the largest value as "unchanged". */
+const maxAccountId = 0xffff_fffe;
+
 export const account = matching<Account>(
   'a user name, a numeric UID, or a numeric UID:GID',
-  /^(?:([0-9]{1,9})(?::([0-9]{1,9}))?|([a-z_][a-z0-9_.-]{0,31}))$/i,
-  ([, uid, gid, name]) => (name ? { name } : { uid: Number(uid), gid: Number(gid ?? uid) }),
+  /^(?:([0-9]{1,10})(?::([0-9]{1,10}))?|([a-z_][a-z0-9_.-]{0,31}))$/i,
+  ([, uid, gid, name]) => {
+    if (name) return { name };
+    const ids = { uid: Number(uid), gid: Number(gid ?? uid) };
+    return Math.max(ids.uid, ids.gid) <= maxAccountId ? ids : undefined;
+  },
 );
 
 export const version = matching(

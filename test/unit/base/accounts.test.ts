@@ -29,6 +29,10 @@ describe('findAccount', () => {
     writeFileSync(file, passwdFile);
     expect(findAccount(account, file)).toEqual(expected);
   });
+
+  it('accepts a UID on a system without a password file', () => {
+    expect(findAccount({ uid: 7, gid: 0 }, '/proc/none')).toEqual({ uid: 7, gid: 0 });
+  });
 });
 
 describe('dropPrivileges', () => {

@@ -87,6 +87,7 @@ describe('valid input', () => {
     ['4lw commands', fourLetterCommands, '*', '*'],
     ['a user name', account, 'zookeeper', { name: 'zookeeper' }],
     ['a UID', account, '1000', { uid: 1000, gid: 1000 }],
+    ['the largest UID', account, '4294967294:1000650000', { uid: 4_294_967_294, gid: 1_000_650_000 }],
     ['a UID and GID', account, '1000:0', { uid: 1000, gid: 0 }],
     ['a version', version, '3.9.4', '3.9.4'],
     [
@@ -236,6 +237,8 @@ describe('invalid input', () => {
         ':0',
         '1000:',
         '1000:staff',
+        '4294967295',
+        '1000:4294967296',
         'a b',
         'a:b',
         '9'.repeat(400),
