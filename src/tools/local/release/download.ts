@@ -5,13 +5,11 @@
 // against the SHA-1 that the repository publishes.
 
 import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { homedir } from 'node:os';
+import { existsSync, mkdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { makeDirectory } from '../../../base/directories.ts';
 import { findExecutable } from '../../../base/exec.ts';
-import { writeFile } from '../../../base/files.ts';
 import { exitCodes, OperationalError } from '../../../base/problem.ts';
+import { createCacheEntry, findCache, writeCacheFile } from './cache.ts';
 import { download, openAgents } from './http.ts';
 import { findRepository, mirrorVariable, readFromLocalRepository, runMaven } from './maven.ts';
 import { type Jars, listJars } from './versions.ts';
@@ -33,27 +31,20 @@ export async function ensureRelease(
   print: (text: string) => void,
   jars: Jars = listJars(version),
 ): Promise<string> {
-  const cache = join(environment.XDG_CACHE_HOME || join(homedir(), '.cache'), 'zk-bootstrap');
-  const home = join(cache, `zookeeper-${version}`);
+  const home = join(findCache(environment), `zookeeper-${version}`);
   if (existsSync(home)) {
     // Refresh the script, which an older version of zk-local may have written.
-    writeFile(join(home, 'bin', 'zkServer.sh'), zkServerScript);
+    writeCacheFile(join(home, 'bin', 'zkServer.sh'), zkServerScript);
     return home;
   }
-  makeDirectory(cache, undefined);
-  const staging = mkdtempSync(`${home}-`);
-  try {
+  await createCacheEntry(home, async (staging) => {
     mkdirSync(join(staging, 'bin'));
     mkdirSync(join(staging, 'lib'));
     print(`downloading ZooKeeper ${version}, ${Object.keys(jars).length} jars, into ${home}`);
     await fetchJars(jars, join(staging, 'lib'), version, environment);
-    writeFileSync(join(staging, 'bin', 'zkServer.sh'), zkServerScript, { mode: 0o755 });
-    // A concurrent zk-local may have finished the same download.
-    if (!existsSync(home)) renameSync(staging, home);
-    return home;
-  } finally {
-    rmSync(staging, { recursive: true, force: true });
-  }
+    writeCacheFile(join(staging, 'bin', 'zkServer.sh'), zkServerScript, 0o755);
+  });
+  return home;
 }
 
 /** Copies the jars that the local Maven repository has into the directory, and downloads the rest. */
@@ -67,7 +58,7 @@ export async function fetchJars(
   for (const [path, pinnedChecksum] of Object.entries(jars)) {
     const bytes = readVerifiedLocalJar({ path, pinnedChecksum });
     if (bytes === undefined) missing.push({ path, pinnedChecksum });
-    else writeFileSync(join(directory, basename(path)), bytes);
+    else writeCacheFile(join(directory, basename(path)), bytes);
   }
   if (missing.length === 0) return;
   const repository = findRepository(environment);
@@ -111,7 +102,7 @@ async function downloadFromUrl(
     const bytes = await download(url, agents);
     if (pinnedChecksum !== undefined) verifyPinned(url, bytes, pinnedChecksum);
     else verifyPublished(url, bytes, (await download(checksumPath(url), agents)).toString());
-    writeFileSync(join(directory, basename(path)), bytes);
+    writeCacheFile(join(directory, basename(path)), bytes);
   };
   await Promise.all(jars.map(downloadJar));
 }

@@ -1,11 +1,13 @@
 // Locates a Maven repository for the ZooKeeper jars, and fetches jars through the local repository or mvn. No repository
 // URL is hard-coded: the user configures it, or the publisher sets DEFAULT_MIRROR at build time.
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { homedir } from 'node:os';
+import { accessSync, constants, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { findExecutable } from '../../../base/exec.ts';
+import { ignoreErrors } from '../../../base/files.ts';
 import { exitCodes, OperationalError } from '../../../base/problem.ts';
+import { findUserHome } from './cache.ts';
 
 declare const DEFAULT_MIRROR: string;
 
@@ -24,21 +26,20 @@ export type Repository =
  * Returns the first available source: a mirror configured for zk-local, mvn (which also handles authentication), the
  * mirror in Maven's settings.xml, or the default mirror.
  */
-export function findRepository(environment: NodeJS.ProcessEnv, home = homedir()): Repository | undefined {
+export function findRepository(
+  environment: NodeJS.ProcessEnv,
+  home = findUserHome(),
+): Repository | undefined {
   const configured = environment[mirrorVariable] || environment[packageVariable];
   const executable = configured ? undefined : findExecutable('mvn', environment.PATH);
   if (executable !== undefined) return { kind: 'maven', executable };
-  const url = configured || readSettingsMirror(home) || DEFAULT_MIRROR;
+  const url = configured || (home && readSettingsMirror(home)) || DEFAULT_MIRROR;
   return url ? { kind: 'url', url: url.replace(/\/+$/, '') } : undefined;
 }
 
 /** Reads a file from the local Maven repository. Returns undefined if the file cannot be read. */
-export function readFromLocalRepository(path: string, home = homedir()): Buffer | undefined {
-  try {
-    return readFileSync(join(home, '.m2', 'repository', path));
-  } catch {
-    return undefined;
-  }
+export function readFromLocalRepository(path: string, home = findUserHome()): Buffer | undefined {
+  return home ? ignoreErrors(() => readFileSync(join(home, '.m2', 'repository', path))) : undefined;
 }
 
 /** Returns the URL of the first mirror for Maven Central in the user's settings.xml. */
@@ -73,12 +74,13 @@ export async function runMaven(
   environment: NodeJS.ProcessEnv,
 ): Promise<void> {
   const project = join(directory, 'pom.xml');
+  const temporaryHome = join(directory, 'home');
   writeFileSync(project, renderPom(paths, directory));
   // --strict-checksums makes mvn fail if a jar does not match the repository's checksum.
   const args = ['--batch-mode', '--quiet', '--strict-checksums', '--file', project, 'dependency:copy'];
   try {
     await execa(maven, args, {
-      env: environment,
+      env: mavenEnvironment(environment, temporaryHome),
       extendEnv: false,
       stdin: 'ignore',
       timeout: mavenTimeoutMs,
@@ -101,6 +103,26 @@ export async function runMaven(
     );
   } finally {
     rmSync(project);
+    rmSync(temporaryHome, { recursive: true, force: true });
+  }
+}
+
+/** Without a passwd entry, Java 18 and earlier ignore HOME, so mvn would miss its settings and write to `./?/.m2`. */
+function mavenEnvironment(environment: NodeJS.ProcessEnv, temporaryHome: string): NodeJS.ProcessEnv {
+  if (ignoreErrors(userInfo)) return environment;
+  const home = findUserHome();
+  const mavenHome = home && isUsableByMaven(home) ? home : temporaryHome;
+  return { ...environment, MAVEN_OPTS: `-Duser.home=${mavenHome} ${environment.MAVEN_OPTS ?? ''}` };
+}
+
+function isUsableByMaven(home: string): boolean {
+  // mvn splits MAVEN_OPTS at whitespace.
+  if (/\s/.test(home)) return false;
+  try {
+    accessSync(home, constants.W_OK);
+    return true;
+  } catch {
+    return existsSync(join(home, '.m2'));
   }
 }
 

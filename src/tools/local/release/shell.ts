@@ -1,9 +1,9 @@
 // Adds zkCli.sh to a downloaded release. Only an interactive run needs it, so a test suite never downloads its library.
 
-import { existsSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { attemptWrite, writeFile } from '../../../base/files.ts';
 import { OperationalError, type Problem } from '../../../base/problem.ts';
+import { createCacheEntry, writeCacheFile } from './cache.ts';
 import { fetchJars } from './download.ts';
 import type { Jars } from './versions.ts';
 
@@ -35,7 +35,7 @@ export async function ensureShell(
   try {
     const directory = join(home, 'shell');
     if (!existsSync(directory)) await downloadShell(directory, version, environment);
-    writeFile(join(home, 'bin', 'zkCli.sh'), zkCliScript, { mode: 0o755 });
+    writeCacheFile(join(home, 'bin', 'zkCli.sh'), zkCliScript, 0o755);
     return [];
   } catch (error) {
     if (!(error instanceof OperationalError)) throw error;
@@ -52,12 +52,8 @@ async function downloadShell(
   version: string,
   environment: NodeJS.ProcessEnv,
 ): Promise<void> {
-  const staging = attemptWrite(directory, () => mkdtempSync(`${directory}-`));
-  try {
+  await createCacheEntry(directory, async (staging) => {
     await fetchJars(shellJars, staging, `${version}'s shell`, environment);
-    for (const [name, text] of Object.entries(logConfigurations)) writeFileSync(join(staging, name), text);
-    if (!existsSync(directory)) renameSync(staging, directory);
-  } finally {
-    rmSync(staging, { recursive: true, force: true });
-  }
+    for (const [name, text] of Object.entries(logConfigurations)) writeCacheFile(join(staging, name), text);
+  });
 }

@@ -2,7 +2,6 @@
 // the directories and ZK_* variables that a pod would provide. The server with index 0 is named zk-0 and has the ID 1.
 
 import { closeSync, openSync } from 'node:fs';
-import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { findExecutable } from '../../../base/exec.ts';
@@ -140,7 +139,6 @@ function ownSettings(index: number, config: LaunchConfig): NodeJS.ProcessEnv {
   const ports = config.servers[index]?.ports;
   const directory = serverDirectory(index, config);
   const [dataDir, dataLogDir] = dataDirectories(directory);
-  const { uid, gid } = userInfo();
   return {
     [settingsTable.members.env]: formatMemberList(config),
     [settingsTable.myId.env]: String(index + 1),
@@ -154,7 +152,7 @@ function ownSettings(index: number, config: LaunchConfig): NodeJS.ProcessEnv {
     [settingsTable.dataLogDir.env]: dataLogDir,
     [settingsTable.logDir.env]: join(directory, 'logs'),
     [settingsTable.confDir.env]: join(directory, 'conf'),
-    [settingsTable.user.env]: `${uid}:${gid}`,
+    [settingsTable.user.env]: `${process.geteuid?.()}:${process.getegid?.()}`,
     [settingsTable.home.env]: config.home,
   };
 }

@@ -2,7 +2,7 @@
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { createServer, type RequestListener } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
@@ -123,6 +123,13 @@ describe('ensureRelease', () => {
     installFakeMaven(jarContent);
     const directory = await fetchRelease(home.path, undefined, { PATH });
     expect(readdirSync(join(directory, 'lib'))).toEqual(['a-1.jar']);
+  });
+
+  it('makes a release as accessible as the cache', async () => {
+    using home = temporaryDirectory();
+    using mirror = await startRepository(serveJar);
+    const directory = await fetchRelease(home.path, mirror.url);
+    expect(statSync(directory).mode).toBe(statSync(join(directory, '..')).mode);
   });
 
   it('follows redirects', async () => {

@@ -1,0 +1,72 @@
+// Tests zk-local with unusual users, directories and variables. Scripts stand in for Java, mvn and zk-entrypoint, which
+// prints its settings and exits.
+import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { describe, expect, it } from 'vitest';
+import { copyToolkitForAllUsers, printedIds, run } from '../support/process/run.ts';
+
+const scripts = {
+  'bin/zk-entrypoint': 'echo "user=$ZK_USER home=$ZK_HOME heap=$ZK_HEAP_SIZE"',
+  'bin/mvn': 'echo "[ERROR] $MAVEN_OPTS"; exit 1',
+  'bin/java': '',
+  'release/bin/zkServer.sh': '',
+  'my release/bin/zkServer.sh': '',
+};
+
+function createMachine(uid?: number) {
+  const toolkit = copyToolkitForAllUsers();
+  const { path } = toolkit;
+  chmodSync(path, 0o777);
+  for (const [name, script] of Object.entries(scripts)) {
+    mkdirSync(dirname(join(path, name)), { recursive: true });
+    writeFileSync(join(path, name), `#!/bin/sh\n${script}\n`);
+    for (let entry = name; entry !== '.'; entry = dirname(entry)) chmodSync(join(path, entry), 0o755);
+  }
+  const switchUser = uid ? `process.setgroups([]);process.setgid(${uid});process.setuid(${uid})` : '';
+  const prelude = `data:text/javascript,process.chdir(${JSON.stringify(path)});${switchUser}`;
+  const defaults = { PATH: `${path}/bin:${process.env.PATH}`, TMPDIR: path, ZK_HOME: `${path}/release` };
+  return {
+    ...toolkit,
+    start: (flags: readonly string[], variables: NodeJS.ProcessEnv = {}) =>
+      run('zk-local', ['--json', '--servers=1', ...flags], { ...defaults, ...variables }, [
+        process.execPath,
+        '--import',
+        prelude,
+        join(path, 'dist/zk-local.cjs'),
+      ]),
+  };
+}
+
+const download = ['--zookeeper=3.9'];
+
+describe.skipIf(process.getuid?.() !== 0)('a UID without a passwd entry', () => {
+  const uid = 3_000_000_001;
+
+  it('launches a server without HOME', async () => {
+    using machine = createMachine(uid);
+    expect((await machine.start([])).stderr).toContain(`user=${uid}:${uid} `);
+  });
+
+  it.each([{}, { HOME: '' }, { HOME: '/proc' }, { XDG_CACHE_HOME: '.' }])(
+    'asks for a writable cache with %j',
+    async (variables) => {
+      using machine = createMachine(uid);
+      mkdirSync(join(machine.path, 'zk-bootstrap'), 0o755);
+      const { status, stderr } = await machine.start(download, variables);
+      expect([status, stderr]).toEqual([74, expect.stringContaining('fix: set XDG_CACHE_HOME')]);
+    },
+  );
+
+  it('passes HOME to mvn', async () => {
+    using machine = createMachine(uid);
+    const { stderr } = await machine.start(download, { HOME: machine.path, MAVEN_OPTS: '-Xmx1g' });
+    expect(stderr).toContain(`-Duser.home=${machine.path} -Xmx1g`);
+  });
+
+  it.each([undefined, '/proc'])('passes a temporary home to mvn if HOME is %s', async (HOME) => {
+    using machine = createMachine(uid);
+    const { stderr } = await machine.start(download, { HOME, XDG_CACHE_HOME: machine.path });
+    expect(printedIds(stderr)).toEqual(['download-failed']);
+    expect(stderr).toContain(`-Duser.home=${machine.path}/zk-bootstrap/`);
+  });
+});
