@@ -70,3 +70,15 @@ describe.skipIf(process.getuid?.() !== 0)('a UID without a passwd entry', () => 
     expect(stderr).toContain(`-Duser.home=${machine.path}/zk-bootstrap/`);
   });
 });
+
+it('names a TMPDIR that does not exist', async () => {
+  using machine = createMachine();
+  const { status, stderr } = await machine.start([], { TMPDIR: `${machine.path}/none` });
+  expect([status, stderr]).toEqual([74, expect.stringContaining('fix: set TMPDIR')]);
+});
+
+it.each(['', '{}', '["alice"]'])('rejects a --data-dir whose members.json is %j', async (content) => {
+  using machine = createMachine();
+  writeFileSync(join(machine.path, 'members.json'), content);
+  expect(printedIds((await machine.start(['--data-dir=.'])).stderr)).toEqual(['file-unreadable']);
+});

@@ -14,11 +14,11 @@ import {
 import { tmpdir } from 'node:os';
 import { join, resolve } from 'node:path';
 import { makeDirectory } from '../../base/directories.ts';
-import { ignoreErrors, writeFile } from '../../base/files.ts';
+import { attemptWrite, ignoreErrors, removeFile, writeFile } from '../../base/files.ts';
 import { isLocked, lockFile } from '../../base/lock.ts';
-import { invalidValue, directory as serverDirectory } from '../../base/parsers.ts';
 import { exitCodes, OperationalError } from '../../base/problem.ts';
 import { quoteForShell } from '../../base/shell.ts';
+import { checkPath, writeUnder } from './paths.ts';
 
 export interface EnsembleDirectory {
   readonly path: string;
@@ -53,18 +53,23 @@ export function controlSocketPath(directory: string): string {
  */
 export function claimDirectory(requested: string | undefined): EnsembleDirectory {
   // mkdtemp replaces XXXXXX with six characters, so the length can be checked before anything is created.
-  const plannedPath = requested === undefined ? join(tmpdir(), `${prefix}XXXXXX`) : resolve(requested);
+  const plannedPath = requested === undefined ? resolve(tmpdir(), `${prefix}XXXXXX`) : resolve(requested);
   if (Buffer.byteLength(controlSocketPath(plannedPath)) > maxSocketPathBytes) throw pathTooLong(plannedPath);
-  if (!serverDirectory.parse(plannedPath).ok)
-    throw unusablePath(requested === undefined ? 'TMPDIR' : '--data-dir', plannedPath);
-  if (requested !== undefined) makeDirectory(plannedPath, undefined);
-  const path = requested === undefined ? mkdtempSync(join(tmpdir(), prefix)) : plannedPath;
+  const subject = requested === undefined ? 'TMPDIR' : '--data-dir';
+  const problems = checkPath(subject, plannedPath);
+  if (problems.length > 0) throw new OperationalError(exitCodes.usage, problems);
+  const path = writeUnder(subject, () => {
+    if (requested === undefined)
+      return attemptWrite(plannedPath, () => mkdtempSync(resolve(tmpdir(), prefix)));
+    makeDirectory(plannedPath, undefined);
+    return plannedPath;
+  });
   const lock = lockDirectory(path);
   if (lock.kind === 'busy') throw directoryInUse(path, lock.holder);
   const directory = { path, isTemporary: requested === undefined };
+  writeUnder(subject, () => writeMarker(directory, { kept: false }));
   // A killed zk-local leaves its socket file behind, which would prevent this one from listening.
-  rmSync(controlSocketPath(path), { force: true });
-  writeMarker(directory, { kept: false });
+  writeUnder(subject, () => removeFile(controlSocketPath(path)));
   if (!directory.isTemporary) ignoreErrors(() => symlinkSync(path, linkPath(path)));
   return directory;
 }
@@ -119,7 +124,7 @@ function linkPath(directory: string): string {
 function listOwnEntries(temporaryRoot: string): readonly string[] {
   return (ignoreErrors(() => readdirSync(temporaryRoot)) ?? [])
     .filter((name) => name.startsWith(prefix))
-    .map((name) => join(temporaryRoot, name))
+    .map((name) => resolve(temporaryRoot, name))
     .filter((path) => lstatSync(path, { throwIfNoEntry: false })?.uid === process.getuid?.());
 }
 
@@ -161,9 +166,4 @@ function pathTooLong(path: string): OperationalError {
     message: `${path} is too long: the path of its control socket would have more than ${maxSocketPathBytes} bytes`,
     fix: 'use a shorter path for --data-dir or TMPDIR',
   });
-}
-
-function unusablePath(subject: string, path: string): OperationalError {
-  const fix = `set ${subject} to a path without spaces or other special characters, which ZooKeeper's scripts cannot handle; a symbolic link is enough`;
-  return new OperationalError(exitCodes.usage, invalidValue(subject, serverDirectory.expected, path, fix));
 }
