@@ -82,3 +82,19 @@ it.each(['', '{}', '["alice"]'])('rejects a --data-dir whose members.json is %j'
   writeFileSync(join(machine.path, 'members.json'), content);
   expect(printedIds((await machine.start(['--data-dir=.'])).stderr)).toEqual(['file-unreadable']);
 });
+
+it('resolves a relative ZK_HOME and TMPDIR', async () => {
+  using machine = createMachine();
+  expect((await machine.start([], { ZK_HOME: 'release', TMPDIR: '.' })).stderr).toMatch(
+    /home=\/\S+\/release /,
+  );
+});
+
+it.each([
+  ['--zookeeper', ['--zookeeper=my release']],
+  ['XDG_CACHE_HOME', download],
+])('names %s if the installation path contains a space', async (subject, flags) => {
+  using machine = createMachine();
+  const { status, stderr } = await machine.start(flags, { HOME: `${machine.path}/my home` });
+  expect([status, stderr]).toEqual([69, expect.stringContaining(`fix: set ${subject}`)]);
+});

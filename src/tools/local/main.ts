@@ -14,6 +14,8 @@ import { findInstallation, readVersion } from '../../zookeeper/installation.ts';
 import { subcommandNames, withSubcommands } from './control/subcommands.ts';
 import { isDetachedProcess, startDetached } from './detach.ts';
 import { flagDefinitions, type Options, parseOptions } from './options.ts';
+import { checkPath } from './paths.ts';
+import { cacheVariable, findCache } from './release/cache.ts';
 import { ensureRelease } from './release/download.ts';
 import { debianVersion, findSource, layOutDebianPackage, type Source } from './release/find.ts';
 import { ensureShell } from './release/shell.ts';
@@ -83,6 +85,8 @@ async function provideZooKeeper(options: Options): Promise<Pick<EnsembleConfig, 
   const version = findVersion(source);
   const problems = [
     ...checkJava(java, javaHome, version),
+    ...(source.kind === 'release' ? checkPath(source.selectedBy, source.home) : []),
+    ...(source.kind === 'download' ? checkPath(cacheVariable, findCache(process.env)) : []),
     ...checkMemory(options.servers + options.observers, process.env),
   ];
   if (problems.length > 0) throw new OperationalError(exitCodes.unavailable, problems);

@@ -10,7 +10,7 @@ const debian = { bin: '/usr/share/zookeeper/bin', jars: '/usr/share/java' };
 
 /** The origin of the ZooKeeper release. */
 export type Source =
-  | { readonly kind: 'release'; readonly home: string }
+  | { readonly kind: 'release'; readonly home: string; readonly selectedBy: string }
   | { readonly kind: 'debian' }
   | { readonly kind: 'download'; readonly version: string };
 
@@ -27,8 +27,8 @@ export function findSource(
 ): Source {
   if (requested !== undefined) {
     if (/^\d+(?:\.\d+)*$/.test(requested)) return { kind: 'download', version: chooseVersion(requested) };
-    const home = resolve(requested);
-    if (findZkServer(home, undefined)) return { kind: 'release', home };
+    const zkServer = findZkServer(requested, undefined);
+    if (zkServer) return sourceOf(zkServer, '--zookeeper');
     throw new OperationalError(exitCodes.unavailable, notAnInstallation('--zookeeper', requested));
   }
   return findInstalled(environment) ?? { kind: 'download', version: newestVersionFor(javaMajorVersion) };
@@ -39,12 +39,19 @@ export function findInstalled(environment: NodeJS.ProcessEnv): Source | undefine
   const homeVariable = environment.ZK_HOME ? 'ZK_HOME' : 'ZOOKEEPER_HOME';
   const home = environment[homeVariable] || undefined;
   const zkServer = findZkServer(home, environment.PATH);
-  // Debian's package cannot be run directly (see `layOutDebianPackage`). Any other script is HOME/bin/zkServer.sh.
-  if (zkServer && !zkServer.startsWith(debian.bin))
-    return { kind: 'release', home: join(zkServer, '..', '..') };
+  if (zkServer) return sourceOf(zkServer, home === undefined ? 'ZK_HOME' : homeVariable);
   if (home !== undefined)
     throw new OperationalError(exitCodes.unavailable, notAnInstallation(homeVariable, home));
   return existsSync(`${debian.bin}/zkServer.sh`) ? { kind: 'debian' } : undefined;
+}
+
+/**
+ * Debian's package cannot be run directly (see `layOutDebianPackage`). Any other script is HOME/bin/zkServer.sh.
+ * @param selectedBy the flag or variable with which the user can change the directory
+ */
+function sourceOf(zkServer: string, selectedBy: string): Source {
+  if (resolve(zkServer, '..') === debian.bin) return { kind: 'debian' };
+  return { kind: 'release', home: resolve(zkServer, '..', '..'), selectedBy };
 }
 
 /** Returns the version of Debian's zookeeper package. */
