@@ -1,6 +1,6 @@
 // Tests zk-local with unusual users, directories and variables. Scripts stand in for Java, mvn and zk-entrypoint, which
 // prints its settings and exits.
-import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
+import { chmodSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { copyToolkitForAllUsers, printedIds, run } from '../support/process/run.ts';
@@ -97,4 +97,15 @@ it.each([
   using machine = createMachine();
   const { status, stderr } = await machine.start(flags, { HOME: `${machine.path}/my home` });
   expect([status, stderr]).toEqual([69, expect.stringContaining(`fix: set ${subject}`)]);
+});
+
+it('uses the small default heap if ZK_HEAP_SIZE is empty', async () => {
+  using machine = createMachine();
+  expect((await machine.start([], { ZK_HEAP_SIZE: '' })).stderr).toContain('heap=256m');
+});
+
+it('saves the ports for ZK_MEMBERSHIP=Dynamic', async () => {
+  using machine = createMachine();
+  await machine.start(['--data-dir=.'], { ZK_MEMBERSHIP: 'Dynamic' });
+  expect(existsSync(join(machine.path, 'members.json'))).toBe(true);
 });

@@ -110,10 +110,11 @@ export function createEnsemble(
 
 /** Returns the environment that all servers share, without the variables that belong to zk-local itself. */
 function sharedEnvironment(environment: NodeJS.ProcessEnv, { membership }: ServerOptions): NodeJS.ProcessEnv {
+  const membershipVariable = settingsTable.membership.env;
   const isZkLocalVariable = (variable: string) =>
     variable === 'ZK_CONNECT' || variable.startsWith('ZK_LOCAL_');
   return {
     ...Object.fromEntries(Object.entries(environment).filter(([variable]) => !isZkLocalVariable(variable))),
-    ...(membership && { [settingsTable.membership.env]: membership }),
+    [membershipVariable]: membership ?? environment[membershipVariable]?.trim().toLowerCase(),
   };
 }

@@ -123,8 +123,14 @@ function serverEnvironment(index: number, config: LaunchConfig): NodeJS.ProcessE
     [settingsTable.domain.env]: _domain,
     ...userVariables
   } = environment;
-  const defaults = { [settingsTable.heapSize.env]: defaultHeap, ...saslDefaults(config) };
-  return { ...defaults, ...userVariables, ...credentialSettings(credentials), ...ownSettings(index, config) };
+  const heapVariable = settingsTable.heapSize.env;
+  return {
+    ...saslDefaults(config),
+    ...userVariables,
+    [heapVariable]: environment[heapVariable]?.trim() || defaultHeap,
+    ...credentialSettings(credentials),
+    ...ownSettings(index, config),
+  };
 }
 
 /** With dynamic membership, digest authentication is allowed too, because zk-member uses it to scale the ensemble. */
