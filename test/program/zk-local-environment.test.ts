@@ -109,3 +109,10 @@ it('saves the ports for ZK_MEMBERSHIP=Dynamic', async () => {
   await machine.start(['--data-dir=.'], { ZK_MEMBERSHIP: 'Dynamic' });
   expect(existsSync(join(machine.path, 'members.json'))).toBe(true);
 });
+
+it.each(['ZK_SASL_USERS', 'ZK_SASL_USERS_FILE'])('warns that %s conflicts with --sasl', async (variable) => {
+  using machine = createMachine();
+  expect((await machine.start(['--sasl'], { [variable]: 'a:b' })).stderr).toContain(
+    `fix: unset ${variable},`,
+  );
+});

@@ -31,10 +31,10 @@ const tlsOverrides: readonly Override[] = [
 ];
 
 export function checkOverriddenVariables(
-  { hasTls }: { readonly hasTls: boolean },
+  { hasTls, hasSasl }: { readonly hasTls: boolean; readonly hasSasl: boolean },
   environment: NodeJS.ProcessEnv,
 ): readonly Problem[] {
-  return [...overrides, ...(hasTls ? tlsOverrides : [])].flatMap(([setting, flag]) =>
+  const problems = [...overrides, ...(hasTls ? tlsOverrides : [])].flatMap(([setting, flag]) =>
     variableNames(settingsTable[setting])
       .filter((variable) => environment[variable]?.trim())
       .map((variable) =>
@@ -45,4 +45,19 @@ export function checkOverriddenVariables(
         ),
       ),
   );
+  return hasSasl ? [...problems, ...checkSaslVariables(environment)] : problems;
+}
+
+/** --sasl sets the NAME_FILE variables, over which NAME takes precedence. */
+function checkSaslVariables(environment: NodeJS.ProcessEnv): readonly Problem[] {
+  const { saslUsers, quorumPassword } = settingsTable;
+  const fix = (variable: string) => `unset ${variable}, or remove --sasl`;
+  const problems = [`${saslUsers.env}_FILE`, `${quorumPassword.env}_FILE`]
+    .filter((variable) => environment[variable]?.trim())
+    .map((variable) => settingIgnored(variable, '--sasl generates this file', fix(variable)));
+  if (environment[saslUsers.env]?.trim())
+    problems.push(
+      settingIgnored('the user that --sasl generates', `${saslUsers.env} replaces it`, fix(saslUsers.env)),
+    );
+  return problems;
 }
