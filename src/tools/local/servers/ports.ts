@@ -65,16 +65,19 @@ export async function claimPorts(
     listListeners(`zk-${firstServerIndex + offset}`, ports, listen),
   );
   const problems: Problem[] = [];
+  const reservations: (Server | undefined)[] = [];
   let inUseCount = 0;
   for (const listener of listeners) {
     try {
-      await claimPort(listener.port, listener.host);
+      reservations.push(await claimPort(listener.port, listener.host));
     } catch (error) {
       problems.push(portUnavailable(listener, errorCode(error)));
       if (errorCode(error) === 'EADDRINUSE') inUseCount++;
     }
   }
   if (problems.length === 0) return;
+  // A failed scale-up can be retried, and then claims the same ports.
+  await Promise.all(reservations.map(close));
   const areAllInUse = inUseCount === listeners.length;
   throw new OperationalError(exitCodes.unavailable, areAllInUse ? allPortsInUse(problems) : problems);
 }
@@ -138,10 +141,11 @@ function mapPorts(
  * Reserves a port, and checks that it is free by binding it and closing it again, so that the server can bind it later.
  * @throws a system error, which is EADDRINUSE if the port is reserved or in use
  */
-async function claimPort(port: number, host: string): Promise<void> {
+async function claimPort(port: number, host: string): Promise<Server | undefined> {
   const reservation = await reservePort(port);
   try {
     await close(await bind({ port, host, exclusive: true }));
+    return reservation;
   } catch (error) {
     await close(reservation);
     throw error;

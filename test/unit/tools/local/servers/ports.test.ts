@@ -85,3 +85,11 @@ it('rejects a listen address that does not belong to this machine', async () => 
   expect(status).toBe(69);
   expect(problems).toMatchObject([{ id: 'port-unavailable', subject: '--listen 192.0.2.1' }]);
 });
+
+it('claims the same ports again after the busy port is freed', async () => {
+  using used = await portInUse();
+  const first = { client: used.port, server: await freePort(), election: await freePort() };
+  await captureError(choosePorts(1, first));
+  used[Symbol.dispose]();
+  expect(await choosePorts(1, first)).toEqual([first]);
+});
