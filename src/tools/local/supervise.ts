@@ -70,6 +70,6 @@ export async function supervise(config: RunConfig): Promise<number> {
 async function claimEnsemblePorts(options: Options): Promise<readonly Ports[]> {
   const { savedPorts, servers, observers, firstPorts, listen } = options;
   if (savedPorts.length === 0) return choosePorts(servers + observers, firstPorts, listen);
-  await claimPorts(savedPorts, listen);
+  await claimPorts(savedPorts, listen, { areSaved: true });
   return savedPorts;
 }

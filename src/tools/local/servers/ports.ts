@@ -51,15 +51,15 @@ export async function choosePorts(
   const portsByServer = Array.from({ length: serverCount }, (_, offset) =>
     mapPorts(firstPorts, (port) => port + firstServerIndex + offset),
   );
-  await claimPorts(portsByServer, listen, firstServerIndex);
+  await claimPorts(portsByServer, listen, { firstServerIndex });
   return portsByServer;
 }
 
-/** Claims specific ports. The other parameters and the error are the same as for `choosePorts`. */
+/** Claims specific ports, as `choosePorts` does. With `areSaved`, they belong to an existing ensemble, so no flag changes them. */
 export async function claimPorts(
   portsByServer: readonly Ports[],
   listen: string,
-  firstServerIndex = 0,
+  { firstServerIndex = 0, areSaved = false } = {},
 ): Promise<void> {
   const listeners = portsByServer.flatMap((ports, offset) =>
     listListeners(`zk-${firstServerIndex + offset}`, ports, listen),
@@ -71,15 +71,24 @@ export async function claimPorts(
     try {
       reservations.push(await claimPort(listener.port, listener.host));
     } catch (error) {
-      problems.push(portUnavailable(listener, errorCode(error)));
-      if (errorCode(error) === 'EADDRINUSE') inUseCount++;
+      const code = errorCode(error);
+      if (listener.host !== loopback && !['EADDRINUSE', 'EACCES'].includes(code))
+        throw new OperationalError(exitCodes.unavailable, unusableAddress(listen, code));
+      problems.push(portUnavailable(listener, code));
+      if (code === 'EADDRINUSE') inUseCount++;
     }
   }
   if (problems.length === 0) return;
   // A failed scale-up can be retried, and then claims the same ports.
   await Promise.all(reservations.map(close));
   const areAllInUse = inUseCount === listeners.length;
-  throw new OperationalError(exitCodes.unavailable, areAllInUse ? allPortsInUse(problems) : problems);
+  const reported = areAllInUse ? [allPortsInUse(problems)] : problems;
+  const fix =
+    'stop the program that listens there, or use a new --data-dir: an existing dynamic ensemble keeps its ports';
+  throw new OperationalError(
+    exitCodes.unavailable,
+    areSaved ? reported.map((problem) => ({ ...problem, fix })) : reported,
+  );
 }
 
 function listListeners(serverName: string, ports: Ports, listen: string): readonly Listener[] {
@@ -173,12 +182,16 @@ function close(server: Server | undefined): Promise<void> {
 
 function portUnavailable({ serverName, kind, host, port }: Listener, code: string): Problem {
   const flag = flagByKind[kind];
+  const remedy =
+    code === 'EACCES'
+      ? `set --${flag} to 1024 or higher`
+      : `stop the program that uses the port, or set --${flag} to another one`;
   return {
     id: 'port-unavailable',
     severity: 'error',
     subject: `${host}:${port}`,
     message: `${serverName} cannot listen on its ${flag.replaceAll('-', ' ')} ${host}:${port}: ${code}`,
-    fix: `stop the program that uses the port, or set --${flag} to another one; --client-port 0 uses any free ports`,
+    fix: `${remedy}; --client-port 0 uses any free ports`,
   };
 }
 

@@ -2,7 +2,12 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer } from 'node:net';
 import { describe, expect, it } from 'vitest';
 import { OperationalError } from '../../../../../src/base/problem.ts';
-import { choosePorts, claimFreePorts, loopback } from '../../../../../src/tools/local/servers/ports.ts';
+import {
+  choosePorts,
+  claimFreePorts,
+  claimPorts,
+  loopback,
+} from '../../../../../src/tools/local/servers/ports.ts';
 import { freePort } from '../../../../support/process/free-port.ts';
 
 const anyFreePorts = { client: 0, server: 2888, election: 3888 };
@@ -92,4 +97,16 @@ it('claims the same ports again after the busy port is freed', async () => {
   await captureError(choosePorts(1, first));
   used[Symbol.dispose]();
   expect(await choosePorts(1, first)).toEqual([first]);
+});
+
+it('blames a foreign listen address instead of a specified port', async () => {
+  const first = { client: await freePort(), server: await freePort(), election: await freePort() };
+  const { problems } = await captureError(choosePorts(1, first, '192.0.2.1'));
+  expect(problems).toMatchObject([{ subject: '--listen 192.0.2.1' }]);
+});
+
+it('does not suggest port flags for saved ports', async () => {
+  const saved = await choosePorts(1, anyFreePorts);
+  const { problems } = await captureError(claimPorts(saved, loopback, { areSaved: true }));
+  expect(problems).toMatchObject([{ fix: expect.not.stringContaining('--client-port') }]);
 });
