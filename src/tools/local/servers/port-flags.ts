@@ -33,7 +33,13 @@ export function checkSavedPorts(
     return saved[flag] !== undefined && requested !== anyPort && requested !== saved[flag];
   };
   const addsTls = !hadTls && flags.has('tls');
-  const conflictingFlags = [...portFlags.filter(changesPort), ...(addsTls ? ['tls'] : [])];
+  // Only ensembles without observers save their ports.
+  const addsObservers = Number(flags.get('observers')) > 0;
+  const conflictingFlags = [
+    ...portFlags.filter(changesPort),
+    ...(addsTls ? ['tls'] : []),
+    ...(addsObservers ? ['observers'] : []),
+  ];
   const problems = conflictingFlags.map((flag) =>
     problem(flag, `--${flag} conflicts with ${existing}`, `remove --${flag}`),
   );

@@ -146,10 +146,12 @@ describe('a data directory with saved ports', () => {
     expect(parseOptions(new Map(Object.entries(flags)), false, savedPorts)).toMatchObject({ savedPorts });
   });
 
-  it.each<[flags: Flags]>([[{ 'client-port': '2181' }], [{ 'election-port': '3888' }], [{ tls: 'true' }]])(
-    'rejects %j, which conflicts with the saved ports',
-    (flags) => {
-      expect(() => parseWith(flags)).toThrow('conflicts with the existing ensemble');
-    },
-  );
+  it.each<[flags: Flags]>([
+    [{ 'client-port': '2181' }],
+    [{ 'election-port': '3888' }],
+    [{ tls: 'true' }],
+    [{ observers: '1' }],
+  ])('rejects %j, which conflicts with the saved ports', (flags) => {
+    expect(() => parseWith(flags)).toThrow('conflicts with the existing ensemble');
+  });
 });
