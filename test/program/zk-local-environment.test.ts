@@ -25,15 +25,18 @@ function createMachine(uid?: number) {
   const switchUser = uid ? `process.setgroups([]);process.setgid(${uid});process.setuid(${uid})` : '';
   const prelude = `data:text/javascript,process.chdir(${JSON.stringify(path)});${switchUser}`;
   const defaults = { PATH: `${path}/bin:${process.env.PATH}`, TMPDIR: path, ZK_HOME: `${path}/release` };
+  const zkLocal = (args: readonly string[], variables: NodeJS.ProcessEnv = {}) =>
+    run('zk-local', args, { ...defaults, ...variables }, [
+      process.execPath,
+      '--import',
+      prelude,
+      join(path, 'dist/zk-local.cjs'),
+    ]);
   return {
     ...toolkit,
-    start: (flags: readonly string[], variables: NodeJS.ProcessEnv = {}) =>
-      run('zk-local', ['--json', '--servers=1', ...flags], { ...defaults, ...variables }, [
-        process.execPath,
-        '--import',
-        prelude,
-        join(path, 'dist/zk-local.cjs'),
-      ]),
+    zkLocal,
+    start: (flags: readonly string[], variables?: NodeJS.ProcessEnv) =>
+      zkLocal(['--json', '--servers=1', ...flags], variables),
   };
 }
 
@@ -115,4 +118,13 @@ it.each(['ZK_SASL_USERS', 'ZK_SASL_USERS_FILE'])('warns that %s conflicts with -
   expect((await machine.start(['--sasl'], { [variable]: 'a:b' })).stderr).toContain(
     `fix: unset ${variable},`,
   );
+});
+
+it.each([
+  ['ensemble', { ZK_LOCAL_DIR: '/proc/none' }, 'ensemble-not-running'],
+  ['standalone', {}, 'argument-missing'],
+])('distinguishes a directory from a member in "stop %s"', async (target, variables, id) => {
+  using machine = createMachine();
+  await machine.start(['--data-dir=ensemble']);
+  expect(printedIds((await machine.zkLocal(['stop', target], variables)).stderr)).toEqual([id]);
 });

@@ -12,7 +12,7 @@ import { formatState, renderStatus } from '../display.ts';
 import type { EnsembleDocument, ServerDocument, StopDocument } from '../document.ts';
 import { sendRequest } from './socket.ts';
 
-const memberPattern = /^(?:(?:zk-)?\d+|leader|follower|observer)$/;
+const memberPattern = /^(?:(?:zk-)?\d+|leader|follower|observer|standalone)$/;
 const exitTimeoutMs = 5_000;
 
 export interface SubcommandCall {
@@ -59,11 +59,15 @@ export async function injectFault(call: SubcommandCall): Promise<string> {
 /** `stop zk-0 --dir ./ensemble` stops one server. `stop ./ensemble` and `stop --dir ./ensemble` stop all of them. */
 export function stopServerOrEnsemble(call: SubcommandCall): Promise<string> {
   const [target] = call.args;
-  const namesServer =
-    target !== undefined &&
-    !target.includes('/') &&
-    (call.directory !== undefined || (memberPattern.test(target) && !isEnsembleDirectory(target)));
-  return namesServer ? injectFault(call) : stopEnsemble(call);
+  return target !== undefined && namesServer(target, call) ? injectFault(call) : stopEnsemble(call);
+}
+
+function namesServer(target: string, { directory, options }: SubcommandCall): boolean {
+  if (target.includes('/')) return false;
+  if (options.has('dir')) return true;
+  const isMember = memberPattern.test(target);
+  const hasEnsemble = directory !== undefined;
+  return isEnsembleDirectory(target) ? isMember && hasEnsemble : isMember || hasEnsemble;
 }
 
 async function stopEnsemble(call: SubcommandCall): Promise<string> {
