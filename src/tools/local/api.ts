@@ -115,7 +115,7 @@ export function openEnsemble(folder = process.env[directoryVariable] ?? ''): Run
   const faultMethod =
     (command: Fault, { wait = false } = {}) =>
     async (member: string) =>
-      (await sendRequest(folder, { command, member, waits: wait })) as ServerDocument;
+      (await sendRequest(folder, { command, member: String(member), waits: wait })) as ServerDocument;
   return {
     describe: async () => (await sendRequest(folder, { command: 'status' })) as EnsembleDocument,
     kill: faultMethod('kill'),

@@ -3,13 +3,14 @@
 
 import { isIP } from 'node:net';
 import { join, resolve } from 'node:path';
-import { hostName, invalidValue, wholeNumber } from '../../../base/parsers.ts';
+import { hostName, invalidValue } from '../../../base/parsers.ts';
 import { deadlineAfter, poll } from '../../../base/poll.ts';
 import { exitCodes, OperationalError } from '../../../base/problem.ts';
 import { removeAbandonedEnsembles } from '../clean.ts';
 import { isEnsembleDirectory } from '../directory.ts';
 import { formatState, renderStatus } from '../display.ts';
 import type { EnsembleDocument, ServerDocument, StopDocument } from '../document.ts';
+import { parseServerCount } from './requests.ts';
 import { sendRequest } from './socket.ts';
 
 const memberPattern = /^(?:(?:zk-)?\d+|leader|follower|observer|standalone)$/;
@@ -31,20 +32,14 @@ export async function showStatus(call: SubcommandCall): Promise<string> {
 }
 
 export async function scaleEnsemble(call: SubcommandCall): Promise<string> {
-  const servers = parseServerCount(call);
+  const [text] = call.args;
+  if (text === undefined) throw missingArgument(call, 'N');
+  const servers = parseServerCount(text);
   const ensemble = (await sendRequest(resolve(selectDirectory(call)), {
     command: 'scale',
     servers,
   })) as EnsembleDocument;
   return call.options.has('json') ? jsonLine(ensemble) : renderStatus(ensemble);
-}
-
-function parseServerCount(call: SubcommandCall): number {
-  const [text] = call.args;
-  if (text === undefined) throw missingArgument(call, 'N');
-  const count = wholeNumber(1, 99).parse(text);
-  if (count.ok) return count.value;
-  throw new OperationalError(exitCodes.usage, invalidValue('N', count.expected, text, 'zk-local scale 5'));
 }
 
 /** Handles the subcommands that act on one server, such as `kill` and `freeze`. */

@@ -2,6 +2,8 @@
 // Scaling and faults (operations on one server, such as kill or freeze) are queued, and run one at a time. Requests for the
 // status or to stop the whole ensemble are handled immediately.
 
+import { invalidValue, wholeNumber } from '../../../base/parsers.ts';
+import { exitCodes, OperationalError } from '../../../base/problem.ts';
 import type { EnsembleDocument, StopDocument } from '../document.ts';
 import type { Output } from '../output.ts';
 import type { LocalEnsemble } from '../servers/ensemble.ts';
@@ -39,7 +41,9 @@ export function createRequestHandler(
     return result;
   }
 
-  async function handleScale(size: number): Promise<EnsembleDocument> {
+  async function handleScale(request: ControlRequest): Promise<EnsembleDocument> {
+    // The API passes its arguments on unchecked.
+    const size = parseServerCount(String(request.servers));
     await enqueue(() => scale(size));
     print(`scale ${size}`);
     return describe();
@@ -62,7 +66,7 @@ export function createRequestHandler(
     handle(request) {
       if (request.command === 'status') return describe();
       if (request.command === 'stop' && request.member === undefined) return stopEnsemble();
-      if (request.command === 'scale' && request.servers !== undefined) return handleScale(request.servers);
+      if (request.command === 'scale') return handleScale(request);
       return handleFault(request);
     },
     begin: queueOpened.resolve,
@@ -72,4 +76,11 @@ export function createRequestHandler(
       await queue;
     },
   };
+}
+
+/** @throws {OperationalError} unless the text is a valid ensemble size */
+export function parseServerCount(text: string): number {
+  const count = wholeNumber(1, 99).parse(text);
+  if (count.ok) return count.value;
+  throw new OperationalError(exitCodes.usage, invalidValue('N', count.expected, text, 'zk-local scale 5'));
 }

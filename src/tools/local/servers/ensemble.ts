@@ -57,7 +57,7 @@ export function createEnsemble(
   config: EnsembleConfig,
   portsByServer: readonly Ports[],
   directory: string,
-  shutdown: Shutdown,
+  shutdown: Pick<Shutdown, 'requestForFailure'>,
 ): LocalEnsemble {
   const { options, bin, version } = config;
   const { observers, listen } = options;
