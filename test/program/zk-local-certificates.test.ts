@@ -1,6 +1,6 @@
 // Tests when `zk-local certificates` creates, keeps and reissues certificates.
 import { X509Certificate } from 'node:crypto';
-import { readFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { run, temporaryDirectory } from '../support/process/run.ts';
@@ -37,4 +37,33 @@ it('reissues all certificates with --renew, for the same names', async () => {
 it.each(['zk_0!', ' , ', 'a/b'])('rejects the names "%s"', async (names) => {
   using directory = temporaryDirectory();
   expect(await certificates(directory.path, '--names', names)).toMatchObject({ status: 64 });
+});
+
+it('drops the trailing dot of a name', async () => {
+  using directory = temporaryDirectory();
+  await certificates(directory.path, '--names', 'zk.example.');
+  const certificate = new X509Certificate(readFileSync(join(directory.path, 'server/tls.crt')));
+  expect(certificate.checkHost('zk.example')).toBeDefined();
+});
+
+it('names a corrupt file, and replaces removed files', async () => {
+  using directory = temporaryDirectory();
+  const [key, ca] = [join(directory.path, 'server/tls.key'), join(directory.path, 'client/ca.crt')];
+  await certificates(directory.path);
+  writeFileSync(key, '');
+  expect(await certificates(directory.path)).toMatchObject({
+    status: 74,
+    stderr: expect.stringContaining(key),
+  });
+  for (const path of [key, ca]) rmSync(path);
+  await certificates(directory.path);
+  expect([key, ca].filter(existsSync)).toEqual([key, ca]);
+});
+
+it('does not report a renewal for a mistyped --dir', async () => {
+  using directory = temporaryDirectory();
+  expect(await certificates('--renew', '--dir', join(directory.path, 'typo'))).toMatchObject({
+    status: 64,
+    stdout: '',
+  });
 });

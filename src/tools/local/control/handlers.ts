@@ -1,8 +1,9 @@
 // Implements the zk-local subcommands. Most of them send one request to the control socket in the ensemble directory, where
 // the zk-local process that runs the ensemble answers it. Each handler returns the text to print on stdout.
 
+import { existsSync } from 'node:fs';
 import { isIP } from 'node:net';
-import { join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { hostName, invalidValue } from '../../../base/parsers.ts';
 import { deadlineAfter, poll } from '../../../base/poll.ts';
 import { exitCodes, OperationalError } from '../../../base/problem.ts';
@@ -98,6 +99,9 @@ export async function issueCertificates(call: SubcommandCall): Promise<string> {
   const ensembleTlsDirectory = call.directory === undefined ? undefined : join(call.directory, 'tls');
   const directory = call.args[0] ?? ensembleTlsDirectory;
   if (directory === undefined) throw missingArgument(call, 'DIR');
+  const renewsEnsemble = call.options.has('renew') && call.args.length === 0;
+  if (renewsEnsemble && !existsSync(dirname(directory)))
+    throw missingArgument(call, `an ensemble directory, and ${call.directory} does not exist`);
   const names = parseNames(call.options.get('names'));
   const { ensureCertificates } = await import('../credentials/certificates.ts');
   const { issued } = ensureCertificates(resolve(directory), names, { renewAll: call.options.has('renew') });
@@ -109,7 +113,8 @@ function parseNames(value: string | undefined): readonly string[] | undefined {
   if (value === undefined) return undefined;
   const names = value.split(/[\s,]+/).filter(Boolean);
   const invalid = names.find((name) => isIP(name) === 0 && !hostName.parse(name.replace(/^\*\./, '')).ok);
-  if (invalid === undefined && names.length > 0) return names;
+  // A DNS name in a certificate has no trailing dot.
+  if (invalid === undefined && names.length > 0) return names.map((name) => name.replace(/\.$/, ''));
   throw new OperationalError(
     exitCodes.usage,
     invalidValue(

@@ -1,11 +1,12 @@
 // Generates and renews the server, quorum and client certificates of a local ensemble. Clients and the quorum have
 // separate authorities, because any certificate that the quorum authority signs can join the ensemble.
-import { createPrivateKey, X509Certificate } from 'node:crypto';
+import { createPrivateKey, type KeyObject, X509Certificate } from 'node:crypto';
 import { existsSync, readFileSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { join } from 'node:path';
 import { makeDirectory, makePrivateDirectory } from '../../../base/directories.ts';
 import { writeFile } from '../../../base/files.ts';
+import { errorCode, exitCodes, OperationalError } from '../../../base/problem.ts';
 import type { ClientCertificates } from '../document.ts';
 import {
   type Authority,
@@ -98,8 +99,8 @@ function openAuthority(directory: string, name: string): Authority {
   const commonName = `${name} authority of zk-local`;
   const paths = { certificate: join(directory, `${name}.crt`), key: join(directory, `${name}.key`) };
   if (existsSync(paths.certificate) && existsSync(paths.key)) {
-    const certificate = readFileSync(paths.certificate, 'utf8');
-    return loadAuthority({ commonName, key: createPrivateKey(readFileSync(paths.key)) }, certificate);
+    const certificate = readCertificate(paths.certificate).toString();
+    return loadAuthority({ commonName, key: readKey(paths.key) }, certificate);
   }
   const authority = createAuthority({ commonName, key: generateKey() }, validFor(authorityDays));
   writeFile(paths.key, encodeKey(authority), { mode: 0o600 });
@@ -130,7 +131,7 @@ function writeClientFiles(client: ClientCertificates): void {
 function readNames(directory: string): readonly string[] | undefined {
   const path = join(directory, 'tls.crt');
   if (!existsSync(path)) return undefined;
-  const altNames = new X509Certificate(readFileSync(path)).subjectAltName ?? '';
+  const altNames = readCertificate(path).subjectAltName ?? '';
   return altNames.split(', ').map((name) => name.replace(/^(?:DNS|IP Address):/, ''));
 }
 
@@ -138,17 +139,34 @@ function readNames(directory: string): readonly string[] | undefined {
 function isReusable(directory: string, names: readonly string[], authority: Authority): boolean {
   const path = join(directory, 'tls.crt');
   const keyPath = join(directory, 'tls.key');
-  if (!existsSync(path) || !existsSync(keyPath)) return false;
-  const certificate = new X509Certificate(readFileSync(path));
+  if (![path, keyPath, join(directory, 'ca.crt')].every(existsSync)) return false;
+  const certificate = readCertificate(path);
   const currentNames = readNames(directory) ?? [];
   return (
     certificate.verify(new X509Certificate(authority.certificate).publicKey) &&
-    certificate.checkPrivateKey(createPrivateKey(readFileSync(keyPath))) &&
+    certificate.checkPrivateKey(readKey(keyPath)) &&
     Number(certificate.validToDate) - Date.now() > renewalDays * dayMs &&
     names.every((name) =>
       isIP(name) === 0 ? currentNames.includes(name) : certificate.checkIP(name) !== undefined,
     )
   );
+}
+
+const readCertificate = (path: string): X509Certificate => readPem(path, (pem) => new X509Certificate(pem));
+const readKey = (path: string): KeyObject => readPem(path, createPrivateKey);
+
+function readPem<T>(path: string, parse: (pem: Buffer) => T): T {
+  try {
+    return parse(readFileSync(path));
+  } catch (error) {
+    throw new OperationalError(exitCodes.files, {
+      id: 'certificate-file-unreadable',
+      severity: 'error',
+      subject: path,
+      message: `${path} cannot be read as a PEM file by user ${process.getuid?.()} (${errorCode(error)})`,
+      fix: "run zk-local as the file's owner; if the file is corrupt, remove it, and zk-local generates a new one",
+    });
+  }
 }
 
 function validFor(days: number): Validity {
