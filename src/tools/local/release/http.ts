@@ -20,7 +20,18 @@ interface Agents {
  */
 export function openAgents(proxyEnv: NodeJS.ProcessEnv): Agents {
   const options = { proxyEnv, maxSockets: 4 };
-  return { plain: new PlainAgent(options), tls: new TlsAgent(options) };
+  try {
+    return { plain: new PlainAgent(options), tls: new TlsAgent(options) };
+  } catch {
+    // Node's error quotes the URL, which may contain a password.
+    throw new OperationalError(exitCodes.unavailable, {
+      id: 'download-failed',
+      severity: 'error',
+      subject: 'HTTPS_PROXY',
+      message: 'HTTPS_PROXY or HTTP_PROXY, in uppercase or lowercase, is not a valid URL',
+      fix: 'use the form http://HOST:PORT, and percent-encode special characters in a user name or password',
+    });
+  }
 }
 
 /** @throws {OperationalError} if the download fails */
@@ -28,6 +39,7 @@ export async function download(url: string, agents: Agents): Promise<Buffer> {
   try {
     return await fetchBytes(new URL(url), agents, maxRedirects);
   } catch (error) {
+    const isMissing = error instanceof HttpFailure && error.cause === 404;
     throw new OperationalError(
       exitCodes.unavailable,
       {
@@ -35,7 +47,7 @@ export async function download(url: string, agents: Agents): Promise<Buffer> {
         severity: 'error',
         subject: url,
         message: `${url} cannot be downloaded: ${error instanceof HttpFailure ? error.message : errorCode(error)}`,
-        fix: `check the network and HTTPS_PROXY, or set ${mirrorVariable} to the URL of a reachable Maven repository`,
+        fix: `check ${isMissing ? 'that this ZooKeeper version exists' : 'the network and HTTPS_PROXY'}, or set ${mirrorVariable} to the URL of a reachable Maven repository`,
       },
       { cause: error },
     );
@@ -52,7 +64,7 @@ async function fetchBytes(url: URL, agents: Agents, redirectsLeft: number): Prom
   const { location } = response.headers;
   if (statusCode >= 300 && statusCode < 400 && location !== undefined && redirectsLeft > 0)
     return fetchBytes(new URL(location, url), agents, redirectsLeft - 1);
-  throw new HttpFailure(`HTTP status ${statusCode}`);
+  throw new HttpFailure(`HTTP status ${statusCode}`, { cause: statusCode });
 }
 
 function request(url: URL, { plain, tls }: Agents): Promise<IncomingMessage> {

@@ -205,6 +205,21 @@ describe('ensureRelease after a failed download', () => {
     expect(listCache(home.path)).toEqual([]);
   });
 
+  it('reports an invalid proxy URL without its password', async () => {
+    using home = temporaryDirectory();
+    using mirror = await startRepository(serveJar);
+    const problem = await captureProblem(
+      fetchRelease(home.path, mirror.url, { HTTP_PROXY: 'http://me:secret#1@127.0.0.1:1' }),
+    );
+    expect(problem).toMatchObject({ id: 'download-failed', message: expect.not.stringContaining('secret') });
+  });
+
+  it('does not blame the network for a version that the repository lacks', async () => {
+    using home = temporaryDirectory();
+    using mirror = await startRepository((_, response) => response.writeHead(404).end());
+    expect((await captureProblem(fetchRelease(home.path, mirror.url))).fix).toContain('version');
+  });
+
   it('reports a refused connection', async () => {
     using home = temporaryDirectory();
     expect(
