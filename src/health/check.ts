@@ -222,8 +222,15 @@ function explainUnreachable(code: string): string {
 
 function suggestTlsFix(code: string): string {
   if (code === 'ERR_TLS_CERT_ALTNAME_INVALID') return 'pass the name in its certificate to --server-name';
+  if (code === 'CERT_HAS_EXPIRED') return 'its certificate or a CA certificate has expired; renew it';
+  if (code === 'CERT_NOT_YET_VALID')
+    return "its certificate or a CA certificate is not valid yet; check this machine's clock";
+  if (code === 'INVALID_PURPOSE') return 'reissue its certificate with the extended key usage serverAuth';
+  // Java sends CERTIFICATE_UNKNOWN for every client certificate that fails validation.
+  if (/ALERT_(?:CERTIFICATE_(?:UNKNOWN|EXPIRED)|UNKNOWN_CA)/.test(code))
+    return 'it rejected the client certificate; check the expiry, the issuer and the extended key usage clientAuth';
   if (/CERT|ISSUER|SELF_SIGNED|VERIFY/.test(code) && !code.startsWith('ERR_SSL'))
-    return 'pass the trusted CA certificates to --ca';
+    return 'pass a PEM file with the trusted CA certificates to --ca';
   if (code.includes('ALERT')) return 'it may require a client certificate (--cert and --key, or --pkcs12)';
   return 'the port may not expect TLS';
 }

@@ -155,3 +155,14 @@ it('does not suggest --ca for a connection reset during the handshake', () => {
     /may not expect TLS$/,
   );
 });
+
+it.each([
+  ['CERT_HAS_EXPIRED', /has expired; renew it/],
+  ['CERT_NOT_YET_VALID', /clock/],
+  ['INVALID_PURPOSE', /serverAuth/],
+  ['DEPTH_ZERO_SELF_SIGNED_CERT', /PEM file/],
+  ['ERR_SSL_SSL/TLS_ALERT_CERTIFICATE_UNKNOWN', /rejected the client certificate/],
+  ['ERR_SSL_TLSV1_ALERT_UNKNOWN_CA', /rejected the client certificate/],
+])('names the cause of the TLS error %s', (code, advice) => {
+  expect(evaluateReply(request('alive'), { kind: 'tls-failed', code }).text).toMatch(advice);
+});
