@@ -213,34 +213,35 @@ function isCutShort(failure: CheckResult, attemptEnd: number, waitEnd: number): 
 
 async function probe(plan: ProbePlan, target: Target, deadline: number): Promise<CheckResult> {
   const { level, allowReadOnly, session } = plan;
+  const timeoutMs = Math.min(plan.timeoutMs, plan.waitMs ?? plan.timeoutMs);
   const attempt = async (): Promise<Attempt> => {
     const response = await queryTarget(plan, target, commandForLevel[level], deadline);
-    const { host, port, reply } = response;
     const neededFollowers =
       level === 'synced' ? await findNeededFollowers(plan, response, deadline) : undefined;
-    return { response, result: evaluateReply({ host, port, level, allowReadOnly, neededFollowers }, reply) };
+    const request = { ...response, level, timeoutMs, allowReadOnly, neededFollowers };
+    return { response, result: evaluateReply(request, response.reply) };
   };
   const { response, result } = await (plan.flags.host === undefined
     ? checkLocalServer(plan, attempt)
     : attempt());
   if (result.reason !== 'ok' || session === 'none') return result;
-  return probeSession(session, response, result, deadline);
+  return probeSession(session, { ...response, timeoutMs }, result, deadline);
 }
 
 /** Implements --session for a server that has passed the readiness check. */
 async function probeSession(
   session: 'read' | 'write',
-  { host, port, tls }: TargetResponse,
+  { host, port, tls, timeoutMs }: TargetResponse,
   result: CheckResult,
   deadline: number,
 ): Promise<CheckResult> {
   const { trySession } = await import('./zookeeper/session.ts');
-  const timeoutMs = Math.max(deadline - now(), 1);
-  const failure = await trySession({ host, port, tls }, session, timeoutMs);
+  const failure = await trySession({ host, port, tls }, session, Math.max(deadline - now(), 1));
+  const limit = failure?.reason === 'timeout' ? ` (${timeoutMs} ms)` : '';
   const operations = session === 'write' ? 'session, read and write' : 'session and read';
   const mode = result.serverStatus?.mode;
   const explanation = failure
-    ? `${failure.text}, although it is ready, ${mode}`
+    ? `${failure.text}${limit}, although it is ready, ${mode}`
     : `is ready, ${operations}, ${mode}`;
   return toCheckResult(result.address, { ...result, reason: failure?.reason ?? 'ok', explanation });
 }
@@ -277,8 +278,10 @@ async function checkEnsemble(plan: ProbePlan, flags: Flags): Promise<number> {
   return probeEnsemble({
     commandName: name,
     currentTopology: local?.currentTopology ?? (() => membersFromTargets(plan.targets)),
-    query: async (target, command, deadline) =>
-      retryOnOtherPort(deployment, await queryTarget(plan, target, command, deadline), command, deadline),
+    query: async (target, command, deadline) => {
+      const response = await queryTarget(plan, target, command, deadline);
+      return retryOnOtherPort(deployment, { ...response, timeoutMs: plan.timeoutMs }, command, deadline);
+    },
     checkProtections: async (isServing) => deployment?.checkProtections(isServing) ?? [],
     localEnvironment: local && process.env,
     requireSync: flags.synced ?? false,

@@ -37,6 +37,8 @@ export interface CheckRequest {
   readonly host: string;
   readonly port: number;
   readonly level: CheckLevel;
+  /** The time limit to report after a timeout. */
+  readonly timeoutMs?: number | undefined;
   readonly allowReadOnly?: boolean;
   /** The synced followers that a leader needs, if its quorum is not a simple majority. */
   readonly neededFollowers?: number | undefined;
@@ -83,7 +85,7 @@ function classifyReply(request: CheckRequest, reply: Reply): Outcome {
         `closed the connection without a reply to ${command}: maxClientCnxns (ZK_MAX_CLIENT_CNXNS) or maxCnxns (ZK_MAX_CNXNS) is reached, or the port expects TLS (--tls)`,
       );
     case 'timeout':
-      return fail('timeout', explainTimeout(command, reply));
+      return fail('timeout', explainTimeout(request, reply));
     case 'unreachable':
       return fail('unreachable', explainUnreachable(reply.code));
     case 'tls-failed':
@@ -202,16 +204,23 @@ function explainNotSynced(
   return `${followers} synced followers, a quorum of ${voters} servers needs ${needed}`;
 }
 
+/** The timeout includes the startup of Node, so a value below this limit was probably meant as seconds. */
+const minPracticalTimeoutMs = 100;
+
 function explainTimeout(
-  command: string,
+  { level, timeoutMs }: CheckRequest,
   { isResolving, isConnected, text }: Reply & { kind: 'timeout' },
 ): string {
-  if (isResolving) return 'was not queried: the DNS lookup did not finish in time';
+  const command = commandForLevel[level];
+  const inTime = timeoutMs === undefined ? 'in time' : `in time (${timeoutMs} ms)`;
+  if (timeoutMs !== undefined && timeoutMs < minPracticalTimeoutMs)
+    return `did not reply to ${command} ${inTime}: --timeout is in milliseconds; for seconds, use --timeout=${timeoutMs}s`;
+  if (isResolving) return `was not queried: the DNS lookup did not finish ${inTime}`;
   if (!isConnected)
-    return 'did not accept the connection in time: the server is frozen, or packets are dropped';
+    return `did not accept the connection ${inTime}: the server is frozen, or packets are dropped`;
   return text
-    ? `did not complete its reply to ${command} in time, only ${toPrintable(text)}`
-    : `did not reply to ${command} in time: the server is frozen or overloaded, or the port expects TLS (--tls)`;
+    ? `did not complete its reply to ${command} ${inTime}, only ${toPrintable(text)}`
+    : `did not reply to ${command} ${inTime}: the server is frozen or overloaded, or the port expects TLS (--tls)`;
 }
 
 function explainUnreachable(code: string): string {

@@ -17,6 +17,8 @@ export interface TargetResponse {
   readonly reply: Reply;
   /** The TLS options of the connection, if it used TLS. */
   readonly tls: ConnectionOptions | undefined;
+  /** The time limit of the whole check, which a caller adds for its messages. */
+  readonly timeoutMs?: number;
 }
 
 export interface ProbeContext {

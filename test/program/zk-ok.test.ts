@@ -189,6 +189,17 @@ describe('zk-ok against a slow or hung server', () => {
     expect(short.ms).toBeLessThan(normal.ms - 500);
   });
 
+  it('names the unit of a --timeout that was meant as seconds', async () => {
+    await using server = await fakeServer(() => {});
+    const host = `--host=127.0.0.1:${server.port}`;
+    const advice = 'in time (5 ms): --timeout is in milliseconds; for seconds, use --timeout=5s';
+    expect((await run('zk-ok', ['--timeout=5', host])).stdout).toContain(advice);
+    expect((await run('zk-ok', ['--timeout=5', `${host},127.0.0.1:${await closedPort()}`])).stdout).toContain(
+      advice,
+    );
+    expect((await run('zk-metrics', ['--timeout=5', host])).stderr).toContain(advice);
+  });
+
   it('stops --wait at its deadline even if the server never replies', async () => {
     await using server = await fakeServer(() => {});
     const args = ['--wait', '1', '--timeout', '60000', String(server.port)];

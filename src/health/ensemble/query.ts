@@ -33,9 +33,10 @@ export async function queryMembers(
 
 /** Queries a member with srvr. Then queries its metrics (mntr) and its ensemble ID (envi), or why it is not serving. */
 export async function queryMember(member: EnsembleMember, query: Query): Promise<MemberState> {
-  const { host, port, reply } = await query(member.target, commandForLevel.ready);
+  const { reply, ...request } = await query(member.target, commandForLevel.ready);
+  const { host, port } = request;
   const queriedAt = Date.now();
-  let readyResult = evaluateReply({ host, port, level: 'ready', allowReadOnly: true }, reply);
+  let readyResult = evaluateReply({ ...request, level: 'ready', allowReadOnly: true }, reply);
   if (readyResult.reason === 'not-serving')
     readyResult = withWaitReason(readyResult, (await query(member.target, waitReasonCommand)).reply);
   const state = { member, address: addressText({ host, port }), queriedAt, ready: readyResult };
@@ -52,7 +53,7 @@ export async function queryMember(member: EnsembleMember, query: Query): Promise
     ...state,
     identity: published?.identity,
     lacksPublishedState: published === undefined && enviText.includes('java.class.path='),
-    synced: evaluateReply({ host, port, level: 'synced' }, mntr),
+    synced: evaluateReply({ ...request, level: 'synced' }, mntr),
     counters: readyResult.serverStatus.counters,
     metrics: mntr.kind === 'answer' ? parseMntr(mntr.text) : undefined,
   };

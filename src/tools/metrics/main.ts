@@ -41,16 +41,16 @@ async function main(argv: readonly string[]): Promise<number> {
   if (!target || extraTarget)
     throw invalidValueError('--host', 'one host', values.host ?? '', `--host ${target?.host ?? 'HOST'}`);
 
-  const deadline = startTime() + parseTimeout(values.timeout);
+  const timeoutMs = parseTimeout(values.timeout);
   const context = { flags: values, environment: process.env };
-  const { host, port: queriedPort, reply } = await queryTarget(context, target, 'mntr', deadline);
+  const { reply, ...request } = await queryTarget(context, target, 'mntr', startTime() + timeoutMs);
   const format = values.prometheus ? toPrometheusText : toPlainText;
   const metricsText = reply.kind === 'answer' ? format(reply.text) : undefined;
   if (metricsText !== undefined) return print(metricsText);
 
   if (values.prometheus) print(serverDownText);
   // The `synced` health check of zk-ok also sends mntr, so it can explain what is wrong with the reply.
-  logInfo(name, evaluateReply({ host, port: queriedPort, level: 'synced' }, reply).text);
+  logInfo(name, evaluateReply({ ...request, timeoutMs, level: 'synced' }, reply).text);
   return exitCodes.unhealthy;
 }
 
