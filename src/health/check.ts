@@ -37,6 +37,8 @@ export interface CheckRequest {
   readonly host: string;
   readonly port: number;
   readonly level: CheckLevel;
+  /** Set if the connection used TLS. */
+  readonly tls?: object | undefined;
   /** The time limit to report after a timeout. */
   readonly timeoutMs?: number | undefined;
   readonly allowReadOnly?: boolean;
@@ -82,7 +84,7 @@ function classifyReply(request: CheckRequest, reply: Reply): Outcome {
     case 'closed':
       return fail(
         'silent',
-        `closed the connection without a reply to ${command}: maxClientCnxns (ZK_MAX_CLIENT_CNXNS) or maxCnxns (ZK_MAX_CNXNS) is reached, or the port expects TLS (--tls)`,
+        `closed the connection without a reply to ${command}: maxClientCnxns (ZK_MAX_CLIENT_CNXNS) or maxCnxns (ZK_MAX_CNXNS) is reached, or ${request.tls ? 'this is not the TLS port' : 'the port expects TLS (--tls)'}`,
       );
     case 'timeout':
       return fail('timeout', explainTimeout(request, reply));
@@ -208,7 +210,7 @@ function explainNotSynced(
 const minPracticalTimeoutMs = 100;
 
 function explainTimeout(
-  { level, timeoutMs }: CheckRequest,
+  { level, timeoutMs, tls }: CheckRequest,
   { isResolving, isConnected, text }: Reply & { kind: 'timeout' },
 ): string {
   const command = commandForLevel[level];
@@ -220,7 +222,7 @@ function explainTimeout(
     return `did not accept the connection ${inTime}: the server is frozen, or packets are dropped`;
   return text
     ? `did not complete its reply to ${command} ${inTime}, only ${toPrintable(text)}`
-    : `did not reply to ${command} ${inTime}: the server is frozen or overloaded, or the port expects TLS (--tls)`;
+    : `did not reply to ${command} ${inTime}: the server is frozen or overloaded${tls ? '' : ', or the port expects TLS (--tls)'}`;
 }
 
 function explainUnreachable(code: string): string {

@@ -281,6 +281,12 @@ describe.concurrent('zk-ok against a misbehaving server', () => {
     }
   });
 
+  it('does not suggest --tls after a TLS connection was closed', async () => {
+    await using server = await fakeServer((socket) => void socket.end());
+    const { stdout } = await run('zk-ok', ['--tls', '--timeout=1m', String(server.port)]);
+    expect(stdout).toMatch(/^silent: .* this is not the TLS port$/);
+  });
+
   it('reports a closed port', async () => {
     const port = String(await closedPort());
     expect(await run('zk-ok', [port])).toMatchObject({
