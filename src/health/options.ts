@@ -57,7 +57,7 @@ export async function readOptions<Options extends CommandOptions>(
   options: Options,
   help: Pick<CommandSpec, 'usage' | 'examples' | 'epilogue'>,
 ): Promise<ProbeCommandLine<Options>> {
-  const command = { ...help, name, options, positionals: ['PORT'], takesSettings: false };
+  const command = { ...help, name, options, positionals: ['PORT'], takesSettings: false, unknownArgumentFix };
   const line = await parseCommandLine(argv, command, []);
   if ('output' in line) return line;
   const entries = [...line.options].map(([flag, text]) => [
@@ -66,6 +66,12 @@ export async function readOptions<Options extends CommandOptions>(
   ]);
   // Object.fromEntries loses the type of each key.
   return { values: Object.fromEntries(entries) as ProbeFlags<Options>, port: line.args[0] };
+}
+
+/** Recognizes a flag for the port, and the second argument in `HOST PORT`. */
+function unknownArgumentFix(arg: string): string | undefined {
+  const isPort = /^(?:-p|--(?:client[-_])?port|\d+)$/.test(arg);
+  return isPort ? 'pass the port as the only positional argument, or use --host HOST:PORT' : undefined;
 }
 
 /** Returns the value of --timeout in milliseconds. */

@@ -55,7 +55,8 @@ function parseHost(text: string, defaultPort: number): Target {
 }
 
 function parsePortArgument(text: string, example: number): number | undefined {
-  return text === '' ? undefined : parsePort('port', text, `a port such as ${example}`);
+  const fix = `pass only a port, such as ${example}, or use --host HOST:PORT`;
+  return text === '' ? undefined : parsePort('port', text, fix);
 }
 
 function readPortVariable(variable: string, example: number, environment: Environment): number | undefined {

@@ -43,6 +43,8 @@ export interface CommandSpec {
   readonly positionals?: readonly string[];
   /** The positional arguments that shell completion offers, such as subcommand names. */
   readonly positionalChoices?: readonly string[];
+  /** Returns the fix for an unknown flag or an extra argument that is a common mistake with this command. */
+  readonly unknownArgumentFix?: (arg: string) => string | undefined;
   /** True if the command also accepts a flag for each setting. */
   readonly takesSettings: boolean;
   /** The settings that the command reads; by default, all. Help, completion and hints offer no others. */

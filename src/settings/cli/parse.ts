@@ -126,7 +126,7 @@ function scanArguments(
   const maxArgs = command.positionals?.length ?? 0;
   const flagNamesToSuggest = [...listUsedFlags(knownFlags), 'help', 'version'];
   const reject = (arg: string) =>
-    errors.push((problems) => problems.unknownArgument(command.name, arg, flagNamesToSuggest));
+    errors.push((problems) => problems.unknownArgument(command, arg, flagNamesToSuggest));
 
   const rest = [...argv];
   for (let arg = rest.shift(); arg !== undefined; arg = rest.shift()) {

@@ -2,12 +2,12 @@
 import { type Problem, quote, redact } from '../../base/problem.ts';
 import { closestMatch } from '../../base/suggest.ts';
 import { formatAssignment } from '../definition.ts';
+import type { CommandSpec } from './command.ts';
 
 /** @param names the command's flags, without dashes */
-function unknownArgument(command: string, arg: string, names: readonly string[]): Problem {
+function unknownArgument(command: CommandSpec, arg: string, names: readonly string[]): Problem {
   const isFlag = arg.startsWith('-');
   const typed = arg.replace(/=.*/s, '');
-  const suggestion = closestMatch(typed.replace(/^-+/, ''), names);
   // Escapes control characters, but drops the surrounding quotes.
   const subject = quote(isFlag ? typed : arg).slice(1, -1);
   return {
@@ -15,10 +15,16 @@ function unknownArgument(command: string, arg: string, names: readonly string[])
     severity: 'error',
     subject,
     message: isFlag
-      ? `${subject} is not a flag of ${command}`
-      : `unexpected argument "${subject}": ${command} accepts only flags here`,
-    fix: suggestion === undefined ? `see ${command} --help` : `use --${suggestion}`,
+      ? `${subject} is not a flag of ${command.name}`
+      : `unexpected argument "${subject}": ${command.name} accepts only flags here`,
+    fix: command.unknownArgumentFix?.(typed) ?? suggestArgument(command, typed, names),
   };
+}
+
+function suggestArgument(command: CommandSpec, typed: string, names: readonly string[]): string {
+  const name = typed.replace(/^-+/, '');
+  const suggestion = closestMatch(name, names);
+  return suggestion === undefined ? `see ${command.name} --help` : `use --${suggestion}`;
 }
 
 /** @param names the command's flags, without dashes */

@@ -116,3 +116,12 @@ it('either parses any command line or rejects it with a problem', async () => {
     { numRuns: 2000, seed: 1 },
   );
 });
+
+it.each(['--port 2181', '--port=2181', '-p 2181', 'localhost 2181'])(
+  'points from %s to --host',
+  async (line) => {
+    expect(await problemsOf(...line.split(' '))).toMatchObject([
+      { fix: expect.stringContaining('--host HOST:PORT') },
+    ]);
+  },
+);

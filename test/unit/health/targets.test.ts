@@ -168,3 +168,11 @@ describe("readTargets with another image's variables", () => {
     expect(readTargets(undefined, '2192', false, environment)[0]?.port).toBe(2192);
   });
 });
+
+it.each(['localhost:2181', 'zk-0'])('points from the port argument %s to --host', (text) => {
+  expect(() => readTargets(undefined, text, false, {})).toThrow(
+    expect.objectContaining({
+      problems: [expect.objectContaining({ fix: expect.stringContaining('--host') })],
+    }),
+  );
+});
