@@ -24,6 +24,8 @@ function unknownArgument(command: CommandSpec, arg: string, names: readonly stri
 function suggestArgument(command: CommandSpec, typed: string, names: readonly string[]): string {
   const name = typed.replace(/^-+/, '');
   const suggestion = closestMatch(name, names);
+  const isOpposite = name.startsWith('no-') && suggestion?.startsWith('no-') === false;
+  if (isOpposite) return 'remove it; to disable a switch, use the form --NAME=false';
   return suggestion === undefined ? `see ${command.name} --help` : `use --${suggestion}`;
 }
 

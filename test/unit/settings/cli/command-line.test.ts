@@ -290,3 +290,9 @@ it('readCommandLine treats - as a positional argument, and rejects extra argumen
 it('readCommandLine keeps one value for a repeated switch', async () => {
   expect((await read('--strict', '--strict')).flags).toEqual({ strict: ['true'] });
 });
+
+it('does not suggest the opposite of a negated flag', async () => {
+  expect(await problemsOf('--no-quorum-listen-on-all-ips')).toMatchObject([
+    { fix: 'remove it; to disable a switch, use the form --NAME=false' },
+  ]);
+});
