@@ -22,6 +22,8 @@ function unknownArgument(command: CommandSpec, arg: string, names: readonly stri
 }
 
 function suggestArgument(command: CommandSpec, typed: string, names: readonly string[]): string {
+  const isSubcommand = !command.positionals && command.positionalChoices?.includes(typed);
+  if (isSubcommand) return `put the subcommand first: ${command.name} ${typed} [options]`;
   const name = typed.replace(/^-+/, '');
   const suggestion = closestMatch(name, names);
   const isOpposite = name.startsWith('no-') && suggestion?.startsWith('no-') === false;

@@ -296,3 +296,10 @@ it('does not suggest the opposite of a negated flag', async () => {
     { fix: 'remove it; to disable a switch, use the form --NAME=false' },
   ]);
 });
+
+it('explains that a subcommand precedes the flags', async () => {
+  const parent = { ...command, positionalChoices: ['verify'] };
+  await expect(readCommandLine(['--print', 'verify'], parent)).rejects.toMatchObject({
+    problems: [{ fix: 'put the subcommand first: zk-example verify [options]' }],
+  });
+});
