@@ -35,7 +35,11 @@ export function readTargets(
       ? readPortVariable(variable, defaultPort, environment)
       : parsePortArgument(port, defaultPort);
   const portOrDefault = specifiedPort ?? defaultPort;
-  if (hosts !== undefined) return hosts.split(/[\s,]+/).map((text) => parseHost(text, portOrDefault));
+  if (hosts !== undefined)
+    return hosts
+      .trim()
+      .split(/[\s,]+/)
+      .map((text) => parseHost(text, portOrDefault));
 
   // Any PORT argument rules out zoo.cfg's port. That includes an empty argument, which selects the default port.
   const mayTryZooCfgPort = port === undefined && specifiedPort === undefined;
