@@ -3,10 +3,10 @@
 import type { ConnectionOptions } from 'node:tls';
 import { type CommandRequest, sendCommand } from '../zookeeper/four-letter.ts';
 import type { Reply } from '../zookeeper/status.ts';
-import { type ClientPort, findClientPort } from './client-port.ts';
+import { type ClientPort, findClientPort, parsePort } from './client-port.ts';
 import { now } from './clock.ts';
 import type { TargetFlags } from './options.ts';
-import { readLocalHost, readServerConfiguration } from './server-config.ts';
+import { readLocalHost, readLocalId, readServerConfiguration } from './server-config.ts';
 import type { Target } from './targets.ts';
 import { hasCertificateFlag, readTls } from './tls.ts';
 
@@ -41,10 +41,21 @@ export async function queryTarget(
   };
   const isTls = target.isTls ?? isTlsRequested(flags);
   const response = await queryPort({ port: target.port, isTls });
-  const shouldTryConfiguredPort = response.reply.kind === 'refused' && target.mayTryZooCfgPort && !isTls;
+  const shouldTryConfiguredPort = response.reply.kind === 'refused' && target.mayTryZooCfgPort;
   if (!shouldTryConfiguredPort) return response;
-  const configured = findClientPort(readServerConfiguration(environment));
+  const configured = findConfiguredPort(readServerConfiguration(environment), isTls);
   return configured && configured.port !== target.port ? queryPort(configured) : response;
+}
+
+/** A check that requires TLS never falls back to a plaintext port. */
+function findConfiguredPort(
+  configuration: ReadonlyMap<string, string>,
+  isTls: boolean,
+): ClientPort | undefined {
+  const securePort = parsePort(configuration.get('secureClientPort'));
+  if (isTls && securePort !== undefined) return { port: securePort, isTls };
+  const configured = findClientPort(configuration, readLocalId(configuration));
+  return isTls && !configured?.isTls ? undefined : configured;
 }
 
 /** True if --tls is set, or implied by a certificate flag. */

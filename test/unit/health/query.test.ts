@@ -91,3 +91,31 @@ it('times out at the deadline, or promptly if the deadline has passed', async ()
     expect(performance.now() - start).toBeLessThan(9_000);
   }
 });
+
+it('falls back to the TLS port in zoo.cfg with --tls', async () => {
+  using directory = temporaryDirectory();
+  await using server = await fakeServer(answering('imok'));
+  writeFileSync(
+    join(directory.path, 'zoo.cfg'),
+    `clientPort=${await closedPort()}\nsecureClientPort=${server.port}\n`,
+  );
+  const context = { flags: { tls: true }, environment: { ZK_CONF_DIR: directory.path } };
+  const target = { host: undefined, port: await closedPort(), mayTryZooCfgPort: true };
+  expect(await queryTarget(context, target, 'ruok', now() + 10_000)).toMatchObject({
+    port: server.port,
+    tls: expect.anything(),
+  });
+});
+
+it("falls back to the port in the local server's line", async () => {
+  using directory = temporaryDirectory();
+  await using server = await fakeServer(answering('imok'));
+  const closed = await closedPort();
+  writeFileSync(join(directory.path, 'myid'), '2\n');
+  writeFileSync(
+    join(directory.path, 'zoo.cfg'),
+    `dataDir=${directory.path}\nserver.1=a:1:2;${closed}\nserver.2=b:1:2;${server.port}\n`,
+  );
+  const { reply } = await queryPort(closed, { mayTryZooCfgPort: true, directory: directory.path });
+  expect(reply).toEqual(imok);
+});
