@@ -4,6 +4,7 @@
 import { isIP } from 'node:net';
 import { isServiceLink, port as portParser } from '../base/parsers.ts';
 import type { Environment } from '../settings/sources.ts';
+import { parseServerLine } from '../zookeeper/server-line.ts';
 import { findClientPort, readBindAddress } from './client-port.ts';
 import { invalidValueError } from './options.ts';
 import { findZooCfg, isGeneratedFile, readLocalId, readServerConfiguration } from './server-config.ts';
@@ -85,11 +86,16 @@ function findZooCfgTarget(environment: Environment): Target | undefined {
   const usesOtherImageVariables = Object.keys(environment).some((name) =>
     /^(?:ZK_DIALECT$|ZOO_|ZOOKEEPER_)/.test(name),
   );
-  if (!usesOtherImageVariables && isGeneratedFile(findZooCfg(environment))) return undefined;
+  const isGenerated = isGeneratedFile(findZooCfg(environment));
+  if (!usesOtherImageVariables && isGenerated) return undefined;
   const configuration = readServerConfiguration(environment);
-  const clientPort = findClientPort(configuration, readLocalId(configuration));
+  const localId = readLocalId(configuration);
+  const clientPort = findClientPort(configuration, localId);
   if (!clientPort || clientPort.isTls) return undefined;
-  const host = readBindAddress(configuration.get('clientPortAddress'));
+  // Without clientPort, ZooKeeper binds to the client address in its server line.
+  const usesLine = !isGenerated && !configuration.has('clientPort');
+  const line = usesLine ? parseServerLine(configuration.get(`server.${localId}`)?.trim() ?? '') : undefined;
+  const host = readBindAddress(configuration.get('clientPortAddress') ?? line?.client?.address);
   return { host, port: clientPort.port, mayTryZooCfgPort: false };
 }
 

@@ -177,3 +177,15 @@ it.each(['localhost:2181', 'zk-0'])('points from the port argument %s to --host'
     }),
   );
 });
+
+it('takes the bind address from the server line of a user-supplied zoo.cfg', () => {
+  using directory = temporaryDirectory();
+  writeFileSync(join(directory.path, 'myid'), '1\n');
+  writeFileSync(
+    join(directory.path, 'zoo.cfg'),
+    `dataDir=${directory.path}\nserver.1=a:1:2;127.0.0.2:2190\n`,
+  );
+  expect(readTargets(undefined, undefined, false, { ZK_CONF_DIR: directory.path })).toMatchObject([
+    { host: '127.0.0.2', port: 2190 },
+  ]);
+});
