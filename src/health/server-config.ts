@@ -29,8 +29,10 @@ export function readServerConfiguration(environment: Environment): ReadonlyMap<s
   return dynamic ? withDynamicEntries(configuration, readEntries(dynamic)) : configuration;
 }
 
+/** Trims the values, as ZooKeeper does. */
 function readEntries(path: string): ReadonlyMap<string, string> {
-  return ignoreErrors(() => parseZooCfg(readBytes(path))) ?? new Map();
+  const entries = ignoreErrors(() => [...parseZooCfg(readBytes(path))]) ?? [];
+  return new Map(entries.map(([key, value]) => [key, value.trim()]));
 }
 
 /** Returns the host in this server's `server.N` line, which is the name in its certificate. */

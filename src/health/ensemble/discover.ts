@@ -65,7 +65,7 @@ export function readTopology(
   let file = findZooCfg(environment);
   try {
     let configuration = parseZooCfg(readBytes(file));
-    const dynamicFile = configuration.get('dynamicConfigFile');
+    const dynamicFile = configuration.get('dynamicConfigFile')?.trim();
     if (dynamicFile !== undefined) {
       file = dynamicFile;
       configuration = withDynamicEntries(configuration, parseZooCfg(readBytes(file)));

@@ -4,6 +4,7 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
+import { readTopology } from '../../../src/health/ensemble/discover.ts';
 import { readServerConfiguration } from '../../../src/health/server-config.ts';
 import { readTargets } from '../../../src/health/targets.ts';
 import { temporaryDirectory } from '../../support/process/run.ts';
@@ -188,4 +189,16 @@ it('takes the bind address from the server line of a user-supplied zoo.cfg', () 
   expect(readTargets(undefined, undefined, false, { ZK_CONF_DIR: directory.path })).toMatchObject([
     { host: '127.0.0.2', port: 2190 },
   ]);
+});
+
+it('trims the values in zoo.cfg, as ZooKeeper does', () => {
+  using directory = temporaryDirectory();
+  writeFileSync(join(directory.path, 'dynamic'), 'server.1=a:1:2\n');
+  writeFileSync(
+    join(directory.path, 'zoo.cfg'),
+    `ssl.keyStore.location=/a.pem \ndynamicConfigFile=${directory.path}/dynamic \n`,
+  );
+  const environment = { ZK_CONF_DIR: directory.path };
+  expect.soft(readServerConfiguration(environment).get('ssl.keyStore.location')).toBe('/a.pem');
+  expect(readTopology(environment, false)).toMatchObject({ members: [{ id: 1 }] });
 });
