@@ -3,7 +3,7 @@
 
 import { existsSync } from 'node:fs';
 import { hostname } from 'node:os';
-import { readBytes } from '../../base/files.ts';
+import { ignoreErrors, readBytes, readText } from '../../base/files.ts';
 import { errorCode, type Problem } from '../../base/problem.ts';
 import { queryStatefulSet } from '../../kubernetes.ts';
 import { restoreRequestPath, resyncRequestPath } from '../../volume/paths.ts';
@@ -138,7 +138,9 @@ function readPeerPorts(environment: NodeJS.ProcessEnv): ReadonlyMap<number, numb
 }
 
 function readListedMembers(environment: NodeJS.ProcessEnv): readonly Member[] {
-  const list = parseMembers((environment.ZK_SERVERS || environment.ZOO_SERVERS || '').trim());
+  const { ZK_SERVERS = '', ZK_SERVERS_FILE = '', ZOO_SERVERS = '' } = environment;
+  const text = ZK_SERVERS.trim() || ignoreErrors(() => readText(ZK_SERVERS_FILE.trim()).trim());
+  const list = parseMembers(text || ZOO_SERVERS.trim());
   return list.ok ? list.value : [];
 }
 

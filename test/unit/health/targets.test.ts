@@ -202,3 +202,13 @@ it('trims the values in zoo.cfg, as ZooKeeper does', () => {
   expect.soft(readServerConfiguration(environment).get('ssl.keyStore.location')).toBe('/a.pem');
   expect(readTopology(environment, false)).toMatchObject({ members: [{ id: 1 }] });
 });
+
+it("takes the peers' client ports from ZK_SERVERS_FILE", () => {
+  using directory = temporaryDirectory();
+  const ZK_SERVERS_FILE = join(directory.path, 'servers');
+  writeFileSync(ZK_SERVERS_FILE, 'a:2888:3888;2191\nb:2888:3888;2192\n');
+  writeFileSync(join(directory.path, 'zoo.cfg'), 'server.1=a:2888:3888\nserver.2=b:2888:3888\n');
+  expect(readTopology({ ZK_CONF_DIR: directory.path, ZK_SERVERS_FILE }, false)).toMatchObject({
+    members: [{ target: { port: 2191 } }, { target: { port: 2192 } }],
+  });
+});
