@@ -2,7 +2,7 @@
 // checked in three places, which can differ after a renewal: the operator mounts it in a directory, the toolkit copies it
 // into a key store, and ZooKeeper serves it on a port. This file is bundled separately, so that other checks do not load it.
 import { X509Certificate } from 'node:crypto';
-import { connect } from 'node:tls';
+import { connect, type SecureContext } from 'node:tls';
 import { ignoreErrors, readBytes } from '../base/files.ts';
 import { formatColumns } from '../base/format.ts';
 import { errorCode, exitCodes } from '../base/problem.ts';
@@ -11,6 +11,7 @@ import { parseServerLine } from '../zookeeper/server-line.ts';
 import { now } from './clock.ts';
 import { print } from './options.ts';
 import { readLocalId, readServerConfiguration } from './server-config.ts';
+import { isBinaryStore, readTls } from './tls.ts';
 
 export interface CertificateStatus {
   /** The port or file in which the certificate was found. */
@@ -132,11 +133,13 @@ async function inspectListener(
 ): Promise<readonly CertificateStatus[]> {
   const keyStorePath = configuration.get(`${prefix}.keyStore.location`);
   const mounted = directory?.trim() ? readCertificateFile(findMountedFile(directory.trim())) : undefined;
-  const stored = keyStorePath ? readCertificateFile(keyStorePath) : undefined;
   const served =
     port > 0 && (keyStorePath || directory)
-      ? await fetchCertificate(host, port, keyStorePath, deadline)
+      ? await fetchCertificate(host, port, loadKeyStore(prefix, configuration), deadline)
       : undefined;
+  // Node cannot list the certificates in a PKCS12 or JKS store, so the served certificate represents such a store.
+  const stored =
+    keyStorePath && !(served && isBinaryStore(keyStorePath)) ? readCertificateFile(keyStorePath) : undefined;
   const readings = [served, stored, mounted].filter((reading) => reading !== undefined);
   return readings.map((reading) => describeCertificate(reading, mounted?.certificate));
 }
@@ -191,7 +194,7 @@ function isReadable(path: string): boolean {
 function fetchCertificate(
   host: string,
   port: number,
-  keyStorePath: string | undefined,
+  secureContext: SecureContext | undefined,
   deadline: number,
 ): Promise<CertificateReading> {
   const location = `port ${port}`;
@@ -202,13 +205,17 @@ function fetchCertificate(
       resolve({ location, certificate, error });
     };
     const timer = setTimeout(() => end(undefined, 'no answer in time'), Math.max(deadline - now(), 20));
-    const socket = connect({ host, port, rejectUnauthorized: false, ...readClientCredentials(keyStorePath) });
+    const socket = connect({ host, port, rejectUnauthorized: false, secureContext });
     socket.once('secureConnect', () => end(socket.getPeerX509Certificate()));
     socket.once('error', (error) => end(undefined, errorCode(error)));
   });
 }
 
-function readClientCredentials(keyStorePath: string | undefined) {
-  const content = keyStorePath ? ignoreErrors(() => readBytes(keyStorePath)) : undefined;
-  return content?.includes('PRIVATE KEY-----') ? { cert: content, key: content } : {};
+/** Returns undefined if Node cannot use the key store. */
+function loadKeyStore(prefix: string, configuration: ReadonlyMap<string, string>): SecureContext | undefined {
+  // `readTls` knows only the `ssl.` keys.
+  const entries = [...configuration]
+    .filter(([key]) => key.startsWith(`${prefix}.keyStore.`))
+    .map(([key, value]) => [key.replace(prefix, 'ssl'), value] as const);
+  return ignoreErrors(() => readTls({}, undefined, new Map(entries)).secureContext);
 }

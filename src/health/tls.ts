@@ -1,7 +1,7 @@
 // Builds a probe's TLS options from the files that the flags name, or else from the stores in the server's zoo.cfg.
 import { isIP } from 'node:net';
 import type { ConnectionOptions, SecureContextOptions } from 'node:tls';
-import { findUnusedPath, readBytes } from '../base/files.ts';
+import { findUnusedPath, ignoreErrors, readBytes } from '../base/files.ts';
 import { errorCode } from '../base/problem.ts';
 import { quoteForShell } from '../base/shell.ts';
 import { readTrustStore } from '../zookeeper/trust-store.ts';
@@ -115,6 +115,12 @@ function toPem(der: Buffer): string {
  * detected from the first bytes.
  */
 const javaFormats: Readonly<Record<string, string>> = { feedfeed: 'JKS', cececece: 'JCEKS' };
+
+/** True for a Java format, and for PKCS12, which starts with the tag of an ASN.1 sequence. */
+export function isBinaryStore(path: string): boolean {
+  const magic = ignoreErrors(() => readBytes(path).toString('hex', 0, 4)) ?? '';
+  return magic in javaFormats || magic.startsWith('308');
+}
 
 /** Reads a store for OpenSSL, and rejects the Java formats. A file that is not PEM is assumed to be PKCS12. */
 function readStore(setting: string, path: string): StoreContent {

@@ -1,4 +1,5 @@
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
+import { createServer } from 'node:tls';
 import { execaSync } from 'execa';
 import { describe, expect, it } from 'vitest';
 import {
@@ -7,6 +8,7 @@ import {
   formatCertificateTable,
   showCertificates,
 } from '../../../src/health/certificates.ts';
+import { fakeServer } from '../../support/fakes/fake-server.ts';
 import { freePort } from '../../support/process/free-port.ts';
 import { temporaryDirectory } from '../../support/process/run.ts';
 
@@ -77,4 +79,24 @@ describe('showCertificates', () => {
     const environment = { ZK_CONF_DIR: path, ZK_QUORUM_TLS_DIR: path };
     expect(await showCertificates({ environment, days: 7, output: 'quiet', timeoutMs: 5_000 })).toBe(0);
   });
+});
+
+it.each([
+  ['PKCS12', 'openssl pkcs12 -export -inkey key -in cert -passout pass:secret -out store'],
+  ['encrypted PEM', 'openssl pkcs8 -topk8 -in key -passout pass:secret | cat - cert >store'],
+])('passes a valid certificate from a user-supplied %s key store', async (_, createStore) => {
+  using directory = temporaryDirectory();
+  const { path } = directory;
+  const request = 'openssl req -x509 -newkey rsa:2048 -nodes -days 30 -subj /CN=zk -keyout key -out cert';
+  execaSync('sh', ['-c', `${request} && ${createStore}`], { cwd: path });
+  const [key, cert] = [readFileSync(`${path}/key`), readFileSync(`${path}/cert`)];
+  // With TLS 1.2, the handshake completes only if the probe presents a client certificate.
+  const options = { key, cert, ca: cert, requestCert: true, maxVersion: 'TLSv1.2' } as const;
+  await using server = await fakeServer(() => {}, { make: (listener) => createServer(options, listener) });
+  writeFileSync(
+    `${path}/zoo.cfg`,
+    `secureClientPort=${server.port}\nssl.keyStore.location=${path}/store\nssl.keyStore.password=secret\n`,
+  );
+  const environment = { ZK_CONF_DIR: path };
+  expect(await showCertificates({ environment, days: 7, output: 'quiet', timeoutMs: 60_000 })).toBe(0);
 });
