@@ -35,8 +35,13 @@ export function readTls(
     ? readFlagFiles(flags)
     : readServerStores(configuration);
   const name = flags['server-name'];
+  // A standalone server has no `server.N` line that names it, so the certificate in its key store identifies it.
+  const isUnnamedLocal = name === undefined && flags.host === undefined && !hasCertificateFlag(flags);
+  const ownPem = isUnnamedLocal ? options.cert?.toString().replace(/\s/g, '') : undefined;
   const checkName: typeof tls.checkServerIdentity = (hostname, certificate) =>
-    tls.checkServerIdentity(name ?? hostname, certificate);
+    ownPem?.includes(certificate.raw.toString('base64'))
+      ? undefined
+      : tls.checkServerIdentity(name ?? hostname, certificate);
   try {
     return {
       // As in Java, trusting an intermediate CA is enough.

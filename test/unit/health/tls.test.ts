@@ -1,6 +1,7 @@
 // Tests how zk-ok builds its TLS options. The arguments of readTls are the flags, the host and the entries of zoo.cfg.
 
-import { writeFileSync } from 'node:fs';
+import { X509Certificate } from 'node:crypto';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
@@ -130,4 +131,23 @@ it('takes the SNI name from --server-name or else from the host, skipping IP add
     ['zk-0', '10.0.0.1', 'zk-0'],
   ] as const)
     expect(readTls({ 'server-name': name }, host, new Map()).servername).toBe(servername);
+});
+
+it("accepts the key store's own certificate from a local server that has no name", async () => {
+  using directory = temporaryDirectory();
+  const { key, cert } = await createCredentials(directory.path);
+  const store = join(directory.path, 'store.pem');
+  writeFileSync(store, Buffer.concat([readFileSync(key), readFileSync(cert)]));
+  const check = (flags: Parameters<typeof readTls>[0]) =>
+    readTls(flags, undefined, new Map([['ssl.keyStore.location', store]])).checkServerIdentity?.(
+      '127.0.0.1',
+      new X509Certificate(readFileSync(cert)).toLegacyObject(),
+    );
+  expect(check({})).toBeUndefined();
+  expect(check({ 'server-name': 'zk-1' })).toBeDefined();
+  expect(check({ host: '127.0.0.1' })).toBeDefined();
+  expect(check({ cert, key })).toBeDefined();
+  // Replace the served certificate, but not the key store.
+  await createCredentials(directory.path);
+  expect(check({})).toBeDefined();
 });
