@@ -42,7 +42,7 @@ export interface CheckRequest {
   /** The time limit to report after a timeout. */
   readonly timeoutMs?: number | undefined;
   readonly allowReadOnly?: boolean;
-  /** The synced followers that a leader needs, if its quorum is not a simple majority. */
+  /** The synced followers that a leader needs, if its metrics do not show that number. */
   readonly neededFollowers?: number | undefined;
 }
 

@@ -310,3 +310,17 @@ it('zk-ok --watch keeps polling while a member is frozen', async () => {
   const { stdout } = await child;
   expect(stdout).toMatch(/ timeout: did not reply to srvr in time/);
 });
+
+it('does not count the observers of a leader before 3.6 as voters', async () => {
+  using directory = temporaryDirectory();
+  // One of two followers is down, and two observers are connected.
+  await using leader = await fakeServer(replyAs('leader', { zk_followers: 3, zk_synced_followers: 1 }));
+  await using follower = await fakeServer(replyAs('follower'));
+  writeFileSync(join(directory.path, 'myid'), '1\n');
+  const ports = [leader.port, follower.port, await closedPort()];
+  const environment = writeZooCfg(directory.path, ports, `dataDir=${directory.path}\n`);
+  expect
+    .soft((await run('zk-ok', ['--all', ...longTimeout], environment)).stdout)
+    .toMatch(/^degraded: 2 of 3/m);
+  expect((await run('zk-ok', ['--synced', ...longTimeout], environment)).stdout).toMatch(/^ok: /);
+});

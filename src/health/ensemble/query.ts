@@ -47,14 +47,17 @@ export async function queryMember(member: EnsembleMember, query: Query): Promise
   const answeringTarget = { ...member.target, host, port };
   const { reply: mntr } = await query(answeringTarget, commandForLevel.synced);
   const { reply: envi } = await query(answeringTarget, 'envi');
+  const metrics = mntr.kind === 'answer' ? parseMntr(mntr.text) : undefined;
+  // Before 3.6, a leader's metrics do not distinguish voters from observers, so only `evaluateEnsemble` counts its quorum.
+  const neededFollowers = metrics?.has('zk_quorum_size') ? undefined : 0;
   const enviText = envi.kind === 'answer' ? envi.text : '';
   const published = parsePublishedState(enviText);
   return {
     ...state,
     identity: published?.identity,
     lacksPublishedState: published === undefined && enviText.includes('java.class.path='),
-    synced: evaluateReply({ ...request, level: 'synced' }, mntr),
+    synced: evaluateReply({ ...request, level: 'synced', neededFollowers }, mntr),
     counters: readyResult.serverStatus.counters,
-    metrics: mntr.kind === 'answer' ? parseMntr(mntr.text) : undefined,
+    metrics,
   };
 }
