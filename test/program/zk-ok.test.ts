@@ -482,3 +482,9 @@ it('zk-ok leaks no processes or connections', async () => {
   expect(findProcessesInSession(requirePid(probes.pid))).toEqual([]);
   await until('the connections to close', () => open === 0);
 });
+
+it('zk-metrics keeps a non-ASCII znode name in a metric', async () => {
+  const metrics = 'zk_version\t3.9.5\nzk_cnt_café_write_per_namespace\t1';
+  await using server = await fakeServer((socket) => socket.once('data', () => socket.end(`${metrics}\n`)));
+  expect((await run('zk-metrics', ['--timeout=1m', String(server.port)])).stdout).toBe(metrics);
+});

@@ -45,7 +45,9 @@ async function main(argv: readonly string[]): Promise<number> {
   const context = { flags: values, environment: process.env };
   const { reply, ...request } = await queryTarget(context, target, 'mntr', startTime() + timeoutMs);
   const format = values.prometheus ? toPrometheusText : toPlainText;
-  const metricsText = reply.kind === 'answer' ? format(reply.text) : undefined;
+  // A reply has one character per byte, but the per-namespace metrics contain znode names in UTF-8.
+  const metricsText =
+    reply.kind === 'answer' ? format(Buffer.from(reply.text, 'latin1').toString()) : undefined;
   if (metricsText !== undefined) return print(metricsText);
 
   if (values.prometheus) print(serverDownText);
