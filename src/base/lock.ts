@@ -99,6 +99,6 @@ function writeHolder(descriptor: number): void {
   } catch {}
 }
 
-function readHolder(path: string): string {
+export function readHolder(path: string): string {
   return ignoreErrors(() => readText(path).trim()) || 'another process';
 }

@@ -17,7 +17,9 @@ export function acquireVolume(startup: StartupProcess, validated: Validated): Ac
   startup.acquireVolume(server, plan.directories);
   const { lockFile } = startup;
   const isGuarded = chooseGuard(server, server.ensemble).directory !== undefined;
-  // These warnings are not part of validation, so ZK_STRICT does not turn them into an outage.
-  startup.logOnce(checkWritable(server.settings.values, { isGuarded, isLocked: lockFile !== undefined }));
+  // These warnings are not part of validation, so ZK_STRICT does not turn them into an outage. Their fix is a chown,
+  // which would stop a server that is running as another user.
+  if (!startup.hasSkippedChown)
+    startup.logOnce(checkWritable(server.settings.values, { isGuarded, isLocked: lockFile !== undefined }));
   return { ...validated, lockFile };
 }

@@ -1,6 +1,7 @@
 // Holds the state of the process that prepares a server. The startup pipeline may run several times in that process, but
 // the process drops its root privileges, locks the volume and logs each warning only once.
 
+import { existsSync } from 'node:fs';
 import { dropPrivileges } from '../base/accounts.ts';
 import { makeDirectory } from '../base/directories.ts';
 import { logProblems } from '../base/log.ts';
@@ -9,8 +10,9 @@ import { baseDirectories } from '../server/render.ts';
 import { writeStartupFlags } from '../server/runtime-files.ts';
 import type { Server } from '../server/server.ts';
 import { writeStartupVariables } from '../server/startup-variables.ts';
-import { lockVolume } from '../volume/lock.ts';
+import { findHeldLock, lockVolume, volumeInUse } from '../volume/lock.ts';
 import { volumeContent } from '../volume/ownership.ts';
+import { distinctDirs } from '../volume/volume.ts';
 
 interface StartupProcessOptions {
   /** Whether to lock the volume. False for zk-gen-config without --wait, which may run alongside the server. */
@@ -28,6 +30,8 @@ export class StartupProcess {
   hasRunRestore = false;
   hasAcquiredVolume = false;
   hasWrittenConfiguration = false;
+  /** True if root has left the volume to the running server that has locked it. */
+  hasSkippedChown = false;
   /** Undefined while the volume is not locked. */
   lockFile: string | undefined;
 
@@ -43,7 +47,12 @@ export class StartupProcess {
    */
   acquireVolume(server: Server, directories = baseDirectories(server)): void {
     const isFirstCall = !this.hasAcquiredVolume;
-    this.#makeDirectories(server, directories, isFirstCall);
+    const willChown = isFirstCall && server.account !== undefined;
+    this.#makeDirectories(
+      server,
+      willChown ? this.#omitLocked(server, directories) : directories,
+      isFirstCall,
+    );
     if (isFirstCall) {
       this.hasAcquiredVolume = true;
       if (server.account) dropPrivileges(server.account);
@@ -52,6 +61,20 @@ export class StartupProcess {
     if (this.flags) writeStartupFlags(server.settings, this.flags);
     // Later commands derive the members from these variables. With a user-supplied zoo.cfg, they read that file instead.
     if (this.flags && !server.customConfig) writeStartupVariables(server.settings, process.env);
+  }
+
+  /**
+   * A chown would take the files from a running server, which then exits at its next snapshot.
+   * @throws {OperationalError} if this process needs a lock that another one holds
+   */
+  #omitLocked({ settings: { values } }: Server, directories: readonly string[]): readonly string[] {
+    const heldLock = findHeldLock(values);
+    if (heldLock === undefined) return directories;
+    if (this.#shouldLock) throw volumeInUse(heldLock);
+    this.hasSkippedChown = true;
+    const isOnVolume = (path: string): boolean =>
+      distinctDirs(values).some((top) => `${path}/`.startsWith(`${top}/`));
+    return directories.filter((path) => !(isOnVolume(path) && existsSync(path)));
   }
 
   /** The server logs to the console, so it can run without its log directory. */

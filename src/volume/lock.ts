@@ -2,10 +2,11 @@
 // is exclusive to a node, not to a pod. The toolkit holds the lock during startup, and bin/internal/run-server then takes it
 // again for ZooKeeper. The log directory has a lock of its own, because a command can pair it with another data directory.
 
-import { type Lock, lockFile, tryLockDirectory } from '../base/lock.ts';
+import { isLocked, type Lock, lockFile, readHolder, tryLockDirectory } from '../base/lock.ts';
 import { explainFileFailure } from '../base/permissions.ts';
 import { exitCodes, OperationalError, type Problem } from '../base/problem.ts';
 import { lockPath } from './paths.ts';
+import type { DataDirs } from './volume.ts';
 
 /**
  * Locks the volume until this process exits. Returns the lock file's path, or a warning if locking is not possible.
@@ -20,6 +21,13 @@ export function lockVolume(
   if (lock.kind === 'busy') throw volumeInUse(path, lock.holder);
   if (!tryLockDirectory(dataLogDir)) throw volumeInUse(dataLogDir, 'another process');
   return lock.kind === 'acquired' ? { path } : { problem: notLocked(path, lock) };
+}
+
+/** Returns the path of a lock that another process holds. Unlike `lockVolume`, this creates no file, so root may call it. */
+export function findHeldLock({ dataDir, dataLogDir }: DataDirs): string | undefined {
+  if (isLocked(lockPath(dataDir))) return lockPath(dataDir);
+  // The directory may be a symbolic link, which `isLocked` does not follow.
+  return isLocked(`${dataLogDir}/.`) ? dataLogDir : undefined;
 }
 
 function notLocked(subject: string, lock: Exclude<Lock, { kind: 'acquired' | 'busy' }>): Problem {
@@ -38,7 +46,7 @@ function notLocked(subject: string, lock: Exclude<Lock, { kind: 'acquired' | 'bu
   };
 }
 
-function volumeInUse(path: string, holder: string): OperationalError {
+export function volumeInUse(path: string, holder = readHolder(path)): OperationalError {
   return new OperationalError(exitCodes.configuration, {
     id: 'volume-in-use',
     severity: 'error',

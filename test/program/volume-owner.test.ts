@@ -55,6 +55,7 @@ async function createVolume(name: string, access: 'readable' | 'private' = 'read
     NODE_COMPILE_CACHE: undefined,
   };
   execFileSync('chown', ['-R', environment.ZK_USER, directory.path]);
+  chmodSync(directory.path, 0o755);
   chownSync(path, otherUid, otherUid);
   chmodSync(path, (name.endsWith('/') ? 0o755 : 0o644) & (access === 'private' ? 0o700 : 0o777));
   const start = (...flags: readonly string[]) =>
@@ -62,6 +63,11 @@ async function createVolume(name: string, access: 'readable' | 'private' = 'read
   return {
     path: path.replace(/\/$/, ''),
     logDir: join(root, 'log'),
+    dataDir: join(root, 'data'),
+    listOwners: () =>
+      execFileSync('sh', ['-c', 'find data log -printf "%p %U\\n" | sort'], { cwd: root, encoding: 'utf8' }),
+    runAs: (user: string, command: string, ...args: readonly string[]) =>
+      run('', args, { ...environment, ZK_USER: user }, [join(toolkit.path, 'bin', command)]),
     startAsRoot: () => start(),
     startWithoutRoot: () =>
       start(
@@ -178,5 +184,55 @@ describe.runIf(process.getuid?.() === 0)("with another user's file on the volume
       ['unshare', '--mount', 'sh', '-c', 'mount --bind "$0" "$1" && "$2"'],
     );
     expect([status, statSync(source).uid], stderr).toEqual([0, 0]);
+  });
+});
+
+describe.runIf(process.getuid?.() === 0)('as root, on a volume that is in use', () => {
+  const otherUser = `${otherUid}:${otherUid}`;
+  const backup = join(import.meta.dirname, '../support/last-release/volumes/5dcbbb0d-backup.tar');
+  const restore = ['zk-restore', '--replace=0xffff', backup] as const;
+
+  async function createLockedVolume(held: 'path' | 'logDir', name = lock) {
+    const volume = await createVolume(name);
+    chownSync(volume.path, serverUid, serverUid);
+    holdLock(volume[held]);
+    return volume;
+  }
+
+  describe.each([
+    ['lock file', 'path'],
+    ['log directory', 'logDir'],
+  ] as const)('with a locked %s', (_, held) => {
+    it.each([
+      [['zk-entrypoint'], 78],
+      [['zk-gen-config', '--wait'], 78],
+      [restore, 78],
+      [['zk-gen-config'], 0],
+    ] as const)('changes no owner in %j with another user', async ([command, ...args], expected) => {
+      const volume = await createLockedVolume(held);
+      const before = volume.listOwners();
+      const { status, stderr } = await volume.runAs(otherUser, command, ...args);
+      expect([status, stderr.includes('[volume-in-use]')], stderr).toEqual([expected, expected !== 0]);
+      expect(stderr).not.toContain('chown');
+      expect(volume.listOwners()).toBe(before);
+    });
+  });
+
+  it.each([otherUser, '0:0'])("stages a restore only as the server's user, not as %s", async (user) => {
+    const volume = await createLockedVolume('path');
+    for (const path of [volume.dataDir, volume.logDir]) chmodSync(path, 0o777);
+    const before = volume.listOwners();
+    const { stderr } = await volume.runAs(user, ...restore);
+    expect(volume.listOwners()).toBe(before);
+    const fixed = await volume.runAs(extract(findFix(stderr, 'volume-in-use'), /ZK_USER=(\S+)/), ...restore);
+    expect(fixed.status, fixed.stderr).toBe(0);
+    expect(statSync(paths.restoreRequestPath(volume.dataDir)).uid).toBe(serverUid);
+  });
+
+  it('changes no owner while another restore is running', async () => {
+    const volume = await createLockedVolume('path', paths.restoreLockPath('data'));
+    const before = volume.listOwners();
+    const { status, stderr } = await volume.runAs(otherUser, ...restore);
+    expect([status, volume.listOwners()], stderr).toEqual([78, before]);
   });
 });

@@ -2,8 +2,6 @@
 // If no server is running, it then moves the staged data into place. Otherwise the next startup does. With --for-startup,
 // the caller is a starting server, which holds the volume's lock and moves the data itself.
 
-import { dropPrivileges, findAccount } from '../../../base/accounts.ts';
-import { makeDirectory } from '../../../base/directories.ts';
 import { type Lock, lockFile, tryLockDirectory } from '../../../base/lock.ts';
 import { logInfo, logProblems } from '../../../base/log.ts';
 import { exitCodes, OperationalError } from '../../../base/problem.ts';
@@ -17,10 +15,9 @@ import {
   isPartlyApplied,
   isRestorePending,
 } from '../../../volume/changes/staged-restore.ts';
-import { volumeContent } from '../../../volume/ownership.ts';
 import { lockPath, restoreLockPath } from '../../../volume/paths.ts';
 import { requestExpired } from '../../../volume/records/expiry.ts';
-import { type DataDirs, distinctDirs } from '../../../volume/volume.ts';
+import type { DataDirs } from '../../../volume/volume.ts';
 import type { DataState } from '../../../zookeeper/data/state.ts';
 import { scratchDirectory } from '../archive/extract.ts';
 import { type Backup, readBackup } from '../archive/read.ts';
@@ -36,6 +33,7 @@ import { chooseEpochAbove } from './epoch.ts';
 import { readRecoveryRequest } from './existing-data.ts';
 import { directoryInUse, rejectOtherServer } from './in-use.ts';
 import { clientAdvice, clientAdviceAtStartup, formatNextSteps } from './next-steps.ts';
+import { becomeVolumeOwner } from './owner.ts';
 import { loadRestoreState, type Target } from './point.ts';
 import { flagWithFile, restoreApplied, restoreInProgress, restorePending } from './problems.ts';
 import { lockForSalvage, openSalvage } from './salvage.ts';
@@ -160,9 +158,9 @@ function rejectIfAlreadyApplied(dirs: DataDirs): void {
 
 /** Continues as the server's user, who must own the data, and locks out a second zk-restore. */
 function prepareAndLockOutOtherRestores({ dirs, otherVolume, settings }: RestoreDestination): void {
-  const account = process.getuid?.() === 0 ? findAccount(settings.values.user) : undefined;
-  for (const directory of distinctDirs(dirs)) makeDirectory(directory, account, volumeContent);
-  if (account) dropPrivileges(account);
+  // The server's user and root can each see processes that the other cannot, so both look for a server.
+  if (process.getuid?.() === 0) rejectOtherServer(dirs, otherVolume);
+  becomeVolumeOwner(dirs, settings);
   const path = restoreLockPath(dirs.dataDir);
   const lock = lockFile(path);
   if (lock.kind === 'busy') throw rejection(restoreInProgress(path, lock.holder));
