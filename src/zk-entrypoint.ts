@@ -6,6 +6,7 @@ import { execCommand } from './base/exec.ts';
 import { exitOnSignals, exitProcess, reportError, runCommand } from './base/exit.ts';
 import { logInfo, logProblems, setDetailLevel, setLogFormat, writeTerminationLog } from './base/log.ts';
 import { exitCodes, OperationalError, type Problem, redact } from './base/problem.ts';
+import { adviseOnRollout, formatWithAdvice } from './base/rollout.ts';
 import { leaveSignalsToKernel } from './base/signals.ts';
 import { writeStdout } from './base/streams.ts';
 import { toolkitCommand } from './base/toolkit-command.ts';
@@ -173,21 +174,19 @@ function logStartup({ plan, server: { mode, settings } }: PreparedServer): void 
 function reportFailure(error: unknown, server?: Server): number {
   const exitCode = reportError(name, error);
   if (!(error instanceof OperationalError)) return exitCode;
-  writeTerminationLog(name, error.problems);
+  const isPod = Boolean(process.env.KUBERNETES_SERVICE_HOST);
+  const advice = adviseOnRollout(error.problems, isPod);
+  writeTerminationLog(formatWithAdvice(name, error.problems, advice));
   if (server && hasEnsemble(server) && isFixableVolumeError(error, server)) {
     const hold = suggestSetting(server.settings, 'holdOnVolumeError', 'true');
     logInfo(name, `to keep the container running while you fix the volume, set ${hold}`);
-    if (!process.env.KUBERNETES_SERVICE_HOST)
+    if (!isPod)
       logInfo(
         name,
         'or stop the container, and run the fix in another with the same variables: docker compose run --rm SERVICE COMMAND, or docker run --rm --volumes-from CONTAINER --env ... IMAGE COMMAND',
       );
   }
-  if (exitCode === exitCodes.configuration && process.env.KUBERNETES_SERVICE_HOST)
-    logInfo(
-      name,
-      'after you change the pod template, delete this pod: a rolling update may wait forever for it to be ready',
-    );
+  if (advice) logInfo(name, advice);
   return exitCode;
 }
 

@@ -107,10 +107,10 @@ function createJsonFormatter(): JsonFormatter {
  * Writes the problems to the termination log, whose first 4096 bytes Kubernetes shows in the pod status. The kubelet
  * creates the file, so nothing is written outside a pod.
  */
-export function writeTerminationLog(program: string, problems: readonly Problem[]): void {
+export function writeTerminationLog(text: string): void {
   try {
     const file = openSync('/dev/termination-log', constants.O_WRONLY | constants.O_TRUNC);
-    writeSync(file, problems.map((problem) => formatProblem(program, problem)).join(''));
+    writeSync(file, text);
     closeSync(file);
   } catch {
     // The problems are also on stderr.

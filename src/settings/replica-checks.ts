@@ -4,6 +4,7 @@
 
 import { pauseSync } from '../base/gitops.ts';
 import { type Problem, quote } from '../base/problem.ts';
+import { restartTogether } from '../base/rollout.ts';
 import type { Hostname } from './hostname.ts';
 import { displayName, nativeName, type Settings, suggestSetting } from './resolve.ts';
 import { settingsTable } from './table.ts';
@@ -128,16 +129,12 @@ function checkOrdinalWithinReplicas(replica: Replica, settings: Settings): Probl
   const neededReplicas = replica.ordinal - ordinalStart + 1;
   if (neededReplicas <= replicas) return undefined;
   const subject = displayName(settings, 'replicas');
-  // Joining is not allowed here, so `auto` has resolved to static membership.
-  const isStaticByDetection = settings.origins.membership?.text === 'auto';
   return {
     id: 'ordinal-outside-replicas',
     severity: 'error',
     subject,
     message: `${subject}=${replicas}, but ${describe(replica)} needs at least ${neededReplicas}`,
-    fix: isStaticByDetection
-      ? `the ensemble has static membership: ${pauseSync}, scale back to ${replicas}, roll out ${nativeName(settings, 'membership')}=dynamic, then scale up; or raise ${subject} on every server`
-      : `set ${subject} to the StatefulSet's spec.replicas, and ${nativeName(settings, 'ordinalStart')} to its spec.ordinals.start, if any`,
+    fix: `the ensemble has static membership: ${pauseSync} and scale back to ${replicas}; or set ${subject} to the StatefulSet's spec.replicas and ${restartTogether}; if the ordinals do not start at ${ordinalStart}, set ${nativeName(settings, 'ordinalStart')} to spec.ordinals.start instead`,
   };
 }
 

@@ -3,7 +3,8 @@
 
 import { logInfo, logProblems } from '../base/log.ts';
 import { deadlineAfter, poll } from '../base/poll.ts';
-import { errorCode, formatProblem, OperationalError } from '../base/problem.ts';
+import { errorCode, OperationalError } from '../base/problem.ts';
+import { adviseOnRollout, formatWithAdvice } from '../base/rollout.ts';
 import { hasEnsemble, type MemberServer, type Server } from '../server/server.ts';
 import { hasConfigurationErrors } from '../server/validate.ts';
 import { justifyHold } from '../volume/problems.ts';
@@ -35,7 +36,7 @@ export class VolumeErrorHold {
     }
     // Startup may have failed before it dropped root privileges and locked the volume. The hold needs both.
     this.#startup.acquireVolume(server);
-    this.#updateReason(error);
+    this.#updateReason(error, server);
     await this.#listenOnClientPort(server);
     await pauseUntilRetry(server);
   }
@@ -46,20 +47,21 @@ export class VolumeErrorHold {
   }
 
   /** Logs the reason for the hold if it has changed, and otherwise once a minute. */
-  #updateReason({ problems }: OperationalError): void {
+  #updateReason({ problems }: OperationalError, { host }: Server): void {
     const { program } = this.#startup;
-    const reason = problems.map((problem) => formatProblem(program, problem)).join('');
+    const advice = adviseOnRollout(problems, host.isPod);
+    const reason = formatWithAdvice(program, problems, advice);
     // Ignore digits, because the sizes in a message can change with every attempt.
     const isSameReason = reason.replace(/\d/g, '') === this.#reason.replace(/\d/g, '');
     this.#reason = reason;
     if (isSameReason && performance.now() < this.#nextLogMs) return;
     this.#nextLogMs = deadlineAfter(logIntervalMs);
     logProblems(program, problems);
-    // "A value" is a Helm value. If no pod is ready, `helm upgrade` replaces only the last pod (docs/kubernetes.md).
     logInfo(
       program,
-      'startup is on hold: run the fix in this container, and startup continues automatically; if the fix changes a value and no pod is ready, delete the pods after the upgrade',
+      'startup is on hold: run the fix in this container, and startup continues automatically',
     );
+    if (advice) logInfo(program, advice);
   }
 
   /** Tells probes and peers why this server is on hold. */

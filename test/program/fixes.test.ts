@@ -120,9 +120,28 @@ describe('an error that ends the container', () => {
 
   it('does not offer the hold for a setting, and says in a pod to delete it', async () => {
     using server = createServer((root) => ({ ...configure(root), ZK_TICK_TIME: 'fast' }));
-    expect((await server.start()).stderr).not.toMatch(/ZK_HOLD_ON_VOLUME_ERROR|delete this pod/);
+    expect((await server.start()).stderr).not.toMatch(/ZK_HOLD_ON_VOLUME_ERROR|OnDelete/);
     server.environment.KUBERNETES_SERVICE_HOST = '127.0.0.1';
-    expect((await server.start()).stderr).toMatch(/fix: correct ZK_TICK_TIME.*\n.*delete this pod/);
+    expect((await server.start()).stderr).toMatch(/fix: correct ZK_TICK_TIME.*\n.*OnDelete.*delete that pod/);
+  });
+
+  it('warns a pod that setting the hold must not start a rolling update', async () => {
+    using server = createServer((root) => ({ ...configure(root), KUBERNETES_SERVICE_HOST: '127.0.0.1' }));
+    writeData({ dataDir: `${server.root}/data`, dataLogDir: `${server.root}/log` });
+    writeFileSync(`${server.root}/data/zk-bootstrap.json`, 'invalid');
+    expect((await server.start()).stderr).toMatch(/ERROR=true\n.*#repair-a-pod-before-an-update/);
+  });
+
+  it('names only the scaling procedure in a pod that a static ensemble lacks', async () => {
+    using server = createServer((root) => ({
+      ...configure(root),
+      ZK_REPLICAS: '3',
+      ZK_HOST_NAME: 'zk-3.zk-headless',
+      KUBERNETES_SERVICE_HOST: '127.0.0.1',
+    }));
+    const { stderr } = await server.start();
+    expect(stderr).toMatch(/fix: .*scale back to 3; .*#scale-a-static-ensemble-up/);
+    expect(stderr).not.toContain('OnDelete');
   });
 });
 

@@ -223,7 +223,7 @@ describe('docs/scaling.md', () => {
     const [grow = ''] = blocks('Scale a static ensemble up', 2, 'scaling');
     await using pods = await Pods.create(3);
     await using set = await startStatefulSet(pods, 1);
-    await set.run(grow.replaceAll('=5', '=3').replace('zk-0 zk-1 zk-2', 'zk-0'));
+    await set.run(grow.replaceAll('=5', '=3').replace(' zk-3 zk-4', ''));
     await set.untilReady();
     await expectFoo(pods.all);
   });

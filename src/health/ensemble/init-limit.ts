@@ -2,6 +2,7 @@
 // leader's own limit, whatever the follower's limit is. A server chooses its limit at startup, so the data can outgrow it.
 
 import type { Problem } from '../../base/problem.ts';
+import { repairBeforeUpdate } from '../../base/rollout.ts';
 import { snapshotTransferMs } from '../../config/init-limit.ts';
 import { readTimeLimits } from '../../zookeeper/status.ts';
 import type { Query } from './query.ts';
@@ -29,7 +30,7 @@ export async function checkLeaderInitLimit(leader: MemberState, query: Query): P
       severity: 'warning',
       subject: name,
       message: `the leader ${name} has initLimit=${limits.initLimit}, which may be too short to send a snapshot of about ${Math.round(snapshotBytes / 1024 ** 2)} MiB; a new or resynced server could never join`,
-      fix: `set ZK_INIT_LIMIT to at least ${requiredTicks} on every server, and restart them one at a time`,
+      fix: `set ZK_INIT_LIMIT to at least ${requiredTicks} on every server, and restart them one at a time; if a voter already fails to join, each restart can interrupt service; ${repairBeforeUpdate}`,
     },
   ];
 }

@@ -44,6 +44,7 @@ export type BlockCause =
   | 'not-declared-lost'
   | 'on-hold-during-restore'
   | 'different-ensemble'
+  | 'serving'
   | 'also-waiting';
 
 /** Describes a peer for which no rule has a more specific explanation. */
@@ -66,15 +67,23 @@ export function describeBlocker(self: WaitingPeer, id: number, state: PeerState 
 
 function describeServingPeer(self: WaitingPeer, id: number, peer: ServingPeer): Blocker {
   const reason = `serves as ${peer.mode}`;
-  const excludesThisServer = reportedVoterIds(peer)?.includes(self.id) === false;
+  const voters = reportedVoterIds(peer);
+  const excludesThisServer = voters?.includes(self.id) === false;
   if (excludesThisServer && self.membershipMode !== 'dynamic')
     return {
       id,
       reason: `${reason}, but its member list excludes this server`,
       cause: 'different-member-list',
     };
-  // This peer is healthy, so the advice is to start the other members, which are probably down.
-  return { id, reason, cause: 'down' };
+  const ownCount = self.configuredList.voters.length;
+  const usesConfiguredList = self.membershipMode !== 'dynamic' && !self.hasStoredList;
+  if (usesConfiguredList && voters && voters.length < ownCount)
+    return {
+      id,
+      reason: `${reason} with the voters ${voters.join(', ')}, but this server lists ${ownCount}`,
+      cause: 'smaller-member-list',
+    };
+  return { id, reason, cause: 'serving' };
 }
 
 function describeWaitingPeer(self: WaitingPeer, id: number, peer: WaitingPeer): Blocker {

@@ -2,6 +2,7 @@
 
 import { pauseSync } from '../../base/gitops.ts';
 import type { Problem } from '../../base/problem.ts';
+import { repairBeforeUpdate, restartTogether } from '../../base/rollout.ts';
 import { identityMismatchError } from '../../volume/checks/identity-mismatch.ts';
 import { descendsFrom } from '../../zookeeper/ensemble-id.ts';
 import type { Member } from '../../zookeeper/member.ts';
@@ -9,12 +10,14 @@ import type { BlockCause, Blocker } from '../decision/blocker.ts';
 import type { Decision } from '../decision/decision.ts';
 import { findStandaloneData } from '../decision/evidence.ts';
 import type { PeerStates } from '../decision/peer-state.ts';
-import type { WaitingPeer } from '../decision/state.ts';
+import { hasAcceptedRecovery, type WaitingPeer } from '../decision/state.ts';
 
 /** Docker forwards the name of a stopped container, so without an upstream DNS server, its lookup fails in the same way. */
 export const dnsFix =
   'check DNS: the nameserver lines in /etc/resolv.conf, and on Kubernetes the DNS pods in kube-system and the network policies; if DNS works, start the servers that do not resolve';
 
+/** In a healthy first startup, the peers' names are unknown until their pods have addresses and the DNS cache has expired. */
+const missingPodsAfterMs = 60_000;
 const parallelPodsFix = `if their pods do not exist, set podManagementPolicy: Parallel, which cannot be edited in place: ${pauseSync}, delete the StatefulSet with --cascade=orphan, and apply it again`;
 
 /** The fix for each cause of waiting, in order of priority. A note shows only the first fix that applies. */
@@ -35,9 +38,9 @@ const fixes: Readonly<Record<BlockCause, string>> = {
     'check which server answers at that address: if it is unrelated, stop it or correct the address, and this server continues; if it is a member, give it its member list and its own volume; otherwise choose the data to keep, and run zk-member resync --force on the servers whose writes to discard',
   'running-standalone':
     "restart that server with this server's member list; its data is kept and copied to the others",
-  'smaller-member-list': `the ensemble has static membership: ${pauseSync}, scale back, roll out ZK_MEMBERSHIP=dynamic, then scale up; or set the same member list on every server and restart them together`,
+  'smaller-member-list': `the ensemble has static membership: ${pauseSync}, restore the previous ZK_REPLICAS or member list, and scale back; or set the same member list on every server and ${restartTogether}`,
   'different-member-list':
-    'set the same member list on every server and restart them; remove only one voter at a time',
+    'set the same member list on every server and restart them; remove only one voter at a time (docs/scaling.md)',
   'added-with-data':
     'add one voter at a time, or run zk-member resync --force on the added servers, which discards the writes that only they have',
   'conflicting-data':
@@ -66,13 +69,13 @@ const fixes: Readonly<Record<BlockCause, string>> = {
   'on-hold': 'run the fix that these servers print in their logs',
   'may-have-data':
     'wait for an election; if a majority of the volumes is lost, run zk-member recover on the server with the newest data and restart it, which discards the writes that it lacks',
-  'name-not-found': `start these servers; on Kubernetes, check that the headless Service exists, is the StatefulSet's serviceName and has publishNotReadyAddresses: true; ${parallelPodsFix}`,
-  'unexpected-process':
-    'check what listens on the client port at these addresses, and the hosts and ports in the member list',
-  'tls-failed':
-    "check that these servers use TLS, and that their certificates and this server's trust each other",
-  'too-few-members': `start these servers, or ${pauseSync} and scale the StatefulSet up to its previous size, with podManagementPolicy: Parallel; if they are running, correct their addresses in the member list or in DNS; to start without waiting, set ZK_WAIT_FOR_QUORUM=false, which lets another ensemble's volume overwrite this ensemble's data; if a majority of the volumes is lost, run zk-member recover on the server with the newest data, which discards the writes that it lacks`,
+  'name-not-found':
+    "start these servers; on Kubernetes, check that the headless Service exists, is the StatefulSet's serviceName and has publishNotReadyAddresses: true",
+  'unexpected-process': `check what listens on the client port at these addresses, and the hosts and ports in the member list; ${repairBeforeUpdate}`,
+  'tls-failed': `check that these servers use TLS, and that their certificates and this server's trust each other; ${repairBeforeUpdate}`,
+  'too-few-members': `start these servers, or ${pauseSync} and scale the StatefulSet up to its previous size, with podManagementPolicy: Parallel; if they are running, correct their addresses in the member list or in DNS; to start without waiting, set ZK_WAIT_FOR_QUORUM=false, which lets another ensemble's volume overwrite this ensemble's data; if a majority of the volumes is lost, run zk-member recover on the server with the newest data, which discards the writes that it lacks; ${repairBeforeUpdate}`,
   down: 'start these servers, with empty volumes if theirs are lost',
+  serving: 'check that every server has the same member list; to change it, see docs/scaling.md',
   'also-waiting': 'check the logs of these servers to see what they are waiting for',
   'no-data':
     'if no server has data, restore a backup with zk-restore; otherwise check the logs of these servers to see what they are waiting for',
@@ -87,29 +90,49 @@ const volumeDescriptions = {
 /** Returns the note that is logged regularly while this server waits. */
 export function waitingForPeers(
   blockers: readonly Blocker[],
-  { content, replacedEnsembleId }: WaitingPeer,
+  self: WaitingPeer,
   members: readonly Member[],
+  waitedMs = 0,
 ): Problem {
   const reasons = blockers.map(({ id, reason }) => `${serverName(id, members)}: ${reason}`);
-  const causes: readonly string[] = blockers.map(({ cause }) => cause);
-  const firstMatch = Object.entries(fixes).find(([cause]) => causes.includes(cause));
-  const isRestoreBlocked = replacedEnsembleId !== undefined && firstMatch?.[0] === 'ensemble-still-running';
-  const fix = isRestoreBlocked ? restoreFix(replacedEnsembleId, blockers, members) : (firstMatch?.[1] ?? '');
   return {
     id: 'waiting-for-peers',
     severity: 'note',
     subject: 'volume',
-    message: `volume ${volumeDescriptions[content]}; waiting for ${reasons.join('; ')}`,
-    fix,
+    message: `volume ${volumeDescriptions[self.content]}; waiting for ${reasons.join('; ')}`,
+    fix: chooseFix(blockers, self, members, waitedMs),
   };
 }
 
+function chooseFix(
+  blockers: readonly Blocker[],
+  self: WaitingPeer,
+  members: readonly Member[],
+  waitedMs: number,
+): string {
+  const [cause, fix = ''] =
+    Object.entries(fixes).find(([key]) => blockers.some(({ cause }) => cause === key)) ?? [];
+  const ids = blockers.filter((blocker) => blocker.cause === cause).map(({ id }) => id);
+  if (cause === 'ensemble-still-running' && self.replacedEnsembleId !== undefined)
+    return restoreFix(
+      self,
+      ids.map((id) => serverName(id, members)),
+    );
+  // The message also lists peers that need no action, or another one.
+  const subset = ids.length < blockers.length ? ` (${ids.map((id) => `server ${id}`).join(', ')})` : '';
+  const specificFix = fix.replace('these servers', `$&${subset}`);
+  const mayLackPods = cause === 'name-not-found' && waitedMs >= missingPodsAfterMs;
+  return mayLackPods ? `${specificFix}; ${parallelPodsFix}` : specificFix;
+}
+
 /** A member that is already waiting must not restart, because it could then miss this server and resume the old ensemble. */
-function restoreFix(ensembleId: string, blockers: readonly Blocker[], members: readonly Member[]): string {
-  const running = blockers
-    .filter(({ cause }) => cause === 'ensemble-still-running')
-    .map(({ id }) => serverName(id, members));
-  return `to keep the other members' data, wait until the restore expires, or run zk-member resync --ensemble=${ensembleId} here; to complete the restore, which discards every write that is not in the backup, restart all other members that are not waiting yet: ${running.join(', ')}; restart only the process or container, because a firewall can admit a new address too late (docs/restore.md#restart-in-place)`;
+function restoreFix(self: WaitingPeer, running: readonly string[]): string {
+  const resync = `run zk-member resync --ensemble=${self.replacedEnsembleId} here`;
+  // After the acceptance, members may have set their data aside, and only a serving quorum shows that it is still complete.
+  const undo = hasAcceptedRecovery(self)
+    ? `if the other members are serving and you want to keep their data, ${resync}`
+    : `to keep the other members' data, wait until the restore expires, or ${resync}`;
+  return `${undo}; to complete the restore, which discards every write that is not in the backup, restart all other members that are not waiting yet: ${running.join(', ')}; restart only the process or container, because a firewall can admit a new address too late (docs/restore.md#restart-in-place)`;
 }
 
 export function unknownPeer(id: number): Problem {

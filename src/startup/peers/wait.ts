@@ -52,6 +52,7 @@ export async function waitToStart(
     io,
     findPeersMissedBySurvey(server, survey),
   );
+  const startedMs = io.nowMs();
   const logWait = createWaitLog(server, io);
   const readPeers = createPeerReader(exchange, io, survey);
   await exchange.open();
@@ -67,7 +68,7 @@ export async function waitToStart(
         if (record?.allowsBootstrap) exchange.announce({ mayHaveServed: false });
         else await exchange.waitForNextReply();
       } else if (decision.kind === 'wait') {
-        reasons = explainWait(server, decision.waitingFor);
+        reasons = explainWait(server, decision.waitingFor, io.nowMs() - startedMs);
         logWait(reasons);
         await exchange.waitForNextReply();
       } else {
@@ -146,8 +147,9 @@ function withdrawStartForRestore(exchange: Exchange): boolean {
 function explainWait(
   { self, otherMembers, notes }: StartingServer,
   blockers: readonly Blocker[],
+  waitedMs: number,
 ): readonly Problem[] {
-  return blockers.length > 0 ? [waitingForPeers(blockers, self, otherMembers), ...notes] : notes;
+  return blockers.length > 0 ? [waitingForPeers(blockers, self, otherMembers, waitedMs), ...notes] : notes;
 }
 
 /** Returns a function that logs why the server is waiting, if a note is due. */

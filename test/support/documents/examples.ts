@@ -19,6 +19,7 @@ const scale = 'test/server/zk-local-scale.test.ts';
 const clientSide = 'test/kubernetes/documents.test.ts';
 /** These scenarios run on real clusters, in `npm run test:cluster`. */
 const plain = 'test/cluster/plain.scenarios.ts';
+const readme = 'test/cluster/readme.scenarios.ts';
 const chart = 'test/cluster/chart.scenarios.ts';
 const scaling = 'test/cluster/scaling.scenarios.ts';
 const lifecycle = 'test/cluster/release.ts';
@@ -70,7 +71,7 @@ export const exampleTests: Readonly<Record<string, Readonly<Record<string, reado
     Install: [chart, plain],
     Verify: [containers, genConfig],
     Update: [restricted, plain, lifecycle],
-    'Repair a pod before an update': [clientSide],
+    'Repair a pod before an update': [readme, readme, readme, readme],
     'Roll back': [plain],
     'Expand the volumes': [clientSide, clientSide],
     'Drain a node': ['test/cluster/served-record.scenarios.ts'],

@@ -98,7 +98,7 @@ export const memberCases: readonly FixCase[] = [
     title: 'of the last pod',
     arrange: (server) => useStatefulSet(server, 'zk-4', 5),
     follow: (fix, server) =>
-      server.follow(`${extract(fix, /^set (\w+) to the StatefulSet's spec.replicas/)}=5`),
+      server.follow(`${extract(fix, /; or set (\w+) to the StatefulSet's spec.replicas/)}=5`),
   },
   {
     id: 'replicas-differ-from-list',

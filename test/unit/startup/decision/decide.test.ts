@@ -609,11 +609,17 @@ describe('the cause that a waiting server reports', () => {
       { waitingFor: [{ cause: 'also-waiting' }] },
     ],
     [
-      'is down for both a serving peer and a pending peer, until the first query to each has finished',
+      'is down only for the peer whose first query has not finished, not for a serving peer',
       { ...intactMember, ...storedList, id: 4, memberStatus: 'outside-stored-list', queriedIds: [2, 3] },
       // Server 2 has replied, and the first query to server 3 has not finished.
       [leader(originalIdentity)],
-      waitsFor('down', 2, 3),
+      {
+        kind: 'wait',
+        waitingFor: [
+          { id: 2, cause: 'serving' },
+          { id: 3, cause: 'down' },
+        ],
+      },
     ],
     [
       'is ensemble-still-running for a running member of the ensemble that a restore replaces',

@@ -99,10 +99,10 @@ describe('describeBlocker', () => {
 
   it.each<[string, WaitingPeer, PeerState, string]>([
     [
-      'suggests starting more servers if a serving peer lists this server',
+      'does not suggest starting a serving peer that lists this server',
       dataVolume,
       serving(1, 2, 3),
-      'down',
+      'serving',
     ],
     [
       'reports a serving peer that does not list this server',

@@ -1,8 +1,10 @@
 // Tests the fixes that a server prints while it waits for its peers.
 import { expect, it } from 'vitest';
-import type { BlockCause } from '../../../../src/startup/decision/blocker.ts';
+import { type BlockCause, describeBlocker } from '../../../../src/startup/decision/blocker.ts';
+import type { PeerState } from '../../../../src/startup/decision/peer-state.ts';
 import type { WaitingPeer } from '../../../../src/startup/decision/state.ts';
 import { waitingForPeers } from '../../../../src/startup/peers/problems.ts';
+import { originalIdentity } from '../../../support/fixtures/peer-states.ts';
 
 /** The causes are those of servers 2, 3 and so on. */
 function fixFor(self: Partial<WaitingPeer>, ...causes: readonly BlockCause[]): string {
@@ -16,6 +18,35 @@ it('names only the members that a restore still needs restarted', () => {
   expect(fix).toContain('not waiting yet: server 3;');
 });
 
-it.each(['name-not-found', 'too-few-members'] as const)('names the pod management policy for %s', (cause) => {
-  expect(fixFor({}, cause)).toContain('podManagementPolicy: Parallel');
+it('advises waiting for the expiry only until the restore is accepted', () => {
+  const source = { replacedEnsembleId: 'a1', isRecoverySource: true };
+  expect(fixFor(source, 'ensemble-still-running')).toContain('expires');
+  expect(fixFor({ ...source, proposedIdentity: originalIdentity }, 'ensemble-still-running')).not.toContain(
+    'expires',
+  );
+});
+
+it('names the pod management policy if too few members are present', () => {
+  expect(fixFor({}, 'too-few-members')).toContain('podManagementPolicy: Parallel');
+});
+
+it.each(['too-few-members', 'tls-failed', 'unexpected-process'] as const)(
+  'warns of a rolling update for %s',
+  (cause) => {
+    expect(fixFor({}, cause)).toContain('#repair-a-pod-before-an-update');
+  },
+);
+
+it.each([
+  ['a longer list to undo or complete the scaling', [1, 2, 3], /previous ZK_REPLICAS.*together/],
+  [
+    'a shorter list to start only the peer that is down',
+    [1, 2, 3, 4, 5, 6],
+    /^start these servers \(server 3\),/,
+  ],
+])('advises a member with %s', (_title, voters, expected) => {
+  const configuredList = { voters: [1, 2, 3, 4, 5], observers: [], quorumLines: [] };
+  const self = { id: 1, content: 'data', configuredList } as unknown as WaitingPeer;
+  const peer = { kind: 'serving', mode: 'leader', reportedVoters: { voters } } as PeerState;
+  expect(fixFor(self, describeBlocker(self, 2, peer).cause, 'down')).toMatch(expected);
 });

@@ -611,6 +611,19 @@ describe('waitToStart while it is waiting', () => {
     expect(run.printed[0]).not.toContain('ZK_ENSEMBLE_STATE');
   });
 
+  it('advises recreating the StatefulSet only after a minute', async () => {
+    const lookup = async () => ({ kind: 'failed' as const, code: 'ENOTFOUND' });
+    const run = await startWait(
+      {},
+      { network: { sendCommand: () => Promise.reject(new Error('asked')), lookup } },
+    );
+    for (const nowMs of [49_000, 60_000]) {
+      run.nowMs = nowMs;
+      await run.endPauses();
+    }
+    expect(run.printed.map((text) => text.includes('Parallel'))).toEqual([false, true]);
+  });
+
   it('stops polling when the wait ends', async () => {
     const run = await startWait();
     await run.requestTo(2).answer(refused);

@@ -66,10 +66,10 @@ function listRepairSteps(operation: Operation, { unready }: QuorumLoss): readonl
     `  ${kubectl} describe pod ${pods}`,
     `If the repair needs other values, such as more memory, apply them to ${pods} only:`,
     `1. Deploy with those values and ${strategy}=OnDelete, which restarts no pod.`,
-    `2. Recreate ${pods}:`,
+    `2. Recreate ${pods}. If the log then says that startup is on hold, run its fix while you wait:`,
     `  ${kubectl} delete pod ${pods}`,
     `  until ${kubectl} wait --for=condition=Ready pod ${pods} --timeout=5m; do sleep 1; done`,
-    `3. Deploy with those values and ${strategy}=RollingUpdate, which updates the other pods.`,
+    `3. When every pod is ready, deploy with those values and ${strategy}=RollingUpdate, which updates the other pods.`,
   ];
 }
 
