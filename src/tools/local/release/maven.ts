@@ -3,6 +3,7 @@
 import { accessSync, constants, existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
+import { stripVTControlCharacters } from 'node:util';
 import { execa } from 'execa';
 import { findExecutable } from '../../../base/exec.ts';
 import { ignoreErrors } from '../../../base/files.ts';
@@ -88,7 +89,10 @@ export async function runMaven(
     });
   } catch (error) {
     const { stdout = '', message } = error as { readonly stdout?: string; readonly message: string };
-    const firstMavenError = /^\[ERROR\] (.*?)(?: -> \[Help 1\])?$/m.exec(stdout)?.[1];
+    // Debian's mvn prints escape sequences even in batch mode.
+    const firstMavenError = /^\[ERROR\] (.*?)(?: -> \[Help 1\])?$/m.exec(
+      stripVTControlCharacters(stdout),
+    )?.[1];
     const reason = firstMavenError ?? message.split('\n')[0];
     throw new OperationalError(
       exitCodes.unavailable,

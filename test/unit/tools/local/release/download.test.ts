@@ -193,7 +193,7 @@ describe('ensureRelease after a failed download', () => {
 
   it('reports the first error from mvn and caches nothing', async () => {
     using home = temporaryDirectory();
-    const output = '[INFO] one\\n[ERROR] no such host -> [Help 1]\\n[ERROR] more\\n';
+    const output = '[INFO] one\\n\\033[0m[ERROR] no such host -> [Help 1]\\n[ERROR] more\\n';
     writeFileSync(join(home.path, 'mvn'), `#!/bin/sh\nprintf '${output}'; exit 1\n`, { mode: 0o755 });
     expect(
       await captureProblem(fetchRelease(home.path, undefined, { PATH: `${home.path}:/bin` })),
