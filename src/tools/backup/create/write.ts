@@ -13,6 +13,7 @@ import {
   renderManifest,
 } from '../archive/manifest.ts';
 import { endOfArchive, type FileHeader, paddingFor, renderHeader } from '../archive/tar-header.ts';
+import { attemptRead } from '../problems.ts';
 import type { Write } from '../store/store.ts';
 import type { CollectedFile } from './collect.ts';
 import { changedDuringBackup } from './problems.ts';
@@ -78,10 +79,12 @@ async function writeEntry(file: FileToWrite, write: Write): Promise<string> {
   return hash.digest('hex');
 }
 
-function* readChunks({ kind, name, descriptor, bytes, modifiedMs }: CollectedFile): Generator<Buffer> {
+function* readChunks({ kind, name, path, descriptor, bytes, modifiedMs }: CollectedFile): Generator<Buffer> {
   const buffer = Buffer.allocUnsafe(Math.min(chunkBytes, bytes));
   for (let offset = 0; offset < bytes; ) {
-    const readBytes = readSync(descriptor, buffer, 0, Math.min(chunkBytes, bytes - offset), offset);
+    const readBytes = attemptRead(path, () =>
+      readSync(descriptor, buffer, 0, Math.min(chunkBytes, bytes - offset), offset),
+    );
     const chunk = buffer.subarray(0, readBytes);
     if (chunk.length === 0) throw new OperationalError(exitCodes.files, changedDuringBackup(name));
     yield chunk;
