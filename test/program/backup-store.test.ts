@@ -1,12 +1,15 @@
 // Tests zk-backup and zk-restore against an S3 server that misbehaves, with prepared data directories.
-import { readFileSync, truncateSync } from 'node:fs';
+import { readFileSync, truncateSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { renderHeader } from '../../src/tools/backup/archive/tar-header.ts';
 import type { History } from '../../src/volume/records/history.ts';
+import { emptyFingerprint } from '../../src/volume/volume.ts';
+import { parseMemberList } from '../../src/zookeeper/member-list.ts';
 import { settingsOf, writeData, writeHistory } from '../support/data-files/data-directories.ts';
 import { writeLargeData } from '../support/data-files/large-data.ts';
+import { logOf } from '../support/data-files/transaction-log.ts';
 import { FakeS3, type Intercept, type S3Request, s3Error } from '../support/fakes/fake-s3.ts';
 import { fakeServer } from '../support/fakes/fake-server.ts';
 import { printedIds, type RunResult, run, temporaryDirectory } from '../support/process/run.ts';
@@ -86,6 +89,26 @@ describe('selection', () => {
 
     await test.store('aaaa', 2003);
     expect((await test.restoreAtStartup('')).stderr).toMatch(/backup-ambiguous.*zk\/bbbb\/.*zk\/aaaa\//);
+  });
+
+  it.each([
+    ['refuses', 'zk-0', [64, 'backup-ambiguous']],
+    ['restores', 'other', [0]],
+  ])("%s a volume's prefix, and names a higher prefix with the member %s", async (_, otherHost, outcome) => {
+    await using test = await setUp();
+    const storeVolume = (volumeId: string, host: string) => {
+      const members = parseMemberList([`server.1=${host}:2888:3888`]);
+      const started = { id: 1, zookeeper: null, toolkit: '0', time: '', members, before: emptyFingerprint };
+      return test.store(volumeId, 2001, { volumeId, started });
+    };
+    await storeVolume('bbbb', otherHost);
+    writeFileSync(join(test.dirs.dataDir, 'version-2/log.200000005'), logOf(0x200000005n, 0x200000006n));
+    const outdated = await storeVolume('aaaa', 'zk-0');
+    const result = await test.restoreAtStartup('/aaaa');
+    expect(outcomeOf(result)).toEqual(outcome);
+    expect(result.stderr).toContain(`${url}/bbbb/`);
+    for (const path of ['/bbbb', outdated.replace('zk', '')])
+      expect(outcomeOf(await test.restoreAtStartup(path))).toEqual([0]);
   });
 
   it('skips an earlier archived backup, and reports the reason for a later one', async () => {

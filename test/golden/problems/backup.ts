@@ -50,6 +50,7 @@ import {
   historyForked,
   invalidStoreUrl,
   laterBackupUnreadable,
+  prefixPossiblyOutdated,
   storeFailure,
 } from '../../../src/tools/backup/store/problems.ts';
 import { readS3Options } from '../../../src/tools/backup/store/s3-environment.ts';
@@ -104,6 +105,18 @@ export const backupProblems: readonly ProblemCase[] = [
       return selection.kind === 'ambiguous' ? [ambiguousBackup(url, selection, isForStartup)] : [];
     },
   })),
+  {
+    id: 'backup-ambiguous',
+    problems: () => {
+      const catalog = [1, 2].map((hour) =>
+        stored(`volume-${hour}`, hour, { hasIdentity: false, hosts: ['zk-0'] }),
+      );
+      const selection = selectBackup(`${url}volume-1/`, catalog, { isForStartup: true });
+      return selection.kind === 'possibly-outdated'
+        ? [prefixPossiblyOutdated(selection.prefix, selection.candidates, timeMs)]
+        : [];
+    },
+  },
   ...[{}, { isForStartup: true, timeMs }].map((request) => ({
     id: 'backup-history-forked' as const,
     problems: () => {

@@ -15,8 +15,10 @@ import {
   backupNotFound,
   backupSkipped,
   backupSuperseded,
+  formatPrefixes,
   historyForked,
   laterBackupUnreadable,
+  prefixPossiblyOutdated,
 } from './problems.ts';
 import { checkObjectForStartup, type Request, type Selection, selectBackup } from './select.ts';
 import type { Store } from './store.ts';
@@ -81,6 +83,11 @@ function resolveSelection(
       throw new OperationalError(exitCodes.files, backupNotFound(url));
     case 'ambiguous':
       throw new OperationalError(exitCodes.usage, ambiguousBackup(url, selection, isForStartup));
+    case 'possibly-outdated':
+      throw new OperationalError(
+        exitCodes.usage,
+        prefixPossiblyOutdated(selection.prefix, selection.candidates, timeMs),
+      );
     case 'forked':
       throw rejection(historyForked(url, selection, { isForStartup, timeMs }));
     case 'superseded':
@@ -88,11 +95,15 @@ function resolveSelection(
     case 'blocked':
       throw laterBackupUnreadable(selection.unreadable, selection.backup.location, timeMs);
     case 'selected': {
-      const { backup, line, skipped } = selection;
+      const { backup, line, skipped, higher = [] } = selection;
       // A lifecycle rule can archive hundreds of backups, so there is one warning for each prefix.
       for (const [latest, ...others] of Map.groupBy(skipped, ({ store }) => store.location).values())
         if (latest) logWarnings([backupSkipped(latest, others.length)]);
       if (line.length > 1) logNote(`${url}: following the line of descent ${line.join(' -> ')}`);
+      if (higher.length > 0)
+        logNote(
+          `${url} has no ensemble ID; it is outdated if a prefix with a higher zxid continues its data: ${formatPrefixes(higher)}`,
+        );
       return backup;
     }
   }

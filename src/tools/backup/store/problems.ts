@@ -3,6 +3,7 @@ import { exitCodes, OperationalError, type Problem } from '../../../base/problem
 import { quoteForShell } from '../../../base/shell.ts';
 import type { Environment } from '../../../settings/sources.ts';
 import type { ReadableBackup, UnreadableBackup } from './entry.ts';
+import type { BackedUpEnsemble } from './lineage.ts';
 import { asSdkError } from './s3-retry.ts';
 import type { Ambiguity, Fork, Request } from './select.ts';
 
@@ -47,7 +48,6 @@ export function ambiguousBackup(
   { reason, candidates }: Ambiguity,
   isForStartup: boolean,
 ): Problem {
-  const list = candidates.map(({ prefix, newest }) => `${prefix} (${newest.description.manifest.time})`);
   const action = isForStartup
     ? 'run zk-restore PREFIX on this server, with one of these prefixes'
     : 'specify one of these prefixes';
@@ -55,9 +55,34 @@ export function ambiguousBackup(
     id: 'backup-ambiguous',
     severity: 'error',
     subject: location,
-    message: `${location} holds the backups of several ensembles, and ${reason}: ${list.join(', ')}`,
+    message: `${location} holds the backups of several ensembles, and ${reason}: ${formatPrefixes(candidates)}`,
     fix: `${action}; zk-backup list ${quoteForShell(location)} shows their backups`,
   };
+}
+
+/** @param prefix ends with a slash */
+export function prefixPossiblyOutdated(
+  prefix: string,
+  candidates: readonly BackedUpEnsemble[],
+  timeMs: number | undefined,
+): Problem {
+  const destination = prefix.replace(/[^/]+\/$/, '');
+  return {
+    id: 'backup-ambiguous',
+    severity: 'error',
+    subject: prefix,
+    message: `${prefix} has no ensemble ID and may be outdated: another prefix, which may be unrelated, shares a member address and has a higher zxid; the candidates, newest first, are ${formatPrefixes(candidates)}`,
+    fix: `run ${formatRestoreCommand(timeMs)} PREFIX on this server, with the newest prefix that belongs to your ensemble (the server then exits, and applies the backup when it restarts); or set ZK_RESTORE_FROM (chart: restore.from) to the URL of one backup, which zk-backup list ${quoteForShell(destination)} shows`,
+  };
+}
+
+/** Describes each prefix by its newest backup. */
+export function formatPrefixes(ensembles: readonly BackedUpEnsemble[]): string {
+  const describe = ({ prefix, newest }: BackedUpEnsemble): string => {
+    const { host, last, time } = newest.description.manifest;
+    return `${prefix} (host ${host}, zxid ${last.zxid}, ${time})`;
+  };
+  return ensembles.map(describe).join(', ');
 }
 
 export function historyForked(

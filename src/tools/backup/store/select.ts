@@ -16,6 +16,12 @@ import {
   type UnreadableBackup,
 } from './entry.ts';
 import {
+  findHigherPrefixes,
+  hasEnsembleId,
+  highestZxidFirst,
+  listCompetingPrefixes,
+} from './higher-prefixes.ts';
+import {
   type BackedUpEnsemble,
   findDescendants,
   groupByEnsemble,
@@ -52,10 +58,18 @@ export type Selection =
       readonly line: readonly string[];
       /** The earlier backups that cannot be read, latest name first. */
       readonly skipped: readonly UnreadableBackup[];
+      /** The other prefixes that may continue the same data (`findHigherPrefixes`). */
+      readonly higher?: readonly BackedUpEnsemble[];
     }
   | { readonly kind: 'none-readable' }
   | Ambiguity
   | Fork
+  /** The prefix has no ensemble ID, and another such prefix has a higher zxid and shares a member. */
+  | {
+      readonly kind: 'possibly-outdated';
+      readonly prefix: string;
+      readonly candidates: readonly BackedUpEnsemble[];
+    }
   /** A descendant of the backup's ensemble has backups too. */
   | { readonly kind: 'superseded'; readonly backup: StoredBackup; readonly descendant: BackedUpEnsemble }
   /** An unreadable backup may have later writes. */
@@ -76,11 +90,19 @@ export function selectBackup(prefix: string, catalog: readonly CatalogEntry[], r
   if (!latest) return { kind: 'none-readable' };
   const reason =
     otherLatest.length > 0 ? 'they form several lines of descent' : findDoubt(candidates, request);
-  if (reason) return { kind: 'ambiguous', reason, candidates };
+  if (reason) {
+    // The age of a volume, unlike the age of an ensemble, does not indicate how recent its data is.
+    const ordered = candidates.some(hasEnsembleId) ? candidates : candidates.toSorted(highestZxidFirst);
+    return { kind: 'ambiguous', reason, candidates: ordered };
+  }
 
   const backup = request.timeMs === undefined ? latest.newest : selectByTime(latest, request.timeMs);
   const superseded = request.isForStartup ? checkDescendants(backup, ensembles) : undefined;
   if (superseded) return superseded;
+
+  // This precedes the remaining checks, because their fixes name one backup, which would bypass it.
+  const competing = request.isForStartup ? listCompetingPrefixes(latest, ensembles) : [];
+  if (competing.length > 0) return { kind: 'possibly-outdated', prefix, candidates: competing };
 
   // A target time can fall into either branch of a fork, even if the newest backup is ahead of both. So check every backup.
   const backupsToCheck = request.timeMs === undefined ? [backup] : latest.backups;
@@ -95,7 +117,13 @@ export function selectBackup(prefix: string, catalog: readonly CatalogEntry[], r
 
   // `candidates` is newest first, and a line of descent starts with the oldest ensemble.
   const line = candidates.map(({ id }) => id).reverse();
-  return { kind: 'selected', backup, line, skipped: unreadable };
+  return {
+    kind: 'selected',
+    backup,
+    line,
+    skipped: unreadable,
+    higher: findHigherPrefixes(latest, ensembles),
+  };
 }
 
 /** Returns the ensembles that the prefix can refer to, in their given order. */

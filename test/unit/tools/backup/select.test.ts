@@ -30,6 +30,8 @@ function summarize(selection: Selection): string {
       return 'none';
     case 'ambiguous':
       return `${selection.reason}: ${selection.candidates.map(({ id }) => id).join(' ')}`;
+    case 'possibly-outdated':
+      return `one of ${selection.candidates.map(({ id }) => id).join(' ')}`;
     case 'forked':
       return `${labelOf(selection.laterWrite)} forks from ${labelOf(selection.higherZxid)}`;
     case 'superseded':
@@ -37,9 +39,15 @@ function summarize(selection: Selection): string {
     case 'blocked':
       return `${labelOf(selection.backup)} is blocked by ${labelOf(selection.unreadable)}`;
     case 'selected': {
-      const { backup, line, skipped } = selection;
+      const { backup, line, skipped, higher = [] } = selection;
       const via = line.length > 1 ? [`via ${line.join(' ')}`] : [];
-      return [labelOf(backup), ...via, ...skipped.map((entry) => `skipping ${labelOf(entry)}`)].join(' ');
+      const notes = higher.map(({ id }) => `noting ${id}`);
+      return [
+        labelOf(backup),
+        ...via,
+        ...notes,
+        ...skipped.map((entry) => `skipping ${labelOf(entry)}`),
+      ].join(' ');
     }
   }
 }
@@ -84,6 +92,52 @@ describe("an ensemble's prefix", () => {
 
   it('selects nothing without a readable backup', () => {
     expect(select('a/', [corrupt('a', 2), stored('b', 1)])).toBe('none');
+  });
+});
+
+describe('a prefix without an ensemble ID', () => {
+  const hosts = ['0.0.0.0', '[::]', 'zk-2'];
+  const volume = (id: string, hour: number, facts: BackupFacts = {}): ReadableBackup =>
+    stored(id, hour, { hasIdentity: false, hosts, ...facts });
+  const named = volume('a', 2);
+  const higher = volume('b', 3);
+
+  it.each<[string, readonly CatalogEntry[], string]>([
+    ['higher zxids', [volume('c', 1, { zxid: 9n }), higher], 'one of c b a'],
+    ['one shared member with another ID', [volume('b', 3, { hosts: ['ZK-2', 'zk-3'] })], 'one of b a'],
+    ['members that were renamed later', [volume('b', 1), volume('b', 3, { hosts: ['new'] })], 'one of b a'],
+    ['a higher prefix that was restored', [higher, stored('c', 5, from('b', 4))], 'one of c b a'],
+    ['a higher prefix and an unreadable backup', [higher, corrupt('a', 4)], 'one of b a'],
+    ['a later backup with the same zxid', [volume('b', 3, { zxid: 2n })], 'a@2'],
+    ['a later backup with a lower zxid', [volume('b', 3, { zxid: 1n })], 'a@2'],
+    ['only shared wildcards', [volume('b', 3, { hosts: ['0.0.0.0', '[::]', 'other'] })], 'a@2 noting b'],
+    ['an empty member list', [volume('b', 3, { hosts: [] })], 'a@2 noting b'],
+    ['an ensemble with an ID and the same members', [stored('b', 3, { hosts })], 'a@2 noting b'],
+    ['an ensemble with an ID and other members', [stored('b', 3, { hosts: ['other'] })], 'a@2'],
+    ['a descendant', [higher, stored('c', 5, from('a', 4))], 'a@2 is superseded by c/'],
+  ])('handles %s at startup', (_, others, expected) => {
+    expect(select('a/', [named, ...others], startup)).toBe(expected);
+  });
+
+  it('is compared by its newest backup, whatever the target time', () => {
+    const request = { ...startup, ...at(1) };
+    expect(select('a/', [named, higher], request)).toBe('one of b a');
+    expect(select('a/', [named, higher, volume('a', 4)], request)).toBe('a@2');
+  });
+
+  it('is accepted from an operator, or if the URL names one backup', () => {
+    expect(select('a/', [named, higher, volume('c', 5, from('a', 4))])).toBe('a@2 noting b');
+    expect(summarize(checkObjectForStartup(named, [higher]))).toBe('a@2');
+  });
+
+  it('does not affect a prefix with an ID', () => {
+    expect(select('a/', [stored('a', 2, { hosts }), higher], startup)).toBe('a@2');
+  });
+
+  it('is listed by its zxid in an ambiguous destination', () => {
+    expect(select('', [volume('a', 2, { beganHour: 1 }), higher])).toBe(
+      'they form several lines of descent: b a',
+    );
   });
 });
 
