@@ -102,7 +102,9 @@ export const backupProblems: readonly ProblemCase[] = [
     id: 'backup-ambiguous' as const,
     problems: () => {
       const selection = selectBackup(url, [stored(ensembleId, 1), stored('8d41c07e92b6a5f3', 2)], {});
-      return selection.kind === 'ambiguous' ? [ambiguousBackup(url, selection, isForStartup)] : [];
+      return selection.kind === 'ambiguous'
+        ? [ambiguousBackup(url, selection, { isForStartup, timeMs })]
+        : [];
     },
   })),
   {
@@ -133,7 +135,10 @@ export const backupProblems: readonly ProblemCase[] = [
   {
     id: 'backup-damaged',
     problems: () =>
-      laterBackupUnreadable(corrupt(ensembleId, 2), stored(ensembleId, 1).location, timeMs).problems,
+      [{}, { isForStartup: true, timeMs }].flatMap(
+        (request) =>
+          laterBackupUnreadable(corrupt(ensembleId, 2), stored(ensembleId, 1).location, request).problems,
+      ),
   },
   {
     id: 'backup-skipped',
@@ -201,6 +206,7 @@ export const backupProblems: readonly ProblemCase[] = [
       backupSuperseded(
         `s3://backups/${ensembleId}/zookeeper-20260301T021700Z.tar`,
         's3://backups/8d41b7e06a2f4e95/',
+        timeMs,
       ),
     ],
   },

@@ -73,27 +73,24 @@ async function readOtherPrefixes(
   }
 }
 
-function resolveSelection(
-  url: string,
-  selection: Selection,
-  { isForStartup = false, timeMs }: Request,
-): StoredBackup {
+function resolveSelection(url: string, selection: Selection, request: Request): StoredBackup {
+  const { timeMs } = request;
   switch (selection.kind) {
     case 'none-readable':
       throw new OperationalError(exitCodes.files, backupNotFound(url));
     case 'ambiguous':
-      throw new OperationalError(exitCodes.usage, ambiguousBackup(url, selection, isForStartup));
+      throw new OperationalError(exitCodes.usage, ambiguousBackup(url, selection, request));
     case 'possibly-outdated':
       throw new OperationalError(
         exitCodes.usage,
         prefixPossiblyOutdated(selection.prefix, selection.candidates, timeMs),
       );
     case 'forked':
-      throw rejection(historyForked(url, selection, { isForStartup, timeMs }));
+      throw rejection(historyForked(url, selection, request));
     case 'superseded':
-      throw rejection(backupSuperseded(selection.backup.location, selection.descendant.prefix));
+      throw rejection(backupSuperseded(selection.backup.location, selection.descendant.prefix, timeMs));
     case 'blocked':
-      throw laterBackupUnreadable(selection.unreadable, selection.backup.location, timeMs);
+      throw laterBackupUnreadable(selection.unreadable, selection.backup.location, request);
     case 'selected': {
       const { backup, line, skipped, higher = [] } = selection;
       // A lifecycle rule can archive hundreds of backups, so there is one warning for each prefix.

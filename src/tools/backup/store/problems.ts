@@ -40,16 +40,16 @@ export function backupNotFound(location: string): Problem {
 
 /**
  * Asks the operator to choose an ensemble, by the prefix under which its backups are stored.
- * @param isForStartup true if the location is ZK_RESTORE_FROM. That setting rejects a superseded ensemble's prefix (see
+ * For a startup, the location is ZK_RESTORE_FROM. That setting rejects a superseded ensemble's prefix (see
  * `backupSuperseded`), so the fix suggests zk-restore, which accepts any prefix.
  */
 export function ambiguousBackup(
   location: string,
   { reason, candidates }: Ambiguity,
-  isForStartup: boolean,
+  { isForStartup, timeMs }: Request,
 ): Problem {
   const action = isForStartup
-    ? 'run zk-restore PREFIX on this server, with one of these prefixes'
+    ? `run ${formatRestoreCommand(timeMs)} PREFIX on this server, with one of these prefixes`
     : 'specify one of these prefixes';
   return {
     id: 'backup-ambiguous',
@@ -110,13 +110,17 @@ function formatRestoreCommand(timeMs: number | undefined): string {
   return timeMs === undefined ? 'zk-restore' : `zk-restore --to-time=${new Date(timeMs).toISOString()}`;
 }
 
-export function backupSuperseded(location: string, descendantPrefix: string): Problem {
+export function backupSuperseded(
+  location: string,
+  descendantPrefix: string,
+  timeMs: number | undefined,
+): Problem {
   return {
     id: 'restore-backup-superseded',
     severity: 'error',
     subject: location,
     message: `${location} is outdated: ${descendantPrefix} has the backups of a later ensemble with the same data`,
-    fix: `set ZK_RESTORE_FROM=${quoteForShell(descendantPrefix)} (chart: restore.from); or, to give up that ensemble's writes, run here: zk-restore ${quoteForShell(location)}`,
+    fix: `set ZK_RESTORE_FROM=${quoteForShell(descendantPrefix)} (chart: restore.from); or, to give up that ensemble's writes, run here: ${formatRestoreCommand(timeMs)} ${quoteForShell(location)}`,
   };
 }
 
@@ -124,12 +128,13 @@ export function backupSuperseded(location: string, descendantPrefix: string): Pr
 export function laterBackupUnreadable(
   { failure }: UnreadableBackup,
   readable: string,
-  timeMs: number | undefined,
+  { isForStartup, timeMs }: Request,
 ): OperationalError {
+  const action = isForStartup ? `run ${formatRestoreCommand(timeMs)}` : 'repeat the command with';
   const problems = failure.problems.map((problem) => ({
     ...problem,
     message: `${problem.message}; it may have writes that ${readable} lacks`,
-    fix: `${problem.fix}; or, to give up those writes, run ${formatRestoreCommand(timeMs)} ${quoteForShell(readable)}`,
+    fix: `${problem.fix}; or, to give up those writes, ${action} ${quoteForShell(readable)}`,
   }));
   return new OperationalError(failure.status, problems);
 }
