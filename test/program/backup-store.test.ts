@@ -327,6 +327,17 @@ describe('the variables of the AWS CLI', () => {
     expect(await test.backUp('1', overrides)).toMatchObject({ status: 0 });
   });
 
+  it.each([
+    ['AWS_ENDPOINT_URL', '127.0.0.1:9000'],
+    ['AWS_ENDPOINT_URL_S3', 'localhost:9000'],
+    ['AWS_DEFAULT_REGION', '"eu-west-1"'],
+    ['https_proxy', 'socks5://127.0.0.1:1080'],
+  ])('are named in the fix if %s is %s', async (name, value) => {
+    await using test = await setUp();
+    const { stderr } = await test.zkBackup(['list', url], { AWS_REGION: '', [name]: value });
+    expect(stderr).toContain(`fix: set ${name}`);
+  });
+
   it('select a CA and a proxy', async () => {
     using directory = temporaryDirectory();
     const { pem, certificate } = await createCertificate(directory.path, 'IP:127.0.0.1');

@@ -168,7 +168,7 @@ export function invalidProxy(name: string): Problem {
     severity: 'error',
     subject: name,
     message: `${name}: expected the URL of an HTTP or HTTPS proxy`,
-    fix: `set ${name}=http://HOST:PORT, or unset both ${name} and ${name.toLowerCase()}`,
+    fix: `set ${name}=http://HOST:PORT, or unset both ${name.toUpperCase()} and ${name.toLowerCase()}`,
   };
 }
 
@@ -184,7 +184,10 @@ export function storeFailure(
 ): OperationalError {
   const { name = 'Error', code, $metadata } = asSdkError(error);
   const status = $metadata?.httpStatusCode;
-  const endpoint = describeEndpoint(environment);
+  const variable = environment.AWS_ENDPOINT_URL_S3 ? 'AWS_ENDPOINT_URL_S3' : 'AWS_ENDPOINT_URL';
+  const endpointUrl = environment[variable];
+  // Everything up to an @ is credentials.
+  const endpoint = endpointUrl?.replace(/^(\w+:\/\/)?.*@/, '$1') || 'the S3 endpoint';
   const failure = (exitCode: number, id: Problem['id'], reason: string, fix: string) => {
     const message = `cannot ${action} ${url}: ${reason}`;
     return new OperationalError(exitCode, { id, severity: 'error', subject: url, message, fix });
@@ -195,7 +198,7 @@ export function storeFailure(
       exitCodes.configuration,
       'backup-bucket-missing',
       `the bucket does not exist at ${endpoint}`,
-      'create the bucket, or correct its name or AWS_ENDPOINT_URL',
+      `create the bucket, or correct its name or ${variable}`,
     );
   if (name === 'InvalidObjectState')
     return failure(
@@ -225,12 +228,27 @@ export function storeFailure(
       `${endpoint} denied access (${name})`,
       `check the credentials and the clock, and that the credentials may ${action} objects under this prefix${action === 'delete' ? '; if the bucket forbids deletes, use --keep=all (chart: backup.retain=all)' : ''}`,
     );
+  if (status === undefined && endpointUrl && !/^https?:$/.test(URL.parse(endpointUrl)?.protocol ?? ''))
+    return failure(
+      exitCodes.unavailable,
+      'backup-store-unreachable',
+      `${variable}=${endpoint} is not an HTTP or HTTPS URL`,
+      `set ${variable}=https://HOST:PORT without quotes, or use http:// if the store has no TLS`,
+    );
+  // The SDK has no error code for this. An invalid AWS_REGION falls back to the default region, so it never gets here.
+  if (String(error).includes('Region not accepted'))
+    return failure(
+      exitCodes.unavailable,
+      'backup-store-unreachable',
+      `AWS_DEFAULT_REGION=${environment.AWS_DEFAULT_REGION} is not a region name`,
+      "set AWS_DEFAULT_REGION to the bucket's region, with only letters, digits and hyphens",
+    );
   if (status === undefined)
     return failure(
       exitCodes.unavailable,
       'backup-store-unreachable',
       `the connection to ${endpoint} failed (${code ?? name})`,
-      'check AWS_ENDPOINT_URL, HTTPS_PROXY, NO_PROXY, DNS and network policies; for a private CA, set AWS_CA_BUNDLE',
+      `check ${variable}, HTTPS_PROXY, NO_PROXY, DNS and network policies; for a private CA, set AWS_CA_BUNDLE`,
     );
   return failure(
     exitCodes.files,
@@ -238,11 +256,6 @@ export function storeFailure(
     `${endpoint} responded with HTTP status ${status} (${name})`,
     status >= 500
       ? "see the store's status and log, and try again later"
-      : "check that AWS_ENDPOINT_URL is the store's S3 API and that AWS_REGION is the bucket's region, and see the store's log",
+      : `check that ${variable} is the store's S3 API and that AWS_REGION is the bucket's region, and see the store's log`,
   );
-}
-
-function describeEndpoint({ AWS_ENDPOINT_URL, AWS_ENDPOINT_URL_S3 }: Environment): string {
-  // Everything up to an @ is credentials.
-  return (AWS_ENDPOINT_URL_S3 || AWS_ENDPOINT_URL)?.replace(/^(\w+:\/\/)?.*@/, '$1') || 'the S3 endpoint';
 }

@@ -73,7 +73,8 @@ function readProxy(environment: Environment, name: string): string | undefined {
   const text = readEitherCase(environment, name);
   if (text === '') return undefined;
   const url = URL.parse(text.includes('://') ? text : `http://${text}`);
-  if (url?.protocol !== 'http:' && url?.protocol !== 'https:') throw invalid(invalidProxy(name));
+  if (url?.protocol !== 'http:' && url?.protocol !== 'https:')
+    throw invalid(invalidProxy(spellingInEffect(environment, name)));
   return url.href;
 }
 
@@ -84,7 +85,11 @@ function readNoProxy(environment: Environment): string {
 }
 
 function readEitherCase(environment: Environment, name: string): string {
-  return (environment[name.toLowerCase()] || environment[name] || '').trim();
+  return (environment[spellingInEffect(environment, name)] ?? '').trim();
+}
+
+function spellingInEffect(environment: Environment, name: string): string {
+  return environment[name.toLowerCase()] ? name.toLowerCase() : name;
 }
 
 function invalid(problem: Problem): OperationalError {
