@@ -50,6 +50,7 @@ import {
   historyForked,
   invalidStoreUrl,
   laterBackupUnreadable,
+  notDestination,
   prefixPossiblyOutdated,
   storeFailure,
 } from '../../../src/tools/backup/store/problems.ts';
@@ -97,7 +98,7 @@ export const backupProblems: readonly ProblemCase[] = [
   storeCase('backup-store-unreachable', 'list', { code: 'ECONNREFUSED' }),
   { id: 'invalid-value', problems: () => [invalidStoreUrl()] },
   { id: 'argument-missing', problems: () => [destinationMissing('zk-backup list')] },
-  { id: 'backup-not-found', problems: () => [backupNotFound(url)] },
+  { id: 'backup-not-found', problems: () => [backupNotFound(url), notDestination(url)] },
   ...[false, true].map((isForStartup) => ({
     id: 'backup-ambiguous' as const,
     problems: () => {

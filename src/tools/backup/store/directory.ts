@@ -14,11 +14,12 @@ import {
 } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { attemptWrite, ignoreErrors, removeFile, syncDirectory } from '../../../base/files.ts';
-import { errorCode } from '../../../base/problem.ts';
+import { errorCode, exitCodes, OperationalError } from '../../../base/problem.ts';
 import { beginUninterruptibleWork, deferCleanup } from '../../../base/signals.ts';
 import { readAll } from '../archive/byte-stream.ts';
 import { attemptRead, unreadable } from '../problems.ts';
 import { writeAll } from '../write-all.ts';
+import { notDestination } from './problems.ts';
 import type { Listing, Produce, Store } from './store.ts';
 
 export function directoryStore(directory: string): Store {
@@ -41,6 +42,8 @@ export function directoryStore(directory: string): Store {
 }
 
 function listDirectory(directory: string): Listing {
+  if (ignoreErrors(() => statSync(directory).isFile()))
+    throw new OperationalError(exitCodes.files, { ...notDestination(directory), id: 'backup-unreadable' });
   // An entry can disappear meanwhile, or be a broken link.
   const entries = attemptRead(directory, () => readdirSync(directory)).map((name) => ({
     name,

@@ -6,7 +6,7 @@ import { describeBackups, listDestination } from './catalog.ts';
 import { type CatalogEntry, isReadable, latestNameFirst } from './entry.ts';
 import { withCorrectedEnsembleIds } from './lineage.ts';
 import { openStore } from './open.ts';
-import { backupNotFound } from './problems.ts';
+import { notDestination } from './problems.ts';
 
 /** @throws {OperationalError} if there is no backup, which usually means that the location is wrong */
 export async function formatBackupList(
@@ -14,7 +14,7 @@ export async function formatBackupList(
   { json }: { readonly json: boolean },
 ): Promise<string> {
   const backups = await listDestination(await openStore(location));
-  if (backups.length === 0) throw new OperationalError(exitCodes.files, backupNotFound(location));
+  if (backups.length === 0) throw new OperationalError(exitCodes.files, notDestination(location));
   const entries = withCorrectedEnsembleIds(await describeBackups(backups))
     .toSorted(latestNameFirst)
     .reverse();

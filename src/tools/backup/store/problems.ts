@@ -28,6 +28,16 @@ export function destinationMissing(command: string): Problem {
   };
 }
 
+export function notDestination(location: string): Problem {
+  return {
+    id: 'backup-not-found',
+    severity: 'error',
+    subject: location,
+    message: `${location} is not a directory or prefix with backups named zookeeper-TIME.tar`,
+    fix: 'check the location; to examine one backup, run zk-backup verify with its path or URL',
+  };
+}
+
 export function backupNotFound(location: string): Problem {
   return {
     id: 'backup-not-found',

@@ -47,3 +47,9 @@ it("removes only a killed job's temporary file, and only after a day", async () 
   await directoryStore(directory.path).write('backup', slowly(''));
   expect(readdirSync(directory.path).sort()).toEqual([running, foreign, 'backup']);
 });
+
+it('explains that a file cannot be listed', async () => {
+  await expect(directoryStore(import.meta.filename).list()).rejects.toMatchObject({
+    problems: [{ id: 'backup-unreadable', fix: expect.stringContaining('zk-backup verify') }],
+  });
+});
