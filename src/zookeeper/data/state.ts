@@ -51,7 +51,7 @@ export function replayFrom(
     .filter(({ zxid }) => !snapshot || zxid > start)
     .map((file) => ({ ...file, ...data.readSnapshot(file) }));
   const replay = new Replay(snapshot, unloadedSnapshots, recordLimit);
-  for (const [index, log] of logs.entries()) replay.addLog(log, logs.slice(index + 1));
+  for (const [index, log] of logs.entries()) replay.addLog(log, () => logs.slice(index + 1));
   return { snapshot, logs, ...replay.finish() };
 }
 
@@ -136,7 +136,8 @@ class Replay {
     }
   }
 
-  addLog(log: Log, laterLogs: readonly Log[]): void {
+  /** @param listLaterLogs is called only for a fault, because a copy for every log would take quadratic time */
+  addLog(log: Log, listLaterLogs: () => readonly Log[]): void {
     this.#checkRecordSize(log);
     if (log.runs.length === 0) this.#addCheckpoint(log, zxidProvenByEmptyLog(log));
     for (const { first, last } of log.runs) {
@@ -148,7 +149,7 @@ class Replay {
     }
     // The server checks a record's length before reading it, so even a partial record can be too long.
     const fault = log.partialRecordBytes > this.#recordLimit ? 'bad-length' : log.fault;
-    if (fault) this.#reportFault(fault, log, laterLogs);
+    if (fault) this.#reportFault(fault, log, listLaterLogs());
   }
 
   finish(): Omit<DataState, 'snapshot' | 'logs'> {

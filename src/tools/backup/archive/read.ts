@@ -140,7 +140,8 @@ function verifyManifest(texts: TextByPath, checksums: TextByPath): Manifest | un
   const isManifestListed = sums?.includes(`  ${manifestPath}\n`);
   if (!manifest && !isManifestListed) return undefined;
   if (sums === undefined) throw new CorruptArchiveError('it ends before its checksums');
-  const [mismatchedPath] = [...checksums].find(([path, sum]) => !sums.includes(`${sum}  ${path}\n`)) ?? [];
+  const lines = new Set(sums.match(/^.*\n/gm));
+  const [mismatchedPath] = [...checksums].find(([path, sum]) => !lines.has(`${sum}  ${path}\n`)) ?? [];
   if (mismatchedPath !== undefined)
     throw new CorruptArchiveError(`${quote(mismatchedPath)} does not match ${checksumsPath}`);
   // Every file in the archive has its line in `sums`. If `sums` is longer than those lines, it also names a missing file.

@@ -40,14 +40,28 @@ export function* restorableRanges(backup: Backup): Generator<RestorableRange> {
  * Returns the earliest point from which every later point can be restored, for `zk-backup verify`. It uses only the
  * digests, so it needs no extracted files. If a digest is outdated, the result can be too early.
  */
-export function estimateEarliestPoint(backup: Backup): Point | undefined {
+export function estimateEarliestPoint(
+  backup: Pick<Backup, 'data' | 'restorePointTimesMs'>,
+): Point | undefined {
+  const { data } = backup;
+  const snapshots = data.snapshots.length === 0 ? [undefined] : [...validSnapshots(data)].reverse();
+  let candidates = snapshots.flatMap((snapshot) => {
+    const endZxid = snapshot ? lastPossibleZxidByDigest(snapshot) : firstZxid;
+    return endZxid === undefined ? [] : [{ snapshot, endZxid }];
+  });
   let earliest: Point | undefined;
-  for (const replay of replayFromEachSnapshot(backup.data)) {
-    if (losesTransactions(replay)) break;
-    const snapshotEndZxid = replay.snapshot ? lastPossibleZxidByDigest(replay.snapshot) : firstZxid;
-    if (snapshotEndZxid !== undefined) earliest = firstLoggedPointFrom(snapshotEndZxid, replay, backup);
+  // A gap affects every snapshot before it, so a binary search finds the oldest snapshot with complete logs. Most backups
+  // have no gap, so the first attempt is the oldest snapshot.
+  for (let index = 0; ; index = Math.floor(candidates.length / 2)) {
+    const candidate = candidates[index];
+    if (!candidate) return earliest;
+    const replay = replayFrom(candidate.snapshot, data);
+    if (losesTransactions(replay)) candidates = candidates.slice(index + 1);
+    else {
+      earliest = firstLoggedPointFrom(candidate.endZxid, replay, backup);
+      candidates = candidates.slice(0, index);
+    }
   }
-  return earliest;
 }
 
 /** Yields the state replayed from each valid snapshot, newest first. ZooKeeper 3.4 can have logs without any snapshot. */
@@ -88,7 +102,7 @@ function mayHaveOutdatedDigest({ digestZxid, zxid }: Snapshot): boolean {
 function firstLoggedPointFrom(
   zxid: bigint,
   { logs, last }: DataState,
-  { restorePointTimesMs }: Backup,
+  { restorePointTimesMs }: Pick<Backup, 'restorePointTimesMs'>,
 ): Point {
   // A run is a sequence of consecutive zxids in a log.
   const run = logs.flatMap(({ runs }) => runs).find((candidate) => candidate.last.zxid >= zxid);
