@@ -3,8 +3,6 @@
 import { CorruptArchiveError } from './byte-stream.ts';
 
 export const blockBytes = 512;
-/** The largest size that fits in eleven octal digits. Larger sizes are written in binary, as GNU tar does. */
-const maxOctalSize = 8 ** 11 - 1;
 
 type Field = readonly [offset: number, length: number];
 
@@ -32,28 +30,27 @@ export interface FileHeader {
   readonly path: string;
   readonly bytes: number;
   readonly modifiedMs: number;
+  readonly uid?: number;
+  readonly gid?: number;
 }
 
 /**
  * Renders the header of a regular file. The path is limited to 100 bytes, which is enough for the paths in a backup.
  */
-export function renderHeader({ path, bytes, modifiedMs }: FileHeader): Buffer {
+export function renderHeader({
+  path,
+  bytes,
+  modifiedMs,
+  uid = process.getuid?.() ?? 0,
+  gid = process.getgid?.() ?? 0,
+}: FileHeader): Buffer {
   const header = Buffer.alloc(blockBytes);
-  // The last byte of a numeric field is a terminator.
-  const writeOctal = (value: number, [offset, length]: Field) =>
-    header.write(value.toString(8).padStart(length - 1, '0'), offset, 'latin1');
   fieldBytes(header, fields.name).write(path);
-  writeOctal(0o644, fields.mode);
-  writeOctal(process.getuid?.() ?? 0, fields.uid);
-  writeOctal(process.getgid?.() ?? 0, fields.gid);
-  if (bytes <= maxOctalSize) writeOctal(bytes, fields.size);
-  else {
-    // The first bit marks a binary number, which fills the last eight bytes of the field.
-    const size = fieldBytes(header, fields.size);
-    size.writeUInt8(0x80);
-    size.writeBigUInt64BE(BigInt(bytes), size.length - 8);
-  }
-  writeOctal(Math.floor(modifiedMs / 1000), fields.mtime);
+  writeNumber(fieldBytes(header, fields.mode), 0o644);
+  writeNumber(fieldBytes(header, fields.uid), uid);
+  writeNumber(fieldBytes(header, fields.gid), gid);
+  writeNumber(fieldBytes(header, fields.size), bytes);
+  writeNumber(fieldBytes(header, fields.mtime), Math.floor(modifiedMs / 1000));
   fieldBytes(header, fields.type).write('0'); // A regular file.
   const [magicOffset] = fields.magic;
   header.write('ustar\x0000', magicOffset); // The magic, followed by the version 00.
@@ -61,6 +58,16 @@ export function renderHeader({ path, bytes, modifiedMs }: FileHeader): Buffer {
   const checksumDigits = checksumOf(header).toString(8).padStart(6, '0');
   fieldBytes(header, fields.checksum).write(`${checksumDigits}  `);
   return header;
+}
+
+/** Writes octal digits and a terminator if they fit. Otherwise, writes a binary number and sets the first bit, as GNU tar does. */
+function writeNumber(field: Buffer, value: number): void {
+  const digits = value.toString(8).padStart(field.length - 1, '0');
+  if (digits.length < field.length) field.write(digits, 'latin1');
+  else {
+    field.writeBigUInt64BE(BigInt(value), field.length - 8);
+    field.writeUInt8(0x80);
+  }
 }
 
 /** Returns the zeros that pad an entry's content to a full block. */
