@@ -4,7 +4,7 @@
 import { createReadStream, openSync, readdirSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { pipeline, Readable, type Transform } from 'node:stream';
-import { errorCode, exitCodes, OperationalError } from '../../../base/problem.ts';
+import { errorCode, exitCodes, OperationalError, quote } from '../../../base/problem.ts';
 import { snappyMagic } from '../../../zookeeper/data/decompress.ts';
 import { parseFileName } from '../../../zookeeper/data/files.ts';
 import { snapshotMagic } from '../../../zookeeper/data/snapshot.ts';
@@ -37,7 +37,8 @@ export async function openSource(path: string, request: Request = {}): Promise<S
     if (!statSync(path).isDirectory()) return { path, entries: streamEntries(path, openFile(path)) };
     return { path, entries: Readable.from([...directoryEntries(path, '')]) };
   } catch (error) {
-    return { path, entries: failOnRead(unreadable(path, error)) };
+    const failedPath = error instanceof Error && 'path' in error ? String(error.path) : path;
+    return { path, entries: failOnRead(unreadable(failedPath, error)) };
   }
 }
 
@@ -125,7 +126,7 @@ async function* decompressEntry(
   const stream = new ByteStream(content);
   const decompressed = decompress(stream, await stream.peek(8));
   if (!decompressed) throw new OperationalError(exitCodes.files, unsupportedCompression(path, entryPath));
-  yield* withReadErrors(path, decompressed);
+  yield* withReadErrors(path, decompressed, `the compression of ${quote(entryPath)}`);
 }
 
 /** Returns undefined unless the stream's first bytes, `start`, are the magic bytes of gzip or zstd. */
@@ -142,7 +143,11 @@ function createDecompressor(magic: string): Transform | undefined {
   return magic.startsWith(zstdMagic) ? zlib.createZstdDecompress() : undefined;
 }
 
-async function* withReadErrors(path: string, chunks: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+async function* withReadErrors(
+  path: string,
+  chunks: AsyncIterable<Buffer>,
+  compressionSubject = 'its compression',
+): AsyncGenerator<Buffer> {
   try {
     yield* chunks;
   } catch (error) {
@@ -150,7 +155,7 @@ async function* withReadErrors(path: string, chunks: AsyncIterable<Buffer>): Asy
       throw error;
     // zlib's error codes start with Z_ or ZSTD_.
     if (/^Z(?:STD)?_/.test(errorCode(error)))
-      throw new CorruptArchiveError('its compression is corrupt or truncated');
+      throw new CorruptArchiveError(`${compressionSubject} is corrupt or truncated`);
     throw unreadable(path, error);
   }
 }

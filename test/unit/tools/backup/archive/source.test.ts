@@ -78,6 +78,15 @@ it.each([
   expect(await summarize(`${directory.path}/input`)).toBe(expected);
 });
 
+it.each([
+  ['a dangling link', 'ln -s missing log.1', 'log.1 does not exist'],
+  ['a truncated compressed log', 'echo log | gzip > log.1.gz; truncate -s 12 log.1.gz', 'log.1.gz'],
+])('names the file in a directory with %s', async (_, script, expected) => {
+  using directory = temporaryDirectory();
+  await execa('sh', ['-ec', script], { cwd: directory.path });
+  await expect(readBackup(await openSource(directory.path))).rejects.toThrow(expected);
+});
+
 /** Builds a tar entry of any type ('0' is a file, 'x' a pax header), whose header declares the size `bytes`. */
 function tarEntry(path: string, type: string, content: Buffer, bytes = content.length): Buffer {
   // Byte 156 is the type. The checksum in bytes 148 to 155 is computed with that field set to spaces.
