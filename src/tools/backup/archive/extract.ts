@@ -3,7 +3,8 @@
 import { closeSync, ftruncateSync, mkdtempSync, openSync, rmSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { attemptWrite } from '../../../base/files.ts';
+import { attemptWrite, writeFailure } from '../../../base/files.ts';
+import { exitCodes, OperationalError } from '../../../base/problem.ts';
 import { deferCleanup } from '../../../base/signals.ts';
 
 const zeros = Buffer.alloc(256 * 1024);
@@ -32,6 +33,12 @@ export async function extractFile(path: string, chunks: AsyncIterable<Buffer>): 
 /** Creates a private directory in TMPDIR that is removed at the end of the scope. */
 export function scratchDirectory(): Disposable & { readonly path: string } {
   const prefix = join(tmpdir(), 'zk-backup-');
-  const path = attemptWrite(prefix, () => mkdtempSync(prefix));
-  return { path, ...deferCleanup(() => rmSync(path, { recursive: true, force: true })) };
+  try {
+    const path = mkdtempSync(prefix);
+    return { path, ...deferCleanup(() => rmSync(path, { recursive: true, force: true })) };
+  } catch (error) {
+    const fix = 'set TMPDIR to a writable directory that has room for the extracted files';
+    const problems = writeFailure(prefix, error).problems.map((problem) => ({ ...problem, fix }));
+    throw new OperationalError(exitCodes.files, problems, { cause: error });
+  }
 }
