@@ -9,6 +9,8 @@ import { zxidText } from '../../zookeeper/data/zxid.ts';
 import { formatPath } from './format.ts';
 
 const maxShownPathLength = 1024;
+/** Unlike an s3:// prefix, a local directory does not select one of its backups. */
+const selectOneBackup = 'for a directory of backups, pass one of its files';
 
 type Finding = Pick<Damage, 'file' | 'description'>;
 
@@ -25,7 +27,7 @@ export function noData(subject: string): Problem {
     severity: 'error',
     subject,
     message: `no snapshot or transaction log was found in ${subject}`,
-    fix: "check the path; for a volume, pass the server's directories with --data-dir and --data-log-dir",
+    fix: `check the path; ${selectOneBackup}; for a volume, pass the server's directories with --data-dir and --data-log-dir`,
   };
 }
 
@@ -188,7 +190,7 @@ export function manifestMissing(path: string): Problem {
     severity: 'error',
     subject: path,
     message: `${path} was not written by zk-backup, so it has no checksums to verify`,
-    fix: `validate its snapshots and logs with zk-restore --dry-run ${quoteForShell(path)}`,
+    fix: `${selectOneBackup}; otherwise validate its snapshots and logs with zk-restore --dry-run ${quoteForShell(path)}`,
   };
 }
 
