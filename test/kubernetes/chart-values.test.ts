@@ -517,6 +517,7 @@ it.each([
       auth: { require: ['x509'] },
     },
   ],
+  ['a macro as the backup schedule', { backup: { destination: 's3://backups', schedule: '@daily' } }],
   ['global values from a parent chart', { global: { storageClass: 'fast' } }],
 ])('the chart accepts %s', async (_label, values) => {
   expect(await helmTemplate(values)).toMatchObject({ status: 0, stderr: '' });
