@@ -11,6 +11,7 @@ import {
   helmTemplate,
   type Manifest,
   parseManifests,
+  renderChart,
   renderNotes,
 } from '../support/kubernetes/manifests.ts';
 import { incubatorValues } from '../support/kubernetes/renderings.ts';
@@ -521,6 +522,11 @@ it.each([
   ['global values from a parent chart', { global: { storageClass: 'fast' } }],
 ])('the chart accepts %s', async (_label, values) => {
   expect(await helmTemplate(values)).toMatchObject({ status: 0, stderr: '' });
+});
+
+it("omits the empty rollingUpdate of Bitnami's values with OnDelete", async () => {
+  const manifests = await renderChart({ updateStrategy: { type: 'OnDelete', rollingUpdate: {} } });
+  expect(findManifest(manifests, 'StatefulSet').spec.updateStrategy).toEqual({ type: 'OnDelete' });
 });
 
 describe('the release notes', () => {
