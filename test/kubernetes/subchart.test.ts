@@ -9,6 +9,7 @@ import {
   type Manifest,
   parseManifests,
   renderChart,
+  stubLookups,
 } from '../support/kubernetes/manifests.ts';
 import { writeParentChart } from '../support/kubernetes/parent-chart.ts';
 import { temporaryDirectory } from '../support/process/run.ts';
@@ -64,6 +65,14 @@ data: { read: "{{ .replicaCount }} {{ .containerPorts.client }} {{ .service.port
     expect(findManifest(manifests, 'ConfigMap', 'parent').data.read).toBe('3 2181 2181');
     expect(findManifest(manifests, 'Service', 'myzk-keeper').spec.ports[0].port).toBe(2181);
   });
+});
+
+it('prefixes the values that a volume expansion must pin with the alias', async () => {
+  using directory = temporaryDirectory();
+  writeParentChart(directory.path, { alias: 'keeper', values: { storage: '20Gi' }, template: '' });
+  stubLookups(`${directory.path}/charts/zk-bootstrap`, { StatefulSet: await statefulSetWith({}) });
+  const { stderr } = await helmTemplate({}, { directory: directory.path });
+  expect(stderr).toContain('--set keeper.membership=auto,keeper.bootstrapServers=3,keeper.servers=3');
 });
 
 describe('the storage class', () => {

@@ -76,17 +76,22 @@ interface CopyOptions {
   readonly reusedValues?: string;
 }
 
-/** Copies the chart into a directory, and replaces each `lookup` call with its result. */
+/** Copies the chart into a directory, and stubs its lookups. */
 function copyChart(directory: string, { lookups = {}, reusedValues }: CopyOptions): string {
   const copy = join(directory, 'chart');
   cpSync(chart, copy, { recursive: true });
   if (reusedValues) cpSync(reusedValues, join(copy, 'values.yaml'));
+  stubLookups(copy, lookups);
+  return copy;
+}
+
+/** Replaces each `lookup` call in a copy of the chart with its result. */
+export function stubLookups(copy: string, lookups: Lookups): void {
   // `omit` consumes the namespace and name arguments, and leaves the object unchanged.
   const stub = (_call: string, kind: string) =>
     `omit (fromJson ${JSON.stringify(JSON.stringify(lookups[kind] ?? {}))})`;
   for (const file of globSync(`${copy}/templates/**/*.*`))
     writeFileSync(file, readFileSync(file, 'utf8').replaceAll(/lookup "[\w./]+" "(\w+)"/g, stub));
-  return copy;
 }
 
 /** Runs `helm template` as if Helm had cluster access, or reused an earlier chart's values. */

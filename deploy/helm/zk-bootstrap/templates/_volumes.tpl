@@ -102,9 +102,10 @@ Argo CD reports a difference if the manifest lacks them. */}}
 {{- $name := include "zk.fullname" $ }}
 {{- $kubectl := printf "kubectl -n %s" $.Release.Namespace }}
 {{- /* The fix deletes the StatefulSet, so it must pin the values that the chart would otherwise look up there. */}}
-{{- $pinned := printf "membership=%s" (include "zk.membership" $) }}
-{{- if ne $pinned "membership=static" }}
-{{- $pinned = printf "%s,bootstrapServers=%s,servers=%s" $pinned (include "zk.bootstrapServers" $) (include "zk.replicas" $) }}
+{{- $valuePrefix := include "zk.valuePrefix" $ }}
+{{- $pinned := printf "%smembership=%s" $valuePrefix (include "zk.membership" $) }}
+{{- if ne (include "zk.membership" $) "static" }}
+{{- $pinned = printf "%s,%sbootstrapServers=%s,%sservers=%s" $pinned $valuePrefix (include "zk.bootstrapServers" $) $valuePrefix (include "zk.replicas" $) }}
 {{- end }}
 {{- $recreate := printf "%s and repeat this upgrade with --set %s" (include "zk.deleteStatefulSetStep" $) $pinned }}
 {{- $oldNames := list }}{{ range $running.claims }}{{ $oldNames = append $oldNames .metadata.name }}{{ end }}
