@@ -460,6 +460,7 @@ const invalidValues: readonly (readonly [label: string, values: object, messages
       'extraVolumes has the name tls, which the chart uses itself',
     ],
   ],
+  ['a fractional heap size', { heap: '1.5Gi' }, ['fix: set heap: 1536m']],
   [
     'a name that is too long',
     { fullnameOverride: 'zookeeper'.repeat(6) },

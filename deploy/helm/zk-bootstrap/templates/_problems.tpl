@@ -145,7 +145,8 @@ ZK_CONF_DIR: "remove it: a volume is mounted at the default"
 {{- end }}
 {{- if $values.heap }}
 {{- if regexMatch "^[0-9.]+[KMGT]i$" $values.heap }}
-{{- template "zk.problem" (list (printf "heap: expected a size in the JVM's form, such as 512m or 2G, got %q" $values.heap) (printf "set heap: %s, or remove it for 60 %% of the memory limit" (trimSuffix "i" $values.heap | lower))) }}
+{{- $mebibytes := div (include "zk.quantityBytes" $values.heap) 1048576 }}
+{{- template "zk.problem" (list (printf "heap: expected a size in the JVM's form, such as 512m or 2G, got %q" $values.heap) (printf "set heap: %dm, or remove it for 60 %% of the memory limit" $mebibytes)) }}
 {{- else if not (or $heapBytes (regexMatch "^([1-9][0-9]?|100)%( or [1-9][0-9]*[kmgtKMGT]?)?$" $values.heap)) }}
 {{- template "zk.problem" (list (printf "heap: expected a size in the JVM's form, such as 512m or 2G, or a share of the memory limit, such as 50%%, got %q" $values.heap) "remove it for 60 % of the memory limit") }}
 {{- else if and $limitBytes (gt $heapBytes $limitBytes) }}
