@@ -131,6 +131,12 @@ it.each<[string, object, object, readonly string[]]>([
     ['membership changes from dynamic to static, and the number of servers from 3 to 1'],
   ],
   [
+    'shrinking a static list to a single server',
+    { membership: 'static' },
+    { servers: 1 },
+    ['replaced and ready, with servers: 1\n'],
+  ],
+  [
     'removing two servers from a static list in one step',
     { membership: 'static', servers: 5 },
     { servers: 3 },

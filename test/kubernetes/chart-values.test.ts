@@ -461,6 +461,7 @@ const invalidValues: readonly (readonly [label: string, values: object, messages
     ],
   ],
   ['a fractional heap size', { heap: '1.5Gi' }, ['fix: set heap: 1536m']],
+  ['an observer among three servers', { observers: 1 }, ['fix: set observers: 0 or servers: 4']],
   [
     'a name that is too long',
     { fullnameOverride: 'zookeeper'.repeat(6) },

@@ -7,7 +7,8 @@ them, and could not correct them in the same upgrade, so NOTES.txt prints them a
 {{- $voters := sub $servers $values.observers | int -}}
 
 {{- if eq $voters 2 }}
-{{- template "zk.problem" (list (printf "servers is %d, which results in 2 voters; the ensemble loses its quorum if either fails" $servers) (printf "set servers: %d or servers: %d" (sub $servers 1) (add $servers 1))) }}
+{{- $alternative := empty $values.observers | ternary "servers: 1" (printf "observers: %d" (sub $values.observers 1)) }}
+{{- template "zk.problem" (list (printf "servers is %d, which results in 2 voters; the ensemble loses its quorum if either fails" $servers) (printf "set %s or servers: %d" $alternative (add $servers 1))) }}
 {{- else if gt $voters 7 }}
 {{- template "zk.problem" (list (printf "servers is %d, which results in %d voters, more than 7; every write waits for %d of them" $servers $voters (add 1 (div $voters 2))) (printf "set observers: %d, which leaves 5 voters" (sub $servers 5))) }}
 {{- end }}

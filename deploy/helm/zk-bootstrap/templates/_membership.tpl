@@ -117,7 +117,9 @@ rather than rejected unless membership is set explicitly. */}}
 {{- if and $staticServers (eq $membership "static") (eq $previousMembership "static") (ne $servers $staticServers) }}
 {{- $switchToDynamicFix := printf "upgrade with membership: dynamic and servers: %d, and when all pods are replaced and ready, with servers: %d" $staticServers $servers }}
 {{- if lt $servers (sub $staticServers 1) }}
-{{- template "zk.problem" (list (printf "the number of servers changes from %d to %d in one step, which is unsafe with a static member list" $staticServers $servers) (printf "%s; or remove one server at a time, servers: %d first" $switchToDynamicFix (sub $staticServers 1))) }}
+{{- /* The steps to a single server pass through two voters, which only a takeover allows. */}}
+{{- $stepwiseFix := or (gt $servers 1) $values.migrateFrom | empty | ternary "" (printf "; or remove one server at a time, servers: %d first" (sub $staticServers 1)) }}
+{{- template "zk.problem" (list (printf "the number of servers changes from %d to %d in one step, which is unsafe with a static member list" $staticServers $servers) (print $switchToDynamicFix $stepwiseFix)) }}
 {{- else if and (gt $servers $staticServers) (ne $values.updateStrategy.type "OnDelete") }}
 {{- template "zk.problem" (list (printf "the number of servers changes from %d to %d with a static member list; the rolling update would stall at its first pod" $staticServers $servers) (printf "%s; or set updateStrategy.type: OnDelete and delete all existing pods together (see docs/scaling.md)" $switchToDynamicFix)) }}
 {{- end }}
