@@ -463,6 +463,11 @@ const invalidValues: readonly (readonly [label: string, values: object, messages
   ['a fractional heap size', { heap: '1.5Gi' }, ['fix: set heap: 1536m']],
   ['an observer among three servers', { observers: 1 }, ['fix: set observers: 0 or servers: 4']],
   [
+    'a tag in the repository',
+    { image: { repository: 'registry.example/zk:1.2' } },
+    ['fix: move it to image.tag'],
+  ],
+  [
     'a name that is too long',
     { fullnameOverride: 'zookeeper'.repeat(6) },
     ['has 54 characters, more than 52', 'fix: choose a shorter release name'],
@@ -521,6 +526,7 @@ it.each([
     },
   ],
   ['a macro as the backup schedule', { backup: { destination: 's3://backups', schedule: '@daily' } }],
+  ['a registry with a port', { image: { repository: 'registry.example:5000/zk' } }],
   ['global values from a parent chart', { global: { storageClass: 'fast' } }],
 ])('the chart accepts %s', async (_label, values) => {
   expect(await helmTemplate(values)).toMatchObject({ status: 0, stderr: '' });

@@ -23,6 +23,8 @@
 {{- $isOfficialImage := regexMatch "^(docker[.]io/)?(library/)?zookeeper$" $image.repository -}}
 {{- if or $isOtherProduct (and $isOfficialImage .Values.migrateFrom) }}
 {{- template "zk.problem" (list (printf "image.repository is %s, which is not a zk-bootstrap image" $image.repository) "set image.repository and image.tag to your zk-bootstrap image; see docs/images.md") }}
+{{- else if and (regexMatch ":[^/]*$" $image.repository) (or $image.tag (not $image.digest)) }}
+{{- template "zk.problem" (list (printf "image.repository includes a tag or digest, which results in the invalid image %s" (include "zk.image" .)) "move it to image.tag or image.digest") }}
 {{- else if regexMatch "-debian-[0-9]+-r[0-9]+$" $image.tag }}
 {{- template "zk.problem" (list (printf "image.tag is %s, a tag of Bitnami's image" $image.tag) "set image.repository and image.tag to your zk-bootstrap image; see docs/images.md") }}
 {{- end }}
