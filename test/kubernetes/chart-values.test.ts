@@ -468,6 +468,12 @@ const invalidValues: readonly (readonly [label: string, values: object, messages
     ['fix: move it to image.tag'],
   ],
   [
+    'an unquoted version',
+    { settings: { ZK_VERSION: 3.9 } },
+    ['settings.ZK_VERSION: expected a string', 'fix: put it in quotes'],
+  ],
+  ['an unquoted OFF, which YAML reads as false', { logLevel: false }, ['OFF needs quotes']],
+  [
     'a name that is too long',
     { fullnameOverride: 'zookeeper'.repeat(6) },
     ['has 54 characters, more than 52', 'fix: choose a shorter release name'],
@@ -754,7 +760,6 @@ describe('the schema', () => {
         "ZK_QUORUM_TLS_NAMES",
         "ZK_USER",
         "ZK_HOME",
-        "ZK_VERSION",
       ]
     `);
   });

@@ -114,7 +114,7 @@ maxClientConnections: 60
 snapRetain: null
 # Purge interval in hours. 0 disables purging, and the volume fills up.
 purgeHours: 1
-# Server log level. One of OFF, FATAL, ERROR, WARN, INFO, DEBUG, TRACE, ALL.
+# Server log level; OFF needs quotes in YAML. One of OFF, FATAL, ERROR, WARN, INFO, DEBUG, TRACE, ALL.
 logLevel: INFO
 
 # Any other variable from docs/settings.md, such as ZK_MAX_CNXNS: 1000.

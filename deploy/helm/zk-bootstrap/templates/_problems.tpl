@@ -108,6 +108,10 @@ ZK_CONF_DIR: "remove it: a volume is mounted at the default"
 {{- end }}
 {{- end }}
 
+{{- if kindIs "float64" $values.settings.ZK_VERSION }}
+{{- template "zk.problem" (list "settings.ZK_VERSION: expected a string, got a number" "put it in quotes; YAML reads 3.10 as 3.1") }}
+{{- end }}
+
 {{- range $entry := $values.extraEnv }}
 {{- with get $managedVariables (get $entry "name" | toString) }}
 {{- template "zk.problem" (list (printf "extraEnv has %s, a variable that the chart sets itself" $entry.name) .) }}
