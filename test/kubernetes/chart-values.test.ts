@@ -2,7 +2,7 @@
 // from the incubator chart keeps its pods and PVCs.
 import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { parse } from 'yaml';
+import { parse, parseAllDocuments } from 'yaml';
 import { settingEntries } from '../../src/settings/table.ts';
 import {
   chart,
@@ -541,6 +541,14 @@ it.each([
 it("omits the empty rollingUpdate of Bitnami's values with OnDelete", async () => {
   const manifests = await renderChart({ updateStrategy: { type: 'OnDelete', rollingUpdate: {} } });
   expect(findManifest(manifests, 'StatefulSet').spec.updateStrategy).toEqual({ type: 'OnDelete' });
+});
+
+it('renders a custom Istio proxy configuration without a duplicate key', async () => {
+  const { stdout } = await helmTemplate({
+    istio: true,
+    podAnnotations: { 'proxy.istio.io/config': 'concurrency: 1' },
+  });
+  expect(parseAllDocuments(stdout).flatMap(({ errors }) => errors)).toEqual([]);
 });
 
 describe('the release notes', () => {

@@ -47,7 +47,7 @@ spec:
         {{- if not .omitChecksum }}
         zk-bootstrap/template-checksum: {{ include "zk.templateChecksum" . | quote }}
         {{- end }}
-        {{- if .Values.istio }}
+        {{- if and .Values.istio (not (hasKey .Values.podAnnotations "proxy.istio.io/config")) }}
         proxy.istio.io/config: '{ "holdApplicationUntilProxyStarts": true }'
         {{- end }}
         {{- with .Values.podAnnotations }}
