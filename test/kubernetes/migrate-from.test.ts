@@ -23,6 +23,19 @@ const bitnamiSelector = {
 };
 
 describe('migrateFrom: bitnami', () => {
+  it('quotes the label values that select clients', async () => {
+    const networkPolicy = {
+      allowExternal: false,
+      ingressNSMatchLabels: { kafka: true },
+      ingressNSPodMatchLabels: { tier: 1 },
+    };
+    const { spec } = findManifest(await renderChart(bitnami({ networkPolicy })), 'NetworkPolicy');
+    expect(spec.ingress[1].from).toContainEqual({
+      namespaceSelector: { matchLabels: { kafka: 'true' } },
+      podSelector: { matchLabels: { tier: '1' } },
+    });
+  });
+
   it("keeps that chart's selector, PVCs, user, size and open ports", async () => {
     const manifests = await renderChart(bitnami({ metrics: { enabled: true } }));
     const statefulSet = findManifest(manifests, 'StatefulSet');

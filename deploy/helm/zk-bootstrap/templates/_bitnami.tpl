@@ -94,14 +94,22 @@ and the metrics port. */}}
   (dict "podSelector" (dict "matchLabels" (pick (include "zk.jobLabels" (list . "test") | fromYaml) "app.kubernetes.io/instance" "app.kubernetes.io/component")))
 -}}
 {{- with get .resolved.derived "networkPolicy.ingressNSMatchLabels" -}}
-{{- $peer := dict "namespaceSelector" (dict "matchLabels" .) -}}
-{{- with get $.resolved.derived "networkPolicy.ingressNSPodMatchLabels" }}{{ $_ := set $peer "podSelector" (dict "matchLabels" .) }}{{ end -}}
+{{- $peer := dict "namespaceSelector" (include "zk.bitnami.labelSelector" . | fromYaml) -}}
+{{- with get $.resolved.derived "networkPolicy.ingressNSPodMatchLabels" }}{{ $_ := set $peer "podSelector" (include "zk.bitnami.labelSelector" . | fromYaml) }}{{ end -}}
 {{- $peers = append $peers $peer -}}
 {{- end -}}
 {{- range $name := list "clients" "metrics" -}}
 {{- if or (not (hasKey $policy $name)) (include "zk.isDefault" (list $ (print "networkPolicy." $name))) }}{{ $_ := set $policy $name $peers }}{{ end -}}
 {{- end -}}
 {{- end -}}
+{{- end -}}
+
+{{/* Takes a map of labels. Bitnami's chart quotes their values, so they can be booleans or numbers. */}}
+{{- define "zk.bitnami.labelSelector" -}}
+matchLabels:
+  {{- range $name, $value := . }}
+  {{ quote $name }}: {{ quote $value }}
+  {{- end }}
 {{- end -}}
 
 {{/* Both charts have tls.client.auth, with different defaults. Without certificates, Bitnami's is not a mistake. */}}
