@@ -533,6 +533,10 @@ it.each([
   ],
   ['a macro as the backup schedule', { backup: { destination: 's3://backups', schedule: '@daily' } }],
   ['a registry with a port', { image: { repository: 'registry.example:5000/zk' } }],
+  [
+    'SASL users from an injected file',
+    { auth: { require: ['sasl'] }, extraEnv: [{ name: 'ZK_SASL_USERS_FILE', value: '/vault/users' }] },
+  ],
   ['global values from a parent chart', { global: { storageClass: 'fast' } }],
 ])('the chart accepts %s', async (_label, values) => {
   expect(await helmTemplate(values)).toMatchObject({ status: 0, stderr: '' });
@@ -580,6 +584,11 @@ describe('the release notes', () => {
   ])('explain how to connect %s', async (_label, values, ...messages) => {
     const notes = await renderNotes(values);
     for (const message of messages) expect(notes).toContain(message);
+  });
+
+  it('do not ask for an ensemble state that extraEnv sets', async () => {
+    const extraEnv = [{ name: 'ZK_ENSEMBLE_STATE', value: 'existing' }];
+    expect(await renderNotes({ membership: 'static', extraEnv })).not.toContain('ZK_ENSEMBLE_STATE');
   });
 
   const balancer = { service: { type: 'LoadBalancer' } };

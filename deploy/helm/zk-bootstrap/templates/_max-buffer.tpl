@@ -1,7 +1,6 @@
 {{/* The servers' jute.maxbuffer in bytes, or empty if the values do not set it. A JVM flag overrides ZK_MAX_BUFFER. */}}
 {{- define "zk.maxBuffer" -}}
-{{- $variables := deepCopy .Values.settings }}
-{{- range .Values.extraEnv }}{{ $_ := set $variables (get . "name") (get . "value") }}{{ end }}
+{{- $variables := include "zk.variables" . | fromJson }}
 {{- $flag := values $variables | sortAlpha | join " " | regexFind `(^|\s|-D)jute\.maxbuffer=(0x[[:xdigit:]]+|\d+)(\s|$)` }}
 {{- $size := get $variables "ZK_MAX_BUFFER" | toJson | lower }}
 {{- if $flag }}

@@ -144,10 +144,11 @@ true
 {{- end }}
 {{- end }}
 
-{{- $extraConfig := get $values.settings "ZK_EXTRA_CONFIG" | toString }}
+{{- $variables := include "zk.variables" . | fromJson }}
+{{- $extraConfig := $variables.ZK_EXTRA_CONFIG | default $values.settings.ZK_EXTRA_CONFIG | toString }}
 {{- $superUser := splitList ":" $values.auth.superUser | first }}
 {{- $requestsCertificate := or (and $client (ne $values.tls.client.auth "none")) (contains "X509AuthenticationProvider" $extraConfig) }}
-{{- $hasUsers := or $values.auth.users.secretName .resolved.clientAuth (contains "SASLAuthenticationProvider" $extraConfig) }}
+{{- $hasUsers := or $values.auth.users.secretName .resolved.clientAuth (hasKey $variables "ZK_SASL_USERS_FILE") (contains "SASLAuthenticationProvider" $extraConfig) }}
 {{- range $value, $schemes := dict "auth.require" $values.auth.require "auth.superUser" (list $superUser) }}
 {{- if and (has "x509" $schemes) (not $requestsCertificate) }}
 {{- template "zk.problem" (list (printf "%s has x509, and no client is asked for a certificate" $value) "set tls.client.secretName or tls.client.volume, with tls.client.auth: need or want, or choose another scheme") }}

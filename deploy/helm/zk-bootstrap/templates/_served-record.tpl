@@ -13,7 +13,7 @@
 {{- end -}}
 
 {{- define "zk.servedRecordNotes" -}}
-{{- $settings := .Values.settings -}}
+{{- $settings := include "zk.variables" . | fromJson -}}
 {{- $isExisting := eq (toString $settings.ZK_ENSEMBLE_STATE) "existing" -}}
 {{- $isProtected := or (include "zk.servedRecord" .) $settings.ZK_SERVED_RECORD $isExisting .Values.restore.from -}}
 {{- if and .Values.persistence.enabled (not $isProtected) }}
