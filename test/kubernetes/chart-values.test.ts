@@ -591,6 +591,11 @@ describe('the release notes', () => {
     expect(await renderNotes({ membership: 'static', extraEnv })).not.toContain('ZK_ENSEMBLE_STATE');
   });
 
+  it('list the configured directories in diagnostic mode', async () => {
+    const notes = await renderNotes({ diagnosticMode: true, migrateFrom: 'incubator' });
+    expect(notes).toContain('ls -l /var/lib/zookeeper/data /var/lib/zookeeper/data/log\n');
+  });
+
   const balancer = { service: { type: 'LoadBalancer' } };
   it.each([
     { access: 'no authentication', values: {}, warns: true },
