@@ -596,6 +596,25 @@ describe('the release notes', () => {
     expect(notes).toContain('ls -l /var/lib/zookeeper/data /var/lib/zookeeper/data/log\n');
   });
 
+  const nodePort = { service: { type: 'NodePort', nodePort: 30181 } };
+  const logVolume = { persistence: { logs: { enabled: true, mountPath: '/datalog' } } };
+  it.each([
+    ['not on the log volume', logVolume, { settings: { ZK_DATA_LOG_DIR: '/datalog' } }],
+    [
+      'service.nodePort has no effect',
+      { ...nodePort, tls: { client } },
+      { tls: { client: { ...client, mode: 'allow' } } },
+    ],
+    [
+      'minAvailable also counts observers',
+      { servers: 5, observers: 2, minAvailable: 3 },
+      { minAvailable: 4 },
+    ],
+  ])('warn "%s" until the values are corrected', async (warning, values, correction) => {
+    expect(await renderNotes(values)).toContain(warning);
+    expect(await renderNotes({ ...values, ...correction })).not.toContain(warning);
+  });
+
   const balancer = { service: { type: 'LoadBalancer' } };
   it.each([
     { access: 'no authentication', values: {}, warns: true },
