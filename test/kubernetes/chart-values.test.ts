@@ -474,6 +474,11 @@ const invalidValues: readonly (readonly [label: string, values: object, messages
   ],
   ['an unquoted OFF, which YAML reads as false', { logLevel: false }, ['OFF needs quotes']],
   [
+    'a nested minAvailable',
+    { podDisruptionBudget: { minAvailable: 2 } },
+    ['fix: use the top-level minAvailable'],
+  ],
+  [
     'a name that is too long',
     { fullnameOverride: 'zookeeper'.repeat(6) },
     ['has 54 characters, more than 52', 'fix: choose a shorter release name'],

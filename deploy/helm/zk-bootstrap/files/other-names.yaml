@@ -142,6 +142,7 @@ securityContext: use security.runAsUser and security.fsGroup instead
 podSecurityContext: use security.fsGroup instead, and podSpecPatch for other fields
 containerSecurityContext: use security.runAsUser instead, and podSpecPatch for other fields
 pdb: use podDisruptionBudget or minAvailable instead
+podDisruptionBudget.minAvailable: use the top-level minAvailable instead
 livenessProbe: use startupSeconds and probeTimeoutSeconds instead
 readinessProbe: use startupSeconds and probeTimeoutSeconds instead
 startupProbe: use startupSeconds instead
