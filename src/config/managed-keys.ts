@@ -58,7 +58,7 @@ function checkSecurityKey(key: string, subject: string, settings: Settings): Pro
   );
   if (!reserved) return undefined;
   const variable = displayName(settings, reserved.owner);
-  const fix = `remove the line, which ${variable} generates, or unset ${variable}, which turns off the TLS or authentication that it configures`;
+  const fix = `remove the line to run without its value, or unset ${variable}, which turns off the TLS or authentication that it configures`;
   return managedKeyError(key, subject, variable, fix);
 }
 
