@@ -38,8 +38,8 @@ export const exampleTests: Readonly<Record<string, Readonly<Record<string, reado
   },
   'README.md': {
     '': [installed, genConfig],
-    Deploy: [containers, containers, clientSide],
     'What it prevents': [genConfig],
+    Deploy: [containers, containers, clientSide],
     'Test your application': [installed],
   },
   'deploy/helm/zk-bootstrap/README.md': { '': [clientSide] },
@@ -49,6 +49,7 @@ export const exampleTests: Readonly<Record<string, Readonly<Record<string, reado
   'docs/backup.md': {
     'Back up': [plain],
     'Schedule backups': [backupJob, backupJob, backupJob],
+    'Trust a private CA': [clientSide],
     'Test a backup': [backup, compose],
   },
   'docs/README.md': { 'Names in the examples': [clientSide] },

@@ -28,6 +28,11 @@ describe.each(documents)('$file', ({ file, text }) => {
     expect(broken.map(([link]) => link)).toEqual([]);
   });
 
+  it('defines the names in its commands, or links to their definition', () => {
+    const isDefined = /^ZK=|#names-in-the-examples/m.test(text);
+    expect(isDefined ? [] : matches(text, /(\$(?:ZK|PVC))\b/g)).toEqual([]);
+  });
+
   it('mentions only repository paths that exist', () => {
     expect(repositoryPaths(text).filter((path) => globSync(path, { cwd: root }).length === 0)).toEqual([]);
   });
