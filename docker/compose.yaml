@@ -39,7 +39,7 @@ x-server: &server
     # Failures in this period are ignored, because the ensemble bootstraps only after the last server has started.
     start_period: 60s
   logging:
-    # The server logs every health check. This driver rotates logs, unlike Docker's default, json-file.
+    # This driver rotates logs, unlike Docker's default, json-file.
     driver: local
 
 services:
