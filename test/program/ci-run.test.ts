@@ -66,6 +66,16 @@ it.skipIf(process.getuid?.() !== 0)(
   },
 );
 
+it.runIf(process.getuid?.() === 0)(
+  '.ci/bare sets a resolvable host name with a domain, and a time zone',
+  async () => {
+    const { stdout } = await execa(resolve('.ci/bare'), ['sh', '-c', 'hostname --fqdn; echo $TZ'], {
+      env: { TZ: 'UTC' },
+    });
+    expect(stdout).toBe('builder.internal.test\nAmerica/St_Johns');
+  },
+);
+
 // Columns: value of CI, exit code, stdout of the wrapped command, message on stderr.
 it.each([
   [undefined, 0, 'ran', /notice: .*not permitted/],

@@ -198,7 +198,8 @@ export function listUses(settings: readonly SettingDefinition[]): Readonly<Recor
       .flatMap((setting) => names(setting).map((name) => [name, exampleValue(setting)] as const))
       .filter(([, text]) => text);
   const explain = (environment: Use['environment'], flags: readonly string[] = []) =>
-    generate(environment, '--explain', '--json', ...flags);
+    // Without a host name, the domain would come from the machine.
+    generate({ ZK_HOST_NAME: 'zk-0', ...environment }, '--explain', '--json', ...flags);
   const flags = examples(flagNames).map(([name, text]) => `--${name}=${text}`);
   // Each half names both data directories, whose defaults depend on the mounts of the machine.
   const half = (parity: number) =>
