@@ -39,6 +39,7 @@ jobs:
           RELEASE_IMAGE: ${{ vars.RELEASE_IMAGE }}
           RELEASE_CHART_PATH: ${{ vars.RELEASE_CHART_PATH }}
           RELEASE_NPM: ${{ vars.RELEASE_NPM }}
+          ZK_LOCAL_MIRROR: ${{ vars.ZK_LOCAL_MIRROR }}
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
           name: build-plan
@@ -71,8 +72,6 @@ jobs:
           name: build-plan
           path: release
       - run: npm run release -- files
-        env:
-          ZK_LOCAL_MIRROR: ${{ vars.ZK_LOCAL_MIRROR }}
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
           name: build-files

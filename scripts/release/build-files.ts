@@ -33,7 +33,10 @@ export async function buildFiles(plan: Plan): Promise<void> {
 
 async function buildPackage(plan: Plan, source: string, directory: string): Promise<void> {
   // The prepare script installs the dependencies and builds.
-  await run('npm', ['pack', '--loglevel=warn', '--pack-destination', directory], { cwd: source });
+  await run('npm', ['pack', '--loglevel=warn', '--pack-destination', directory], {
+    cwd: source,
+    env: { ZK_LOCAL_MIRROR: plan.localMirror },
+  });
   // Helm gives the chart the same file name.
   const file = join(directory, packageFile(plan));
   renameSync(join(directory, `${projectName}-${plan.version}.tgz`), file);

@@ -50,7 +50,7 @@ export function renderInstallation(plan: Plan): string {
     ),
     'With Docker Compose, on 127.0.0.1:2181-2183:',
     codeBlock(download(plan, 'compose.yaml'), 'docker compose up --wait'),
-    `For application tests, with Java and Node.js ${manifest.engines.node.replace('>=', '')} or later:`,
+    `For application tests, with Java${plan.localMirror ? '' : ', Maven'} and Node.js ${manifest.engines.node.replace('>=', '')} or later:`,
     codeBlock(...installPackageCommands(plan), 'npx zk-local --exit'),
   ].join('\n\n');
 }

@@ -12,6 +12,8 @@ export interface Settings {
   /** The path that `helm push` appends the chart's name to. */
   readonly chartPath: string;
   readonly publishesToNpm: boolean;
+  /** The Maven repository from which the package downloads ZooKeeper. If it is empty, the package needs Maven. */
+  readonly localMirror: string;
   readonly imageNames: readonly string[];
   readonly architectures: readonly string[];
   /** Additional arguments for `docker build`. */

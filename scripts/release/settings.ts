@@ -27,6 +27,7 @@ export function readSettings(environment: Environment, packageVersion: string): 
     image: read('RELEASE_IMAGE') ?? `${account}/${projectName}`,
     chartPath: read('RELEASE_CHART_PATH') ?? `${account}/charts`,
     publishesToNpm: read('RELEASE_NPM') === 'true',
+    localMirror: read('ZK_LOCAL_MIRROR') ?? '',
     imageNames: readList('RELEASE_IMAGES') ?? allImageNames,
     architectures: readList('RELEASE_ARCHITECTURES') ?? allArchitectures,
     buildFlags: read('RELEASE_BUILD_FLAGS')?.split('\n') ?? [],
@@ -47,6 +48,12 @@ export function readSettings(environment: Environment, packageVersion: string): 
   ];
   if (!settings.imageNames.includes('final'))
     problems.push({ message: 'RELEASE_IMAGES lacks final, which the chart uses', fix: 'add final' });
+  if (!/^(?:https?:\/\/[^\s/@]+(?:\/\S*)?)?$/.test(settings.localMirror))
+    problems.push({
+      message:
+        'ZK_LOCAL_MIRROR: expected an HTTP or HTTPS URL without credentials, because the package contains it',
+      fix: 'set it to the URL of Maven Central or a public mirror, or unset it',
+    });
   if (problems.length > 0) throw new ReleaseError(...problems);
   return settings;
 }

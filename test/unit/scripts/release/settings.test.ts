@@ -37,6 +37,8 @@ it.each([
   // This version's default image would have the tag of 1.2.3's compat image.
   [{ GITHUB_REF_NAME: 'v1.2.3-compat' }, 'is not a release version'],
   [{ GITHUB_REPOSITORY: '' }, 'npm run rehearse'],
+  [{ ZK_LOCAL_MIRROR: 'maven.example' }, 'ZK_LOCAL_MIRROR: expected'],
+  [{ ZK_LOCAL_MIRROR: 'https://user:secret@maven.example' }, 'without credentials'],
   [{ RELEASE_NPM: 'yes' }, 'RELEASE_NPM: unknown value "yes"'],
   [{ RELEASE_IMAGES: 'final,slim' }, 'RELEASE_IMAGES: unknown value "slim"'],
   [{ RELEASE_IMAGES: 'toolkit' }, 'lacks final'],

@@ -132,6 +132,11 @@ describe('the notes', () => {
     expect(renderNotes(plan)).not.toMatch(/insecure|plain-http/);
   });
 
+  it('require Maven unless the package has a repository to download from', () => {
+    expect(renderNotes(plan)).toContain('with Java, Maven and Node.js');
+    expect(renderNotes({ ...plan, localMirror: 'https://maven.example' })).toContain('with Java and Node.js');
+  });
+
   it('install the package by name only if the release publishes it to npm', () => {
     expect(renderNotes({ ...plan, publishesToNpm: true })).toContain(
       'npm install --save-dev zk-bootstrap@1.2.3',
