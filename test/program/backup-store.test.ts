@@ -1,5 +1,5 @@
 // Tests zk-backup and zk-restore against an S3 server that misbehaves, with prepared data directories.
-import { readFileSync, truncateSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, truncateSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
@@ -130,6 +130,15 @@ describe('selection', () => {
     expect(outcomeOf(await test.zkBackup(['verify', `${url}/aaaa`]))).toEqual([0]);
     expect(outcomeOf(await test.restoreAtStartup('/aaaa'))).toEqual([78, 'backup-store-denied']);
   });
+});
+
+it('needs a stored backup for --if-empty only if the volume is empty', async () => {
+  await using test = await setUp();
+  const restore = () =>
+    run('zk-restore', ['--if-empty', url], { ...settingsOf(test.dirs), ...test.s3.environment });
+  expect(outcomeOf(await restore())).toEqual([0]);
+  rmSync(test.dirs.dataDir, { recursive: true });
+  expect(outcomeOf(await restore())).toEqual([74, 'backup-not-found']);
 });
 
 it('measures the tree of a stored backup', async () => {

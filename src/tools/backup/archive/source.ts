@@ -42,7 +42,7 @@ export async function openSource(path: string, request: Request = {}): Promise<S
   }
 }
 
-function failOnRead(error: Error): AsyncIterable<never> {
+export function failOnRead(error: unknown): AsyncIterable<never> {
   return { [Symbol.asyncIterator]: () => ({ next: () => Promise.reject(error) }) };
 }
 

@@ -21,7 +21,7 @@ import type { DataDirs } from '../../../volume/volume.ts';
 import type { DataState } from '../../../zookeeper/data/state.ts';
 import { scratchDirectory } from '../archive/extract.ts';
 import { type Backup, readBackup } from '../archive/read.ts';
-import { openSource, type Source } from '../archive/source.ts';
+import { failOnRead, openSource, type Source } from '../archive/source.ts';
 import { findDataWarnings, findTruncatedLogs } from '../check.ts';
 import { formatContents } from '../contents.ts';
 import { formatPoint } from '../format.ts';
@@ -55,7 +55,12 @@ export async function runRestore(
   const target = parseTarget(options);
   if (path === undefined) return resumePendingRestore(options, destination);
   const timeMs = target && 'timeMs' in target ? target.timeMs : undefined;
-  const source = await openSource(path, { timeMs, isForStartup: options.has('for-startup') });
+  const request = { timeMs, isForStartup: options.has('for-startup') };
+  const source = await openSource(path, request).catch((error: unknown): Source => {
+    // A failure of the store is irrelevant if --if-empty skips the backup.
+    if (options.has('if-empty')) return { path, entries: failOnRead(error) };
+    throw error;
+  });
   if (options.has('dry-run')) return dryRun(source, target, options, destination);
   prepareAndLockOutOtherRestores(destination);
   return restore(source, target, options, destination);
