@@ -182,6 +182,21 @@ describe('zk-member forget', () => {
   });
 });
 
+it.each([
+  [['resync', '--force', '--data-dir=copy'], '--data-dir'],
+  [['resync', '--force', '--client-port=218l'], '--client-port'],
+  [['status', '--server-list=a,b,c'], '--server-list'],
+])('zk-member %j names the invalid setting instead of using its default', async (args, subject) => {
+  using member = await createMember();
+  expect(await member.expectRefusal('invalid-value', ['zk-member', ...args])).toContain(subject);
+});
+
+it('zk-member works despite an invalid setting that it does not need', async () => {
+  using member = await createMember();
+  const environment = { ...member.environment, ZK_HEAP_SIZE: 'large' };
+  expect(await run('zk-member', ['resync', '--force'], environment)).toMatchObject({ status: 0 });
+});
+
 it('zk-member leave does not remove a static member', async () => {
   using member = await createMember();
   await member.expectRefusal('members-are-static', ['zk-member', 'leave']);

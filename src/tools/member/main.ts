@@ -3,7 +3,7 @@
 
 import { exitOnSignals, runCommand } from '../../base/exit.ts';
 import { setLogFormat } from '../../base/log.ts';
-import { exitCodes, OperationalError } from '../../base/problem.ts';
+import { exitCodes, OperationalError, type Problem } from '../../base/problem.ts';
 import { loadServer } from '../../server/load.ts';
 import { membersAreStatic } from '../../server/membership-problems.ts';
 import { readStartupFlags } from '../../server/runtime-files.ts';
@@ -17,7 +17,7 @@ import { type Command, dispatch, type Invocation } from '../../settings/cli/disp
 import { parseOptionValues } from '../../settings/cli/option-values.ts';
 import { peerSettings, volumeSettings } from '../../settings/cli/used-settings.ts';
 import { resolveHostname } from '../../settings/hostname.ts';
-import { displayName } from '../../settings/resolve.ts';
+import { displayName, type Settings } from '../../settings/resolve.ts';
 import { createPeerIo } from '../../startup/survey.ts';
 import { commandName, log, type Subcommand } from './command.ts';
 import { createLocalMember } from './local-member.ts';
@@ -66,7 +66,18 @@ function checkTarget(flags: Flags, { writesVolume }: Subcommand): void {
   rejectOtherHost(flags);
   if (!writesVolume || listDirectoryFlags(flags).length === 0) return;
   rejectBlankDirectory(flags);
-  rejectMixedVolume(flags, readToolSettings(flags).values);
+  const settings = readToolSettings(flags);
+  rejectInvalidTarget(settings);
+  rejectMixedVolume(flags, settings.values);
+}
+
+const isError = ({ severity }: Problem): boolean => severity === 'error';
+const targetSettings = ['dataDir', 'dataLogDir', 'confDir', 'clientPort', 'clientPortAddress'] as const;
+
+/** An invalid setting has its default value, which would select another volume or server. */
+function rejectInvalidTarget({ invalid, problems }: Settings): void {
+  if (targetSettings.some((name) => invalid.has(name)))
+    throw new OperationalError(exitCodes.configuration, problems.filter(isError));
 }
 
 async function runSubcommand(
@@ -85,7 +96,12 @@ async function runSubcommand(
     log('nothing to do: the ensemble uses static membership');
     return exitCodes.done;
   }
-  if (!hasEnsemble(server)) throw new OperationalError(exitCodes.configuration, server.ensembleProblems);
+  rejectInvalidTarget(settings);
+  if (!hasEnsemble(server))
+    throw new OperationalError(exitCodes.configuration, [
+      ...settings.problems.filter(isError),
+      ...server.ensembleProblems,
+    ]);
 
   // Reuse the network client with which startup queries the other servers. It uses TLS if the server has certificates.
   const { network } = await createPeerIo(server);
