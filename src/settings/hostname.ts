@@ -2,7 +2,7 @@
 // pod's ordinal is 1, and the rest is the domain. derive-myid.ts turns these parts into the server ID.
 
 import type { Host } from '../base/host.ts';
-import { nativeName, type Settings } from './resolve.ts';
+import { nativeName, type Settings, withEmptyMemberFile } from './resolve.ts';
 import { ensembleAndIdentitySettings, settingsTable } from './table.ts';
 
 export interface Hostname {
@@ -73,13 +73,13 @@ export function withSingleServer(settings: Settings, host: Host): Settings {
     origins: { ...origins, replicas: { source: 'default', displayName: subject, text: '1' } },
     problems: [
       ...settings.problems,
-      {
+      withEmptyMemberFile(settings, {
         id: 'single-server-assumed',
         severity: 'note',
         subject,
         message: `${subject} is not set, so this is a single server`,
         fix: `set ${subject}=1 to suppress this note; for an ensemble, list its members in ${nativeName(settings, 'members')}`,
-      },
+      }),
     ],
   };
 }

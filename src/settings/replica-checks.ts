@@ -6,7 +6,7 @@ import { pauseSync } from '../base/gitops.ts';
 import { type Problem, quote } from '../base/problem.ts';
 import { restartTogether } from '../base/rollout.ts';
 import type { Hostname } from './hostname.ts';
-import { displayName, nativeName, type Settings, suggestSetting } from './resolve.ts';
+import { displayName, nativeName, type Settings, suggestSetting, withEmptyMemberFile } from './resolve.ts';
 import { settingsTable } from './table.ts';
 
 interface Replica extends Hostname {
@@ -32,13 +32,13 @@ function requireReplicaCount(settings: Settings): Problem | undefined {
   const { values, invalid } = settings;
   if (values.replicas !== undefined || invalid.has('replicas')) return undefined;
   const subject = settingsTable.replicas.env;
-  return {
+  return withEmptyMemberFile(settings, {
     id: 'replicas-missing',
     severity: 'error',
     subject,
     message: `${subject} is not set; the number of servers is unknown`,
     fix: `set ${subject} to the StatefulSet's replica count (${subject}=1 for a standalone server), or list the members in ${nativeName(settings, 'members')}${suggestUnusedLayout(settings)}; to use another image's variables, set ${nativeName(settings, 'dialect')}=official, bitnami or confluent`,
-  };
+  });
 }
 
 /**
@@ -58,13 +58,13 @@ function requireOrdinal({ short, ordinal }: Replica, settings: Settings): Proble
   const { replicas, hostName } = settings.values;
   if (ordinal !== undefined || replicas === 1 || settings.invalid.has('hostName')) return undefined;
   const subject = hostName === undefined ? 'host name' : displayName(settings, 'hostName');
-  return {
+  return withEmptyMemberFile(settings, {
     id: 'ordinal-missing',
     severity: 'error',
     subject,
     message: `${subject} ${quote(short)} does not end in an ordinal, such as the 0 in zk-0`,
     fix: `run the server in a StatefulSet, set ${nativeName(settings, 'hostName')}, or list the members in ${nativeName(settings, 'members')}`,
-  };
+  });
 }
 
 function requireNameForPodIndex(

@@ -3,7 +3,7 @@
 
 import { findIntendedValue } from '../base/intended-value.ts';
 import { invalidValue } from '../base/parsers.ts';
-import { isProblem, type Problem, visiblePart } from '../base/problem.ts';
+import { isProblem, type Problem, quote, visiblePart } from '../base/problem.ts';
 import { findDependentDefault } from './defaults.ts';
 import { formatAssignment, type SettingDefinition } from './definition.ts';
 import { parseExtraConfig } from './extra-config.ts';
@@ -21,6 +21,8 @@ export interface Settings {
    * ZooKeeper image (such as ZOO_TICK_TIME) or from a user-supplied zoo.cfg.
    */
   readonly translatedNames: TranslatedSettings['variables'];
+  /** The path of each empty file that a NAME_FILE variable points to, by variable name. */
+  readonly emptyFiles: ReadonlyMap<string, string>;
   /** Another image's directories, if they have data or a volume and the default data directory has neither. */
   readonly unusedLayout?: Pick<SettingValues, 'dataDir' | 'dataLogDir'> | undefined;
   /** True if another image's data directory replaces the default, because it has the only volume. */
@@ -59,6 +61,11 @@ export function resolveSettings(sources: SettingSources): Settings {
     invalid: new Set(errors.keys()),
     problems: [...errors.values(), ...configured.problems],
     translatedNames: sources.translated?.variables ?? {},
+    emptyFiles: new Map(
+      [...sources.files]
+        .filter(([, file]) => 'text' in file && file.text.trim() === '')
+        .map(([variable, { path }]) => [variable, path]),
+    ),
   };
 }
 
@@ -144,6 +151,21 @@ function chooseFixPhrases({ source, displayName }: Origin): FixPhrases {
     correct: `correct ${displayName}`,
     remove: source === 'flag' ? 'omit it' : 'unset it',
   };
+}
+
+/** An empty file leaves its setting unset. Names that file in a problem that a member list or a replica count would solve. */
+export function withEmptyMemberFile({ emptyFiles, origins }: Settings, problem: Problem): Problem {
+  for (const name of ['members', 'replicas'] as const) {
+    const variable = `${settingsTable[name].env}_FILE`;
+    const path = emptyFiles.get(variable);
+    if (path === undefined || origins[name] !== undefined) continue;
+    return {
+      ...problem,
+      message: `${problem.message}; ${variable} points to ${quote(path)}, which is empty`,
+      fix: `write the value to that file; or unset ${variable} and ${problem.fix}`,
+    };
+  }
+  return problem;
 }
 
 /** Returns the name to use in messages: the flag or variable that the operator set, otherwise the variable to set. */

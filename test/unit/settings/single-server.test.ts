@@ -1,6 +1,7 @@
 // Tests that the replica count defaults to 1 only if nothing suggests that the server belongs to an ensemble.
 import { expect, it } from 'vitest';
 import { withSingleServer } from '../../../src/settings/hostname.ts';
+import { resolveEnsemble } from '../../../src/settings/members.ts';
 import { resolveSettings } from '../../../src/settings/resolve.ts';
 import { buildHost, buildSettings } from '../../support/fixtures/settings.ts';
 
@@ -61,4 +62,19 @@ it('the replica count has no default if the member list file is unreadable', () 
   const files = new Map([['ZK_SERVERS_FILE', { path: '/run/servers', code: 'ENOENT' }]]);
   const settings = resolveSettings({ flags: new Map(), environment: {}, files });
   expect(withSingleServer(settings, buildHost('zookeeper', false)).values.replicas).toBeUndefined();
+});
+
+it.each([
+  ['replicas-missing', 'ZK_SERVERS_FILE', 'zk-0', {}],
+  ['replicas-missing', 'ZK_REPLICAS_FILE', 'zk-0', {}],
+  ['ordinal-missing', 'ZK_SERVERS_FILE', 'zookeeper', { ZK_REPLICAS: '3' }],
+  ['single-server-assumed', 'ZK_SERVERS_FILE', 'zookeeper', {}],
+])('%s names the empty file of %s', (id, variable, name, environment) => {
+  const host = buildHost(name, false);
+  const files = new Map([[variable, { path: '/run/servers', text: '\n' }]]);
+  const settings = withSingleServer(resolveSettings({ flags: new Map(), environment, files }), host);
+  const result = resolveEnsemble(host, settings);
+  expect('members' in result ? settings.problems : result).toMatchObject([
+    { id, message: expect.stringContaining(`${variable} points to "/run/servers", which is empty`) },
+  ]);
 });
