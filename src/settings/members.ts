@@ -10,6 +10,7 @@ import { idFromMemberList, idFromOrdinal } from './derive-myid.ts';
 import { type Hostname, resolveHostname } from './hostname.ts';
 import { checkReplica } from './replica-checks.ts';
 import type { Settings } from './resolve.ts';
+import type { SettingName } from './table.ts';
 
 export interface Ensemble extends ConfiguredMembers {
   readonly myId: number;
@@ -40,11 +41,26 @@ export function resolveEnsemble(
   const hostname = resolveHostname(host, settings);
   if (members) {
     const myId = idFromMemberList(hostname, members, settings);
-    return typeof myId === 'number' ? { myId, members, groups, weights } : [myId];
+    return typeof myId === 'number'
+      ? { myId, members, groups, weights }
+      : withoutConsequences([myId], settings);
   }
   const problems = checkReplica({ ...hostname, isPod: host.isPod, allowJoining }, settings);
-  if (problems.length > 0 || replicas === undefined) return problems;
+  if (problems.length > 0 || replicas === undefined) return withoutConsequences(problems, settings);
   return { ...fromReplicas(hostname, replicas, settings), groups, weights };
+}
+
+/** The settings that can cause each problem by being invalid, because their defaults then apply. */
+const possibleCauses: Partial<Record<Problem['id'], readonly SettingName[]>> = {
+  'own-member-missing': ['myId', 'hostName', 'domain', 'podIndex'],
+  'own-member-ambiguous': ['myId'],
+  'ordinal-missing': ['replicas', 'podIndex'],
+  'ordinal-outside-replicas': ['membership', 'ordinalStart'],
+  'id-differs-from-ordinal': ['idOffset'],
+};
+
+function withoutConsequences(problems: readonly Problem[], { invalid }: Settings): readonly Problem[] {
+  return problems.filter(({ id }) => !possibleCauses[id]?.some((name) => invalid.has(name)));
 }
 
 function fromReplicas(

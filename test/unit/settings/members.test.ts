@@ -280,3 +280,14 @@ it.each([
     { message: expect.stringContaining(`${noun} zk-3`) },
   ]);
 });
+
+it.each([
+  ['zookeeper', { ZK_REPLICAS: '"1"' }],
+  ['zk', { ...three, ZK_HOST_NAME: 'zk', ZK_POD_INDEX: '$(INDEX)' }],
+  ['zk-3', { ...three, ZK_MEMBERSHIP: 'dinamic' }],
+  ['zk-3', { ...three, ZK_ORDINAL_START: '"1"' }],
+  ['zk-0', { ...three, ZK_MY_ID: '0', ZK_ID_OFFSET: '"0"' }],
+  ['zookeeper', { ZK_SERVERS: 'a:2888:3888', ZK_MY_ID: '"1"' }],
+])('resolveEnsemble reports no consequence of an invalid value on %s with %j', (name, environment) => {
+  expect(ensemble(buildHost(name, false), environment)).toEqual({});
+});
