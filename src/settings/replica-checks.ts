@@ -129,12 +129,16 @@ function checkOrdinalWithinReplicas(replica: Replica, settings: Settings): Probl
   const neededReplicas = replica.ordinal - ordinalStart + 1;
   if (neededReplicas <= replicas) return undefined;
   const subject = displayName(settings, 'replicas');
+  // The name of a machine, such as ip-10-0-0-12, can end in any number.
+  const listFix = replica.isPod
+    ? ''
+    : `; if ${replica.ordinal} is not an ordinal, unset ${subject} and list the members in ${nativeName(settings, 'members')}`;
   return {
     id: 'ordinal-outside-replicas',
     severity: 'error',
     subject,
     message: `${subject}=${replicas}, but ${describe(replica)} needs at least ${neededReplicas}`,
-    fix: `the ensemble has static membership: ${pauseSync} and scale back to ${replicas}; or set ${subject} to the StatefulSet's spec.replicas and ${restartTogether}; if the ordinals do not start at ${ordinalStart}, set ${nativeName(settings, 'ordinalStart')} to spec.ordinals.start instead`,
+    fix: `the ensemble has static membership: ${pauseSync} and scale back to ${replicas}; or set ${subject} to the StatefulSet's spec.replicas and ${restartTogether}; if the ordinals do not start at ${ordinalStart}, set ${nativeName(settings, 'ordinalStart')} to spec.ordinals.start instead${listFix}`,
   };
 }
 

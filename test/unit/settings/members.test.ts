@@ -291,3 +291,11 @@ it.each([
 ])('resolveEnsemble reports no consequence of an invalid value on %s with %j', (name, environment) => {
   expect(ensemble(buildHost(name, false), environment)).toEqual({});
 });
+
+it('resolveEnsemble suggests a member list if the name of a machine happens to end in a number', () => {
+  const host = buildHost('ip-10-0-0-12', false);
+  expect(resolveEnsemble(host, buildSettings({ ZK_REPLICAS: '1' }))).toMatchObject([
+    { id: 'ordinal-outside-replicas', fix: expect.stringContaining('ZK_SERVERS') },
+  ]);
+  expect(ensemble(host, { ZK_SERVERS: 'ip-10-0-0-12:2888:3888' })).toMatchObject({ myId: 1 });
+});
