@@ -84,7 +84,8 @@ export function findNativeOrigin(name: SettingName, sources: SettingSources): Or
   if (definition.lineFlag === undefined || (origin && isProblem(origin))) return origin;
   // Each use of a repeatable flag, such as --set KEY=VALUE, appends a line to the value.
   const lines = sources.flags.get(definition.lineFlag)?.join('\n').trim();
-  if (!lines) return origin;
+  // An invalid value keeps its own name, so that the error does not blame the flag.
+  if (!lines || (origin && !definition.parser.parse(origin.text).ok)) return origin;
   const text = origin ? `${origin.text}\n${lines}` : lines;
   return { source: 'flag', displayName: `--${definition.lineFlag}`, text };
 }

@@ -408,3 +408,8 @@ it.each([
 it('does not mistake a URL inside a value for a service link', () => {
   expect(buildSettings({ ZK_JVM_FLAGS: '-Dlog=tcp://a' }).values.jvmFlags).toEqual(['-Dlog=tcp://a']);
 });
+
+it('attributes an invalid line to ZK_EXTRA_CONFIG even if --set adds lines', () => {
+  const sources = buildSources({ environment: { ZK_EXTRA_CONFIG: 'snapCount 5' }, flags: { set: ['a=b'] } });
+  expect(resolveSettings(sources).problems).toMatchObject([{ subject: 'ZK_EXTRA_CONFIG' }]);
+});
