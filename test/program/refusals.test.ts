@@ -197,6 +197,13 @@ it('zk-member works despite an invalid setting that it does not need', async () 
   expect(await run('zk-member', ['resync', '--force'], environment)).toMatchObject({ status: 0 });
 });
 
+it('zk-member recover lists the IDs that --lost accepts', async () => {
+  using member = await createMember();
+  const { status, stderr } = await run('zk-member', ['recover', '--lost=1,2'], member.environment);
+  expect(status).toBe(64);
+  expect(stderr).toMatch(/this is server 1, and the others are server 2 .*, server 3 /);
+});
+
 it('zk-member leave does not remove a static member', async () => {
   using member = await createMember();
   await member.expectRefusal('members-are-static', ['zk-member', 'leave']);

@@ -65,7 +65,7 @@ export const recover = defineSubcommand({
     const expiry = createExpiry(server, options['expire-after']);
     // The operator's permission to lose writes. It expires, so that a forgotten request cannot discard later writes.
     const overrides = {
-      lost: parseLostIds(options.lost, self),
+      lost: parseLostIds(options.lost, survey),
       discardsNewer: options['discard-newer'],
       expiry: renderExpiry(expiry),
     };
@@ -189,12 +189,16 @@ function adviseOnAwaitedMembers(
 }
 
 /** Parses --lost, which may name only the peers that startup queries. */
-function parseLostIds(text: string | undefined, { queriedIds }: LocalState): readonly number[] {
+function parseLostIds(text: string | undefined, { self, otherMembers }: Survey): readonly number[] {
   if (text === undefined) return [];
   const ids = parseServerIds(text);
-  if (ids?.every((id) => queriedIds.includes(id))) return ids;
+  if (ids?.every((id) => self.queriedIds.includes(id))) return ids;
   const expected = 'server IDs of other members, separated by commas';
-  throw new OperationalError(exitCodes.usage, invalidValue('--lost', expected, text, '--lost=ID,ID'));
+  const others = self.queriedIds.map((id) => serverName(id, otherMembers)).join(', ');
+  const fix = others
+    ? `--lost=ID,ID; this is server ${self.id}, and the others are ${others}`
+    : 'omit --lost, because there is no other member';
+  throw new OperationalError(exitCodes.usage, invalidValue('--lost', expected, text, fix));
 }
 
 function formatLastWrites({ self, peers, otherMembers }: Survey): string {
