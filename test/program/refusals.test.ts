@@ -144,18 +144,19 @@ describe('a resync', () => {
   });
 });
 
+const listOf = (ids: readonly number[]) =>
+  ids.map((id) => `server.${id}=127.0.0.1:${id}1:${id}2:participant\n`).join('');
+
+function writeLists(dataDir: string, committed: readonly number[], pending: readonly number[]): void {
+  const path = join(dataDir, 'membership/zoo.cfg');
+  mkdirSync(join(dataDir, 'membership'));
+  writeFileSync(path, `dynamicConfigFile=${path}.dynamic.200000002\n`);
+  writeFileSync(`${path}.dynamic.200000002`, listOf(committed));
+  if (pending.length > 0) writeFileSync(`${path}.dynamic.next`, `${listOf(pending)}version=200000009`);
+}
+
 describe('zk-member forget', () => {
   const dynamic = { ZK_MEMBERSHIP: 'dynamic' };
-  const listOf = (ids: readonly number[]) =>
-    ids.map((id) => `server.${id}=127.0.0.1:${id}1:${id}2:participant\n`).join('');
-
-  function writeLists(dataDir: string, committed: readonly number[], pending: readonly number[]): void {
-    const path = join(dataDir, 'membership/zoo.cfg');
-    mkdirSync(join(dataDir, 'membership'));
-    writeFileSync(path, `dynamicConfigFile=${path}.dynamic.200000002\n`);
-    writeFileSync(`${path}.dynamic.200000002`, listOf(committed));
-    if (pending.length > 0) writeFileSync(`${path}.dynamic.next`, `${listOf(pending)}version=200000009`);
-  }
 
   it.each([
     ['if no change is pending', [1], [], 'no pending'],
@@ -202,6 +203,18 @@ it('zk-member recover lists the IDs that --lost accepts', async () => {
   const { status, stderr } = await run('zk-member', ['recover', '--lost=1,2'], member.environment);
   expect(status).toBe(64);
   expect(stderr).toMatch(/this is server 1, and the others are server 2 .*, server 3 /);
+});
+
+it('zk-member leave does not let a voter stop because its settings make it an observer', async () => {
+  using member = await createMember();
+  writeLists(member.dataDir, [1, 2, 3], []);
+  const { status, stderr } = await run('zk-member', ['leave', '--timeout=1'], {
+    ...member.environment,
+    ZK_MEMBERSHIP: 'dynamic',
+    ZK_SERVERS: member.environment.ZK_SERVERS.replace(';', ':observer;'),
+  });
+  expect(stderr).toContain('is still a member');
+  expect(status).toBe(1);
 });
 
 it('zk-member leave does not remove a static member', async () => {

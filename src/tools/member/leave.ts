@@ -123,10 +123,11 @@ async function leaveEnsemble(local: LocalMember, deadlineMs: number): Promise<nu
 }
 
 async function mayBeMember(local: LocalMember): Promise<boolean> {
-  // A joining server lists itself as an observer, so only a line with its configured role shows that it was added.
-  const isListedWithFinalRole = readStoredServers(local).get(local.myId)?.role === local.role;
+  // A joining server lists itself as an observer, so that line shows membership only if it is meant to be an observer.
+  const storedRole = readStoredServers(local).get(local.myId)?.role;
+  const wasAdded = storedRole === 'participant' || storedRole === local.role;
   // A serving server counts too, because a peer can add it at any moment.
-  return isListedWithFinalRole || (await queryLocalServing(local)) !== undefined;
+  return wasAdded || (await queryLocalServing(local)) !== undefined;
 }
 
 function readStoredServers({ instance }: LocalMember): Servers {
