@@ -217,6 +217,25 @@ it('zk-member leave does not let a voter stop because its settings make it an ob
   expect(status).toBe(1);
 });
 
+it('zk-member record does not mistake the end of a piped stdin for the exit of the server', async () => {
+  using member = await createMember();
+  await using server = await fakeMember({ servers: new Map([[1, '127.0.0.1:11:12:participant']]) });
+  const environment = {
+    ...member.environment,
+    ZK_CLIENT_PORT: String(server.port),
+    ZK_SERVED_RECORD: 'zk-served',
+  };
+  const { stderr } = await run('zk-member', ['record'], environment, [
+    'sh',
+    '-c',
+    ': | "$@"',
+    '-',
+    launcherPath('zk-member'),
+  ]);
+  // Outside a pod, the attempt to write the record ends here.
+  expect(stderr).toContain('no ServiceAccount token');
+});
+
 it('zk-member leave does not remove a static member', async () => {
   using member = await createMember();
   await member.expectRefusal('members-are-static', ['zk-member', 'leave']);
