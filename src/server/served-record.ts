@@ -64,7 +64,7 @@ export function interpretRecord(reader: RecordReader, result: ConfigMapResult): 
 /** The names of the ConfigMap, the pod and the namespace, which the messages quote. */
 type ReaderNames = Pick<RecordReader, 'name' | 'podName' | 'namespace'>;
 
-function kubectl({ namespace }: ReaderNames): string {
+export function kubectl({ namespace }: Pick<RecordReader, 'namespace'>): string {
   return namespace === undefined ? 'kubectl' : shell`kubectl -n ${namespace}`;
 }
 

@@ -266,6 +266,18 @@ it.runIf(process.getuid?.() === 0)(
   },
 );
 
+it.runIf(process.getuid?.() === 0)('zk-member names the namespace of the pod to delete', async () => {
+  using member = await createMember();
+  await using api = await ApiServer.start('zk', 3, '127.0.0.1');
+  const { stderr } = await run(
+    'zk-member',
+    ['resync', '--force'],
+    { ...member.environment, ...api.environment },
+    api.withServiceAccount(launcherPath('zk-member')),
+  );
+  expect(stderr).toContain('kubectl -n default delete pod ');
+});
+
 describe('startup', () => {
   it('does not let another ensemble overwrite the volume', async () => {
     using member = await createMember();

@@ -4,6 +4,8 @@ import { dropPrivileges } from '../../base/accounts.ts';
 import { duration } from '../../base/duration.ts';
 import { logInfo } from '../../base/log.ts';
 import { quoteForShell } from '../../base/shell.ts';
+import { readNamespace } from '../../kubernetes.ts';
+import { kubectl } from '../../server/served-record.ts';
 import type { MemberServer, Server } from '../../server/server.ts';
 import type { CommandOptions, CommandSpec } from '../../settings/cli/command.ts';
 import type { OptionValues } from '../../settings/cli/option-values.ts';
@@ -63,6 +65,8 @@ export function becomeServerUser({ account }: Server): void {
 }
 
 export function restartAdvice({ host }: Server): string {
-  const command = host.isPod ? ` (kubectl delete pod ${quoteForShell(host.name)})` : '';
+  const command = host.isPod
+    ? ` (${kubectl({ namespace: readNamespace() })} delete pod ${quoteForShell(host.name)})`
+    : '';
   return `restart this server${command}, unless it is still waiting in startup`;
 }
