@@ -31,6 +31,8 @@ export async function withSession(
     sessionTimeout: Math.max(timeoutMs, 1000),
     retries,
   });
+  // The library splits its connection string at every colon, which breaks an IPv6 address.
+  if (!pipe) connectionOf(client).servers = [{ host: target.host, port: target.port }];
   pipe?.acceptOnly(({ remotePort }) => remotePort === connectionOf(client).socket?.localPort);
   const timeout = Promise.withResolvers<'timeout'>();
   const timer = setTimeout(() => timeout.resolve('timeout'), timeoutMs);
@@ -55,6 +57,7 @@ export async function withSession(
 /** The internals of the library that this module uses. */
 interface Connection {
   readonly socket?: Socket;
+  servers: readonly Pick<SessionServer, 'host' | 'port'>[];
   onSocketConnected(): void;
 }
 

@@ -1,4 +1,4 @@
-// Tests zk-ok --session against a server that grants a session only after the probe has given up on it.
+// Tests zk-ok --session against fake servers.
 import type { Socket } from 'node:net';
 import { expect, it } from 'vitest';
 import { fakeServer } from '../support/fakes/fake-server.ts';
@@ -35,4 +35,20 @@ it('retries after a late handshake', async () => {
   );
   const { status, stderr } = await run('zk-ok', ['--session', '--wait=50', String(server.port)]);
   expect({ status, isFirstSession }, stderr).toEqual({ status: 0, isFirstSession: false });
+});
+
+it('opens a session at an IPv6 address', async ({ skip }) => {
+  const serve = (socket: Socket) =>
+    socket.once('data', (request) =>
+      request.length > 4 ? grantSession(socket) : socket.end(srvrReply('standalone')),
+    );
+  await using server = await fakeServer(serve, { host: '::1' }).catch(() => undefined);
+  if (!server) return skip('this machine has no IPv6 loopback');
+  const { status, stderr } = await run('zk-ok', [
+    '--session',
+    '--timeout=10s',
+    '--host=::1',
+    String(server.port),
+  ]);
+  expect(status, stderr).toBe(0);
 });
