@@ -3,7 +3,7 @@
 // compares, and the `zookeeper.KEY` system properties that a server reads.
 import { closestMatch } from '../base/suggest.ts';
 import { isNewerThanTested } from './release-lines.ts';
-import { isAtLeast, isKnownIn } from './version.ts';
+import { hasFeature, isAtLeast, isKnownIn } from './version.ts';
 
 export interface KnownKeys {
   /**
@@ -165,6 +165,7 @@ export const knownKeys: readonly KnownKeys[] = [
   { since: ['3.9.3'], keys: 'IPAuthenticationProvider.usexforwardedfor' },
   { since: ['3.9.4'], keys: 'ssl.clientHostnameVerification ssl.quorum.clientHostnameVerification' },
   { since: ['3.9.7'], keys: 'kerberos.shutdownTimeoutMs multiRead.maxOps multiRead.maxResponseBytes' },
+  { since: ['3.10.0'], keys: 'metricsProvider.httpsPort' },
   {
     since: ['3.4.0'],
     only: 'jvm',
@@ -206,6 +207,8 @@ for (const row of knownKeys) {
  * @param suggest whether to search for a similar key. Only that search detects a misspelled key under a prefix.
  */
 export function lookUpKey(key: string, version: string | undefined, { suggest = true } = {}): KeyLookUp {
+  // Further SASL superusers. The server derives this prefix at run time, so the class files and the table lack it.
+  if (key.startsWith('superUser.') && hasFeature(version, ['3.7.0'])) return { kind: 'known' };
   const rows = rowsByKey.get(key);
   if (rows && !isPrefix(key)) return classifyKey(rows, key, version);
   const prefix = [...rowsByKey.keys()].find((name) => isPrefix(name) && key.startsWith(name));

@@ -49,6 +49,11 @@ describe('lookUpKey', () => {
     ['server.1', '3.4.14', known],
     ['weight.255', undefined, known],
     ['server.', '3.9.4', unknown()],
+    ['superUser.1', '3.7.0', known],
+    ['superUser.kafka', undefined, known],
+    ['superUser.kafka', '3.6.4', unknown()],
+    ['metricsProvider.httpsPort', '3.10.0', known],
+    ['metricsProvider.httpsPort', '3.9.4', newer('3.10.0')],
     ['authProvider.sasl', '3.4.14', known],
     ['authProvider.x50', '3.9.4', unknown('authProvider.x509')],
     ['metricsProvider.mine.anything', '3.9.4', known],
@@ -64,7 +69,7 @@ describe('lookUpKey', () => {
     ['com.example.mine', '3.9.4', unknown()],
 
     // In a release after the last measured one, an unknown key may be new.
-    ['metricsProvider.httpsPort', '3.11.0', known],
+    ['metricsProvider.httpPorts', '3.11.0', known],
     ['autopurge.purgeIntervals', '3.11.0', unknown()],
     ['autopurge.purgeIntervals', '3.10.0', unknown('autopurge.purgeInterval')],
     ['multiRead.maxOps', '3.9.6', newer('3.9.7')],
