@@ -208,11 +208,13 @@ export function checkValue(
   const { expected, suggestion, isIgnored } = invalid;
   const fix = suggestCorrection(key, suggestion);
   if (!isIgnored) return invalidValue(origin, expected, value, fix);
+  // Java parses any other text as false, which turns off a feature that is on by default.
+  const effect = kindOf(key) === 'boolean' ? 'treats as false' : 'ignores';
   return {
     id: 'value-ignored',
     severity: 'warning',
     subject: origin,
-    message: `${origin} is ${quote(value)}, which ZooKeeper ignores: it reads ${expected}`,
+    message: `${origin} is ${quote(value)}, which ZooKeeper ${effect}: it reads ${expected}`,
     fix,
   };
 }

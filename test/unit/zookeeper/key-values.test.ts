@@ -45,6 +45,13 @@ it.each([
   expect(checkValue(`${key} in /conf/zoo.cfg`, [key, value], '3.9.4')?.severity).toBe(severity);
 });
 
+it.each([
+  ['ssl.hostnameVerification', 'treats as false'],
+  ['snapCount', 'ignores'],
+])('reports that %s=yes is a value that ZooKeeper %s', (key, effect) => {
+  expect(checkValue(key, [key, 'yes'], '3.9.4')?.message).toContain(`ZooKeeper ${effect}`);
+});
+
 // `isIgnored` is true if ZooKeeper ignores the malformed value, and false if it exits.
 it.each([
   { key: 'syncEnabled', value: 'true', isIgnored: false },
