@@ -1,6 +1,7 @@
 // Distinguishes a deployment's own servers from the foreign members of their ensemble. A deployment is a StatefulSet, or
 // the servers in ZK_SERVERS. An ensemble spans two deployments while it moves from one to the other.
 
+import { canonicalHost } from '../zookeeper/address.ts';
 import { type ListedServer, listVoters, type Servers } from '../zookeeper/member-list.ts';
 import { type Hostname, isNameOf } from './hostname.ts';
 import { memberForOrdinal } from './members.ts';
@@ -37,6 +38,5 @@ export function hasOnlyForeignVoters(deployment: Deployment, servers: Servers): 
 
 /** True if the names are equal, or one is a short form of the other. */
 export function isSameHost(a: string, b: string): boolean {
-  const normalize = (host: string): string => host.toLowerCase().replace(/\.$/, '');
-  return isNameOf(normalize(a), normalize(b)) || isNameOf(normalize(b), normalize(a));
+  return isNameOf(canonicalHost(a), canonicalHost(b)) || isNameOf(canonicalHost(b), canonicalHost(a));
 }

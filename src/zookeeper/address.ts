@@ -11,6 +11,15 @@ export function addressText({ host, port }: { readonly host: string; readonly po
 }
 
 /**
+ * Returns the spelling in which hosts are compared. ZooKeeper stores and reports `fd00::1` as `fd00:0:0:0:0:0:0:1`, and keeps
+ * the trailing dot of a name, which the settings drop.
+ */
+export function canonicalHost(host: string): string {
+  const ipv6 = host.includes(':') ? URL.parse(`http://[${host}]`)?.hostname.slice(1, -1) : undefined;
+  return ipv6 ?? host.toLowerCase().replace(/\.$/, '');
+}
+
+/**
  * True if the host stands for all local addresses.
  *
  * Do not replace a wildcard in a server's own line with its host name. The server announces that address to its peers during

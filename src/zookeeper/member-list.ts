@@ -1,6 +1,6 @@
 // Defines the parsed form of a member list, whether it comes from the settings, a volume or a peer. Each server keeps the
 // text of its line, so a list that ZooKeeper or an earlier release wrote is rendered unchanged.
-import { hostInAddress, isWildcard } from './address.ts';
+import { canonicalHost, hostInAddress, isWildcard } from './address.ts';
 import { zxidFromHex } from './data/zxid.ts';
 import { type ConfiguredMembers, type Member, toMember } from './member.ts';
 import { parseServerLine, type Role, type ServerLine, serverIdOf } from './server-line.ts';
@@ -138,7 +138,7 @@ export function withoutClientAddress({ id, text }: ListedServer): ListedServer {
   return parseListedServer(id, text.replace(/;.*/, ''));
 }
 
-/** Returns the hosts in lower case, except the wildcard that a server may use in its own line. */
+/** Returns the canonical hosts, except the wildcard that a server may use in its own line. */
 export function listHosts(servers: Servers): readonly string[] {
   // A line can have several addresses, which ZooKeeper reports in any order, so every address is listed.
   const onePerAddress = [...servers.values()].flatMap(({ id, text }) =>
@@ -163,9 +163,9 @@ function quorumAddresses(
 ): readonly { readonly host: string; readonly ports: string }[] {
   return servers
     .flatMap(({ endpoints }) => endpoints ?? [])
-    .filter(({ host }) => !isWildcard(host))
+    .filter(({ host }) => !isWildcard(canonicalHost(host)))
     .map(({ host, serverPort, electionPort }) => ({
-      host: hostInAddress(host.toLowerCase()),
+      host: hostInAddress(canonicalHost(host)),
       ports: `${serverPort}:${electionPort}`,
     }));
 }

@@ -2,7 +2,7 @@
 // zoo.cfg.dynamic files. A list's version is the zxid of the reconfiguration that created it.
 import { isPlaintextLoopbackOnly } from '../../config/security.ts';
 import type { SettingValues } from '../../settings/table.ts';
-import { hostInAddress } from '../../zookeeper/address.ts';
+import { canonicalHost, hostInAddress } from '../../zookeeper/address.ts';
 import { zxidFromHex, zxidToHex } from '../../zookeeper/data/zxid.ts';
 import type { Member } from '../../zookeeper/member.ts';
 import {
@@ -92,7 +92,10 @@ export function isSoleVoter(servers: Servers, id: number): boolean {
   return voter?.id === id && otherVoters.length === 0;
 }
 
-/** Returns a server's addresses for comparison, without the role and the wildcard client address that ZooKeeper adds. */
+/** Returns a server's canonical addresses, without the role and the wildcard client address that ZooKeeper adds. */
 export function comparableAddress({ text }: ListedServer): string {
-  return text.replace(/:(?:participant|observer)(?=;|$)/, '').replace(/;0\.0\.0\.0:(\d+)$/, ';$1');
+  return text
+    .replace(/:(?:participant|observer)(?=;|$)/, '')
+    .replace(/;0\.0\.0\.0:(\d+)$/, ';$1')
+    .replace(/(?<=\[)[^\]]+|(?<=^|;)[\w.-]+/g, canonicalHost);
 }

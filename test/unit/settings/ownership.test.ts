@@ -1,7 +1,7 @@
 // Tests which members a StatefulSet with the IDs from 11 recognizes as its own pods.
 import { expect, it } from 'vitest';
 import { resolveHostname } from '../../../src/settings/hostname.ts';
-import { isForeign } from '../../../src/settings/ownership.ts';
+import { isForeign, isSameHost } from '../../../src/settings/ownership.ts';
 import { parseListedServer } from '../../../src/zookeeper/member-list.ts';
 import { buildHost, buildSettings } from '../../support/fixtures/settings.ts';
 
@@ -18,4 +18,9 @@ it.each([
   [2, 'zk-1', true],
 ])('decides whether server %i at %s is foreign', (id, host, expected) => {
   expect(isForeign(deployment, parseListedServer(id, `${host}:2888:3888`))).toBe(expected);
+});
+
+it('recognizes an IPv6 address that ZooKeeper has expanded', () => {
+  expect(isSameHost('fd00:0:0:0:0:0:0:1', 'fd00::1')).toBe(true);
+  expect(isSameHost('fd00:0:0:0:0:0:0:1', 'fd00::10')).toBe(false);
 });

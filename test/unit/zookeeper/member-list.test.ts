@@ -52,6 +52,18 @@ it('lists the hosts without wildcards', () => {
   expect(listHosts(parseMemberList(lines).servers)).toEqual(['zk-1.zk', '[fd00::1]']);
 });
 
+it.each([
+  ['[fd00:0:0:0:0:0:0:1]', ['[fd00::1]']],
+  ['[FD00::0001]', ['[fd00::1]']],
+  ['[0:0:0:0:0:0:0:0]', []],
+  ['[1:2]', ['[1:2]']],
+  ['zk-1.example.com.', ['zk-1.example.com']],
+])('lists the host %s as %j', (host, expected) => {
+  const { servers } = parseMemberList([`server.1=${host}:1:2`]);
+  expect(listHosts(servers)).toEqual(expected);
+  expect(listAddresses(servers)).toEqual(expected.map((listed) => `${listed}:1:2`));
+});
+
 // Columns: previous voters, next voters, and the voters after each step.
 it.each([
   [

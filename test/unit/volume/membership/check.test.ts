@@ -90,3 +90,17 @@ it('warns if the configured address differs from the stored address', () => {
 it('compares the address of this server regardless of its position in the list', () => {
   expect(check('dynamic', three, { ZK_HOST_NAME: 'zk-1.zk' })).toEqual([]);
 });
+
+it.each([
+  ['[fd00::1]', '[fd00:0:0:0:0:0:0:1]'],
+  ['ZK-0.zk.', 'ZK-0.zk.'],
+])('accepts the host %s if ZooKeeper stored it as %s', (configured, stored) => {
+  const servers = indexById([parseListedServer(1, `${stored}:2888:3888:participant;[0:0:0:0:0:0:0:0]:2181`)]);
+  const environment = {
+    ZK_REPLICAS: '',
+    ZK_SERVERS: `${configured}:2888:3888`,
+    ZK_MY_ID: '1',
+    ZK_CLIENT_PORT_ADDRESS: '::',
+  };
+  expect(check('dynamic', servers, environment)).toEqual([]);
+});
