@@ -91,6 +91,8 @@ RUN --mount=from=release,source=/release,target=/release \
  && rm -r bin lib \
  && cp -a /release/bin /release/lib /release/*.txt . \
  && chown -R zookeeper:zookeeper .
+# The entrypoint runs a start script only if it differs from the saved original.
+RUN [ ! -f /docker-entrypoint.sh ] || install -D -m 644 -t /usr/share/zk-bootstrap/originals /docker-entrypoint.sh
 COPY --from=node /node /opt/zk-bootstrap/node
 COPY --from=commands /opt/zk-bootstrap /opt/zk-bootstrap
 # src/compat/images/official-defaults.ts recognizes the ZOO_ values as defaults.
@@ -108,7 +110,7 @@ ARG CLASS_ARCHIVE_FLAGS
 # Keep this step after every change to ZooKeeper or the JRE, because a change invalidates the archive.
 RUN zk-class-archive $CLASS_ARCHIVE_FLAGS
 HEALTHCHECK --interval=10s --timeout=5s --start-period=60s CMD ["zk-ok"]
-ENTRYPOINT ["zk-entrypoint"]
+ENTRYPOINT ["/opt/zk-bootstrap/bin/internal/start-scripts/dispatch", "image"]
 CMD []
 ARG ZOOKEEPER_IMAGE
 ARG ZOOKEEPER_VERSION
@@ -167,12 +169,16 @@ RUN install -d -o zookeeper -g 0 -m 775 /data /datalog /logs /bitnami/zookeeper/
  && ln -s /conf /opt/zookeeper/bin /opt/bitnami/zookeeper
 RUN --mount=type=bind,source=docker/add-aliases.sh,target=/add-aliases.sh \
     bitnami=/opt/bitnami/scripts/zookeeper confluent=/etc/confluent/docker \
- && sh /add-aliases.sh zk-entrypoint /docker-entrypoint.sh /entrypoint.sh /run.sh \
-      $bitnami/entrypoint.sh $bitnami/run.sh $confluent/run $confluent/launch \
+ && start="/docker-entrypoint.sh /entrypoint.sh /run.sh $bitnami/entrypoint.sh $bitnami/run.sh $confluent/run $confluent/launch" \
+ && setup="$bitnami/setup.sh $confluent/configure" originals=/usr/share/zk-bootstrap/originals \
  # Scripts call ../docker-entrypoint.sh from the working directory.
- && sh /add-aliases.sh zk-entrypoint /opt/docker-entrypoint.sh \
- && sh /add-aliases.sh zk-gen-config $bitnami/setup.sh $confluent/configure \
- && sh /add-aliases.sh zk-ok $bitnami/healthcheck.sh
+ && sh /add-aliases.sh internal/start-scripts/dispatch $start /opt/docker-entrypoint.sh \
+ && sh /add-aliases.sh zk-gen-config $setup \
+ && sh /add-aliases.sh zk-ok $bitnami/healthcheck.sh \
+ # A script is the user's if it differs from the saved original. The empty originals stand for scripts that this image lacks.
+ && install -d $originals \
+ && cp --parents $start $setup $originals \
+ && touch $originals$bitnami-env.sh $originals$bitnami/../libzookeeper.sh $originals$confluent/ensure
 COPY --chmod=755 docker/compat/ /usr/local/bin/
 # Custom startup scripts read these variables. src/compat/images/official-*.ts recognize these exact values as defaults.
 ENV ZOO_CONF_DIR=/conf \
@@ -188,6 +194,7 @@ ENV ZOO_CONF_DIR=/conf \
     ZOO_STANDALONE_ENABLED=true \
     ZOO_ADMINSERVER_ENABLED=true
 VOLUME /data /datalog /logs
+ENTRYPOINT ["/opt/zk-bootstrap/bin/internal/start-scripts/dispatch", "image"]
 
 # Compose reattaches Confluent's anonymous volumes only if the image declares the same paths. compat cannot declare
 # them: they would hide the data in a volume that is mounted at /var/lib/zookeeper.

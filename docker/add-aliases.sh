@@ -10,7 +10,10 @@ for path; do
     echo '#!/bin/bash'
     # bin/zk-gen-config has this rule too, but cannot see the name of an alias.
     case $path in *zkGenConfig.sh) echo '[ $# -gt 0 ] || set -- --wait' ;; esac
-    echo "exec $command \"\$@\""
+    case $command in
+      */dispatch) echo "exec $command $path \"\$@\"" ;;
+      *) echo "exec $command \"\$@\"" ;;
+    esac
   } >"$path"
   chmod 755 "$path"
 done

@@ -299,6 +299,8 @@ export type ProblemId =
   | 'snapshots-missing'
   | 'standalone-volume-in-ensemble'
   | 'start-over-refused'
+  | 'start-script-changes-data'
+  | 'start-script-skipped'
   | 'start-stalled'
   | 'stdout-not-writable'
   | 'suffixed-file-loaded'

@@ -11,6 +11,7 @@ import type { ProblemId } from '../../../src/base/problem-ids.ts';
 import { writeStdout } from '../../../src/base/streams.ts';
 import { checkCustomCommand } from '../../../src/server/custom-command.ts';
 import { logDirectoryUnavailable } from '../../../src/startup/startup-process.ts';
+import { ImageRoot, imageEntrypoint, official } from '../../support/process/image-root.ts';
 import { launcherPath, temporaryDirectory } from '../../support/process/run.ts';
 import { type ProblemCase, problemsThrown } from './case.ts';
 
@@ -47,6 +48,8 @@ export const baseProblems: readonly ProblemCase[] = [
     id: 'stdout-not-writable',
     problems: () => problemsThrown(() => writeStdout('tickTime=2000\n', openSync('/dev/full', 'w'))),
   },
+  { id: 'start-script-skipped', problems: () => startWithScript('zk-entrypoint') },
+  { id: 'start-script-changes-data', problems: () => startWithScript() },
   { id: 'start-stalled', problems: () => receivePartialCommand('3\\0/bin/internal/run-server\\0/opt/zoo') },
   {
     id: 'program-not-found',
@@ -86,7 +89,19 @@ function followPlantedLink(): void {
 async function receivePartialCommand(part: string): Promise<readonly Problem[]> {
   const source = `exec 3< <(printf '${part}'; exec sleep 60); trap "kill $!" EXIT; . "$0" $! 1`;
   const { stderr } = await execa('bash', ['-c', source, receiver], { reject: false });
-  const [, id, message = '', fix = ''] = /error\[([\w-]+)\]: (.*)\n {2}fix: (.*)/.exec(stderr) ?? [];
-  const subject = message.split(' (')[0] ?? '';
-  return [{ id: id as ProblemId, severity: 'error', subject, message, fix }];
+  return parseProblem(stderr, 'the Node startup process');
+}
+
+/** Starts the compat image on served data, with a start script that omits the log directory. */
+async function startWithScript(...command: readonly string[]): Promise<readonly Problem[]> {
+  using root = new ImageRoot();
+  root.addServedData(0);
+  root.replace(official, 'echo dataDir=@/data >@/conf/zoo.cfg; exec "$@"');
+  const { stderr } = await root.run([...imageEntrypoint, ...command]);
+  return parseProblem(stderr.replaceAll('@', ''), '/docker-entrypoint.sh');
+}
+
+function parseProblem(stderr: string, subject: string): readonly Problem[] {
+  const [, level, id, message = '', fix = ''] = /(\w+)\[([\w-]+)\]: (.*)\n {2}fix: (.*)/.exec(stderr) ?? [];
+  return [{ id: id as ProblemId, severity: level === 'error' ? 'error' : 'warning', subject, message, fix }];
 }

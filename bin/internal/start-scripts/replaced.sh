@@ -1,0 +1,46 @@
+# shellcheck shell=bash disable=SC2034  # sourced
+# Finds the other images' scripts that the user has replaced, and tracks which of them have run. Two variables carry that to the server:
+#   START_SCRIPTS_CALLED   the replaced scripts that a command line has named
+#   START_SCRIPTS_TRACKED  set if the toolkit was the container's first command, so that no script can have run before it
+
+# Empty, except in a copy of the image's file system.
+image_root=${BASH_SOURCE%/opt/zk-bootstrap/*}
+official_entrypoint=$image_root/docker-entrypoint.sh
+bitnami_dir=$image_root/opt/bitnami/scripts/zookeeper
+confluent_dir=$image_root/etc/confluent/docker
+start_scripts=("$official_entrypoint" {"$bitnami_dir","$image_root"}/{entrypoint,run}.sh "$confluent_dir"/{run,launch})
+setup_scripts=("$bitnami_dir"{/setup,-env}.sh "${bitnami_dir%/*}/libzookeeper.sh" "$confluent_dir"/{configure,ensure})
+
+# is_replaced PATH: true if the file differs from the copy that the image's build has saved.
+is_replaced() {
+  local original=$image_root/usr/share/zk-bootstrap/originals${1#"$image_root"} before='' now=''
+  [[ -f $1 && -f $original ]] || return
+  IFS= read -rd '' before <"$original"
+  IFS= read -rd '' now 2>/dev/null <"$1"
+  [[ $now != "$before" ]]
+}
+
+was_called() { [[ :${START_SCRIPTS_CALLED-}: == *:"$1":* ]]; }
+
+# code_matches PATH GREP_ARG...: searches a script, except for its comments.
+code_matches() { grep -sv '^\s*#' "$1" | grep -q "${@:2}"; }
+
+# track_command ARG...: records the replaced scripts in a command line, including those in the argument of `sh -c`.
+track_command() {
+  local path word words
+  # Every shell exports PWD, and container runtimes do not.
+  grep -qsz '^PWD=' /proc/$$/environ || export START_SCRIPTS_TRACKED=true
+  (($#)) || return 0
+  # A file command, as in `chmod +x SCRIPT`, names a script without running it.
+  IFS=$' \t\n;&|()"\'' read -rd '' -a words < <(echo "$*" | sed -E 's/\b(cat|chmod|chown|cp|ls|sed) [^;&|]*//g')
+  for path in "${start_scripts[@]}" "${setup_scripts[@]}"; do
+    for word in "${words[@]}"; do
+      [[ $word -ef $path ]] && is_replaced "$path" && ! was_called "$path" && export START_SCRIPTS_CALLED+=":$path"
+    done
+  done
+}
+
+# log_start MESSAGE [FIX [ending]]
+log_start() {
+  printf '%s\n' "zk-bootstrap: $1" ${2:+"  fix: $2"} | "${BASH_SOURCE%/*}/../log-lines" "${3-}"
+}
