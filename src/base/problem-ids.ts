@@ -368,6 +368,7 @@ export type ProblemId =
   | 'wildcard-of-other-member'
   | 'znode-not-found'
   | 'zoo-cfg-adopted'
+  | 'zoo-cfg-edits-discarded'
   | 'zoo-cfg-encoding'
   | 'zoo-cfg-incomplete'
   | 'zoo-cfg-keys-without-effect'

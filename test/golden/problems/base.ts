@@ -10,6 +10,7 @@ import type { Problem } from '../../../src/base/problem.ts';
 import type { ProblemId } from '../../../src/base/problem-ids.ts';
 import { writeStdout } from '../../../src/base/streams.ts';
 import { checkCustomCommand } from '../../../src/server/custom-command.ts';
+import { editsDiscarded } from '../../../src/startup/configure.ts';
 import { logDirectoryUnavailable } from '../../../src/startup/startup-process.ts';
 import { ImageRoot, imageEntrypoint, official } from '../../support/process/image-root.ts';
 import { launcherPath, temporaryDirectory } from '../../support/process/run.ts';
@@ -50,6 +51,7 @@ export const baseProblems: readonly ProblemCase[] = [
   },
   { id: 'start-script-skipped', problems: () => startWithScript('zk-entrypoint') },
   { id: 'start-script-changes-data', problems: () => startWithScript() },
+  { id: 'zoo-cfg-edits-discarded', problems: () => [editsDiscarded('/conf/zoo.cfg')] },
   { id: 'start-stalled', problems: () => receivePartialCommand('3\\0/bin/internal/run-server\\0/opt/zoo') },
   {
     id: 'program-not-found',
