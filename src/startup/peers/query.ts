@@ -199,8 +199,9 @@ function preparePorts(
 function fixedLookup(addresses: readonly LookupAddress[]): LookupFunction {
   return (_host, { all }, callback) => {
     const [first] = addresses;
-    if (all) callback(null, [...addresses]);
-    else callback(null, first?.address ?? '', first?.family);
+    // With a synchronous callback, `tls.connect` throws if the connection fails immediately, as it does without a route.
+    if (all) process.nextTick(callback, null, [...addresses]);
+    else process.nextTick(callback, null, first?.address ?? '', first?.family);
   };
 }
 

@@ -34,6 +34,18 @@ describe('queryPeer', () => {
     );
   }
 
+  it('reports a peer as absent if a TLS connection fails immediately', async () => {
+    const state = await queryPeer({ id: 2, host: 'zk-1', port: await closedPort(), electionPort: 1 }, hello, {
+      lookup: async () => ({ kind: 'found', addresses: [{ address: loopback, family: 4 }] }),
+      sendCommand(request) {
+        // Like a missing route, a local address of the wrong family fails before any packet is sent.
+        const tls = { servername: 'zk-1', localAddress: '::1' };
+        return systemNetwork.sendCommand({ ...request, tls });
+      },
+    });
+    expect(state).toMatchObject({ kind: 'absent', cause: 'down' });
+  });
+
   const srvr = (mode: string) => `Zookeeper version: 3.8.0\nMode: ${mode}\nNode count: 5\n`;
 
   it.each([
