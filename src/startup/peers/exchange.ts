@@ -14,6 +14,7 @@ import { Poller, pollIntervalMs } from './poller.ts';
 import { unknownPeer } from './problems.ts';
 import { queryMember } from './query-member.ts';
 import { Responder } from './responder.ts';
+import { Signal } from './signal.ts';
 import type { SurveyInput } from './survey-once.ts';
 
 /** How long a server keeps its port open once its wait has ended, so that its peers can fetch its final state. */
@@ -37,6 +38,8 @@ export class Exchange {
   readonly #poller: Poller;
   readonly #responder: Responder;
   readonly #listeners: Promise<Listener | undefined>[] = [];
+  readonly #repliedOrFailed = new Signal();
+  #failure: { readonly error: unknown } | undefined;
   #self: LocalState;
 
   /** @param initialReplies the state to assume for each peer until this server's first query of that peer has finished */
@@ -54,6 +57,11 @@ export class Exchange {
       buildReply: () => this.#buildVerifiedHello(),
       onPeerChanged: (id) => this.#poller.queryNow(id),
       onUnknownSender: (id) => io.print(problemEntry(program, unknownPeer(id))),
+    });
+    // Subscribe only once: a pending promise retains every race that includes it, and the wait can last for days.
+    Promise.race([this.#responder.failure, this.#poller.failure]).catch((error: unknown) => {
+      this.#failure = { error };
+      this.#repliedOrFailed.raise();
     });
   }
 
@@ -91,8 +99,12 @@ export class Exchange {
 
   /** Resolves after the next reply from a peer, or after a pause if there are no peers. Rejects if the volume has changed. */
   async waitForNextReply(): Promise<void> {
-    if (this.#server.otherMembers.length > 0)
-      return Promise.race([this.#responder.failure, this.#poller.failure, this.#poller.nextReply]);
+    if (this.#server.otherMembers.length > 0) {
+      void this.#poller.nextReply.then(() => this.#repliedOrFailed.raise());
+      if (!this.#failure) await this.#repliedOrFailed.next;
+      if (this.#failure) throw this.#failure.error;
+      return;
+    }
     // Every query checks the inputs. Without peers there are no queries, so they are checked here.
     await this.#io.pause(pollIntervalMs);
     this.#server.checkInputs();

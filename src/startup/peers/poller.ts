@@ -72,6 +72,8 @@ export class Poller {
         requested,
         this.#pause(count < initialQueries ? initialIntervalMs : pollIntervalMs),
       ]);
+      // Settle `requested`, which would otherwise retain every race until the next request.
+      queryRequest.raise();
     }
   }
 }
