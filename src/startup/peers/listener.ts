@@ -206,12 +206,15 @@ function close(server: Server, sockets: ReadonlySet<Socket>): Promise<void> {
 function cannotListen(port: number, address: string | undefined, error: Error): OperationalError {
   const code = errorCode(error);
   const subject = address === undefined ? `client port ${port}` : `client port ${port} of ${address}`;
+  const isUnresolved = 'syscall' in error && error.syscall === 'getaddrinfo';
   const problem = {
     id: 'client-port-unavailable',
     severity: 'error',
     subject,
     message: `${subject} cannot be opened (${code}); peers could not query this server's volume state`,
-    fix: fixes[code] ?? `set ${portSetting} to a port that this process can open`,
+    fix:
+      fixes[isUnresolved ? 'EADDRNOTAVAIL' : code] ??
+      `set ${portSetting} to a port that this process can open`,
   } as const;
   return new OperationalError(exitCodes.unavailable, problem, { cause: error });
 }

@@ -109,6 +109,13 @@ describe('listen', () => {
     occupier.close();
   });
 
+  it('names the address setting if the address does not resolve', async () => {
+    // The resolver rejects a label of this length without a DNS query.
+    await expect(listen(await freePort(), 'a'.repeat(64), () => '')).rejects.toMatchObject({
+      problems: [{ fix: expect.stringContaining('ZK_CLIENT_PORT_ADDRESS') }],
+    });
+  });
+
   it('closes after sending a reply, even if the client keeps its connection open', async () => {
     const port = await freePort();
     const listener = await listen(port, loopback, () => undefined);
