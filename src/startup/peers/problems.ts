@@ -190,17 +190,19 @@ export function incompatiblePeer(
     };
   }
   const peerConfig = state?.kind === 'waiting' ? state.peer.configuredList : self.configuredList;
+  const hasGroups = [self.configuredList, peerConfig].some(({ quorumLines }) => quorumLines.length > 0);
   return {
     id: 'peer-members-differ',
     severity: 'error',
     subject,
     message: `${subject} has a different member list than this server; here: ${formatMembers(self.configuredList)}, there: ${formatMembers(peerConfig)}`,
-    fix: 'set the same member list, replicas, domain and ports on every server',
+    fix: `set the same member list, replicas, ${hasGroups ? 'groups and weights' : 'domain and ports'} on every server`,
   };
 }
 
-function formatMembers({ voters, observers }: WaitingPeer['configuredList']): string {
-  return `voters ${voters.join(' ')}${observers.length > 0 ? ` and observers ${observers.join(' ')}` : ''}`;
+function formatMembers({ voters, observers, quorumLines }: WaitingPeer['configuredList']): string {
+  const servers = `voters ${voters.join(' ')}${observers.length > 0 ? ` and observers ${observers.join(' ')}` : ''}`;
+  return quorumLines.length > 0 ? `${servers} with ${quorumLines.join(' ')}` : servers;
 }
 
 /** Formats a server's ID and host for a message, such as `server 2 (zk-1)`. */

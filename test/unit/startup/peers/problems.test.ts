@@ -3,8 +3,8 @@ import { expect, it } from 'vitest';
 import { type BlockCause, describeBlocker } from '../../../../src/startup/decision/blocker.ts';
 import type { PeerState } from '../../../../src/startup/decision/peer-state.ts';
 import type { WaitingPeer } from '../../../../src/startup/decision/state.ts';
-import { waitingForPeers } from '../../../../src/startup/peers/problems.ts';
-import { originalIdentity } from '../../../support/fixtures/peer-states.ts';
+import { incompatiblePeer, waitingForPeers } from '../../../../src/startup/peers/problems.ts';
+import { emptyVolume, list, originalIdentity, waiting } from '../../../support/fixtures/peer-states.ts';
 
 /** The causes are those of servers 2, 3 and so on. */
 function fixFor(self: Partial<WaitingPeer>, ...causes: readonly BlockCause[]): string {
@@ -49,4 +49,13 @@ it.each([
   const self = { id: 1, content: 'data', configuredList } as unknown as WaitingPeer;
   const peer = { kind: 'serving', mode: 'leader', reportedVoters: { voters } } as PeerState;
   expect(fixFor(self, describeBlocker(self, 2, peer).cause, 'down')).toMatch(expected);
+});
+
+it('shows the groups and weights in which two member lists differ', () => {
+  const configuredList = { ...list(1, 2, 3), quorumLines: ['group.1=1:2:3', 'weight.1=2'] };
+  const peers = new Map([[2, waiting({ configuredList })]]);
+  expect(incompatiblePeer({ kind: 'reject-member-list', id: 2 }, emptyVolume, peers, [])).toMatchObject({
+    message: expect.stringContaining('there: voters 1 2 3 with group.1=1:2:3 weight.1=2'),
+    fix: expect.stringContaining('groups and weights'),
+  });
 });
