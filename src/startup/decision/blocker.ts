@@ -55,8 +55,11 @@ export function describeBlocker(self: WaitingPeer, id: number, state: PeerState 
   switch (state.kind) {
     case 'absent':
       return { id, reason: state.reason, cause: state.cause };
+    case 'standalone': {
+      const cause = self.content === 'data' ? 'unknown-standalone' : 'running-standalone';
+      return { id, reason: 'is running as a standalone server', cause };
+    }
     case 'running-without-quorum':
-    case 'standalone':
       return { id, reason: 'is running without a quorum and may have data', cause: 'may-have-data' };
     case 'serving':
       return describeServingPeer(self, id, state);

@@ -5,6 +5,7 @@
 
 import { describe, expect, it } from 'vitest';
 import { describeBlocker } from '../../../../src/startup/decision/blocker.ts';
+import { decide } from '../../../../src/startup/decision/decide.ts';
 import type { PeerState } from '../../../../src/startup/decision/peer-state.ts';
 import type { WaitingPeer } from '../../../../src/startup/decision/state.ts';
 import {
@@ -13,6 +14,7 @@ import {
   decideWithPeers,
   emptyVolume,
   list,
+  localState,
   running,
   serving,
   servingWith,
@@ -91,6 +93,21 @@ describe('the blockers of a decision to wait', () => {
       waitingFor: [{ id: 3, ...expected }],
     });
   });
+
+  it('reports a standalone peer to an added server', () => {
+    const self = localState({ membershipMode: 'dynamic', memberStatus: 'needs-list-from-peer' });
+    expect(
+      decide(
+        self,
+        new Map([
+          [2, standalone],
+          [3, absent],
+        ]),
+      ),
+    ).toMatchObject({
+      waitingFor: [{ id: 2, cause: 'running-standalone' }, { id: 3 }],
+    });
+  });
 });
 
 describe('describeBlocker', () => {
@@ -127,6 +144,12 @@ describe('describeBlocker', () => {
       member,
       waitingWithData({ lastWrite: writeAt(0x6n) }),
       'also-waiting',
+    ],
+    [
+      'does not assume that standalone data replaces this volume',
+      dataVolume,
+      standalone,
+      'unknown-standalone',
     ],
     [
       'reports an added peer that has data',
