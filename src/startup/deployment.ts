@@ -12,6 +12,7 @@ import { resolveHostname } from '../settings/hostname.ts';
 import { memberForOrdinal } from '../settings/members.ts';
 import { hasOnlyForeignVoters } from '../settings/ownership.ts';
 import { findSourceServers } from '../volume/checks/rules/source.ts';
+import { isLoopback } from '../zookeeper/address.ts';
 import type { Member } from '../zookeeper/member.ts';
 import {
   buildMemberList,
@@ -19,6 +20,7 @@ import {
   type MemberList,
   toListedServer,
   toMemberList,
+  toMembers,
   withClientAddress,
 } from '../zookeeper/member-list.ts';
 import { parseZooCfg } from '../zookeeper/zoo-cfg.ts';
@@ -41,6 +43,9 @@ export async function loadDeployment(environment: NodeJS.ProcessEnv): Promise<Lo
   const isAttached =
     currentList !== undefined && hasOnlyForeignVoters({ names, settings }, currentList.servers);
   const attached = isAttached ? await listDeploymentMembers(server) : [];
+  const listed = currentList ? [...toMembers(currentList.servers.values()), ...attached] : ensemble.members;
+  const isHostShared = (name: string): boolean =>
+    isLoopback(name) || listed.filter((member) => member.host === name).length > 1;
   return {
     myId: ensemble.myId,
     async readConfiguration() {
@@ -58,8 +63,12 @@ export async function loadDeployment(environment: NodeJS.ProcessEnv): Promise<Lo
     queryEitherPort:
       tlsDir === undefined
         ? undefined
-        : async (host, word, timeoutMs) =>
-            (await createPeerIo(server)).network.sendCommand({ host, port: clientPort, word, timeoutMs }),
+        : async ({ host, port }, word, timeoutMs) => {
+            const hasOwnPorts = port !== clientPort && port !== secureClientPort;
+            if (hasOwnPorts && isHostShared(host)) return undefined;
+            const { network } = await createPeerIo(server);
+            return network.sendCommand({ host, port: clientPort, word, timeoutMs });
+          },
     checkProtections: (isServing) => checkProtections(server, isServing),
   };
 }

@@ -4,9 +4,11 @@ import { describe, expect, it } from 'vitest';
 import { writeData } from '../support/data-files/data-directories.ts';
 import { answering, fakeServer } from '../support/fakes/fake-server.ts';
 import { srvrReply } from '../support/fixtures/replies.ts';
-import { freePorts } from '../support/process/free-port.ts';
+import { freePort, freePorts } from '../support/process/free-port.ts';
 import { launcherPath, printedIds, run, temporaryDirectory } from '../support/process/run.ts';
 import { createFakeHome, serverEnvironment } from '../support/server/one-shot-server.ts';
+import { createAuthority } from '../support/tls/authority.ts';
+import { projectSecret, secretFiles, valid } from '../support/tls/secrets.ts';
 
 /** Returns the environment of server 1 of three, none of which is running. */
 async function configure(directory: string, variables: Readonly<Record<string, string>>) {
@@ -48,6 +50,23 @@ describe.concurrent('zk-ok --all', () => {
       }
     },
   );
+
+  it("does not take the local TLS server's reply for a stopped member on the same host", async () => {
+    using directory = temporaryDirectory();
+    const authority = createAuthority('zk', valid);
+    const identity = authority.issue({ commonName: 'zk', names: ['localhost'], validity: valid });
+    projectSecret(`${directory.path}/tls`, secretFiles(identity, [authority]));
+    const env = await configure(directory.path, {
+      ZK_TLS_DIR: `${directory.path}/tls`,
+      ZK_CLIENT_TLS: 'allow',
+      ZK_SECURE_CLIENT_PORT: String(await freePort()),
+    });
+    await using _local = await fakeServer(answering(srvrReply('follower')), {
+      port: Number(env.ZK_CLIENT_PORT),
+    });
+    const { stdout } = await run('zk-ok', ['--all'], env);
+    expect(stdout.match(/ refused {2}/g) ?? [], stdout).toHaveLength(2);
+  });
 
   it("lists an attaching deployment's servers, and counts only the source's votes", async () => {
     using directory = temporaryDirectory();

@@ -14,8 +14,17 @@ export interface LocalDeployment {
   readConfiguration(): Promise<ReadonlyMap<string, string>>;
   /** The `server.N` entries of this deployment's attached servers. During a move, the member list does not include them yet. */
   readonly attachedEntries: ReadonlyMap<string, string>;
-  /** Set if clients use TLS. Queries the plaintext port and then the TLS port, as a starting server does. */
-  readonly queryEitherPort: ((host: string, word: string, timeoutMs: number) => Promise<Reply>) | undefined;
+  /**
+   * Set if clients use TLS. Queries the plaintext port and then the TLS port, as a starting server does. It assumes the local
+   * server's port numbers, and returns undefined if another member would answer on them.
+   */
+  readonly queryEitherPort:
+    | ((
+        address: Pick<TargetResponse, 'host' | 'port'>,
+        word: string,
+        timeoutMs: number,
+      ) => Promise<Reply | undefined>)
+    | undefined;
   checkProtections(isServing: boolean): Promise<readonly Problem[]>;
 }
 
@@ -32,8 +41,8 @@ export async function retryOnOtherPort(
 ): Promise<TargetResponse> {
   const isUnanswered = response.reply.kind === 'refused' || response.reply.kind === 'closed';
   if (!isUnanswered || !deployment?.queryEitherPort) return response;
-  const reply = await deployment.queryEitherPort(response.host, command, Math.max(deadline - now(), 1));
-  if (reply.kind !== 'answer') return response;
+  const reply = await deployment.queryEitherPort(response, command, Math.max(deadline - now(), 1));
+  if (reply?.kind !== 'answer') return response;
   const hidesTlsFailure = response.tls !== undefined && !reply.text.startsWith(notServing);
   return hidesTlsFailure ? response : { ...response, reply };
 }
