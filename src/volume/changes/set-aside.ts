@@ -76,9 +76,9 @@ export function moveDurably(path: string, target: string): void {
 /** Lists the directories that hold set-aside snapshots and transaction logs. */
 export function listSetAsideCopies({ dataDir, dataLogDir }: DataDirs): readonly string[] {
   return [...new Set([dataDir, dataLogDir])].filter(existsSync).flatMap((directory) =>
-    readdirSync(directory)
-      .filter((name) => name.startsWith(asidePath('version-2', '')))
-      .map((name) => `${directory}/${name}`),
+    readdirSync(directory, { withFileTypes: true })
+      .filter((entry) => !entry.isFile() && entry.name.startsWith(asidePath('version-2', '')))
+      .map(({ name }) => `${directory}/${name}`),
   );
 }
 
