@@ -19,7 +19,7 @@ import {
   writeSync,
 } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
-import { explainWriteFailure, notPrivateCode, suggestAccessFix } from './permissions.ts';
+import { explainWriteFailure, notPrivateCode, suggestAccessFix, type WriteFailure } from './permissions.ts';
 import { errorCode, exitCodes, OperationalError, type Problem } from './problem.ts';
 
 /** The size limit for the files read here, such as setting values, myid, zoo.cfg and certificates. */
@@ -264,7 +264,7 @@ export function findUnusedPath(stem: string, extension = ''): string {
 
 export function writeFailure(path: string, error: unknown): OperationalError {
   const code = errorCode(error);
-  const failure = explainWriteFailure(dirname(path), code);
+  const failure = explainMountPoint(path, code) ?? explainWriteFailure(dirname(path), code);
   const problem: Problem = {
     id: 'file-not-writable',
     severity: 'error',
@@ -278,4 +278,14 @@ export function writeFailure(path: string, error: unknown): OperationalError {
       ),
   };
   return new OperationalError(exitCodes.files, problem, { cause: error });
+}
+
+/** A resync or restore renames version-2, which fails if a volume is mounted there. */
+function explainMountPoint(path: string, code: string): WriteFailure | undefined {
+  if (code !== 'EBUSY' || !ignoreErrors(() => statSync(path).isDirectory())) return undefined;
+  const parent = dirname(path);
+  return {
+    reason: ': a mount point cannot be renamed',
+    fix: `copy all of ${parent}, including ${basename(path)}, to one volume with cp -a, and mount it at ${parent} instead`,
+  };
 }

@@ -174,3 +174,10 @@ describe.runIf(process.getuid?.() === 0)('writeFile with a secret, in a read-onl
 it('does not blame permissions for too many open files', () => {
   expect(writeFailure('/data/myid', 'EMFILE').problems[0]?.fix).toContain('ulimit -n');
 });
+
+it('does not blame permissions for a directory that is a mount point', () => {
+  using directory = temporaryDirectory();
+  const path = join(directory.path, 'version-2');
+  mkdirSync(path);
+  expect(writeFailure(path, 'EBUSY').problems[0]?.fix).toContain(`mount it at ${directory.path} instead`);
+});
