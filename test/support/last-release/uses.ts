@@ -198,7 +198,7 @@ export function listUses(settings: readonly SettingDefinition[]): Readonly<Recor
       .flatMap((setting) => names(setting).map((name) => [name, exampleValue(setting)] as const))
       .filter(([, text]) => text);
   const explain = (environment: Use['environment'], flags: readonly string[] = []) =>
-    // Without a host name, the domain would come from the machine.
+    // The domain and the ordinal would otherwise come from the machine's name.
     generate({ ZK_HOST_NAME: 'zk-0', ...environment }, '--explain', '--json', ...flags);
   const flags = examples(flagNames).map(([name, text]) => `--${name}=${text}`);
   // Each half names both data directories, whose defaults depend on the mounts of the machine.
@@ -208,9 +208,10 @@ export function listUses(settings: readonly SettingDefinition[]): Readonly<Recor
     ...helpUses,
     ...fixedUses,
     'every variable': explain(Object.fromEntries(examples((setting) => [setting.env]))),
-    'every other name of a variable': explain(
-      Object.fromEntries(examples((setting) => variableNames(setting).slice(1))),
-    ),
+    'every other name of a variable': explain({
+      ZK_REPLICAS: '1',
+      ...Object.fromEntries(examples((setting) => variableNames(setting).slice(1))),
+    }),
     'every flag': explain({}, half(0)),
     'every other flag': explain({}, half(1)),
   };
