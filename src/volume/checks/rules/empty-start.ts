@@ -4,7 +4,7 @@
 import { displayName, suggestSetting } from '../../../settings/resolve.ts';
 import { isAtLeast } from '../../../zookeeper/version.ts';
 import type { VolumeProblem } from '../../problems.ts';
-import { hasData } from '../../volume.ts';
+import { hasData, hasUsableData } from '../../volume.ts';
 import { isSoleMember, type VolumeRuleInput } from './rule.ts';
 
 /**
@@ -32,7 +32,9 @@ export function checkExistingStandalone(input: VolumeRuleInput): VolumeProblem |
   const { volume, state, settings } = input;
   const { ensembleState, restoreFrom, dataDir } = settings.values;
   if (restoreFrom !== undefined && state.content === 'empty') return undefined;
-  if (hasData(volume) || !isSoleMember(input) || ensembleState !== 'existing') return undefined;
+  // ZooKeeper skips truncated snapshots. That loses nothing only if the server never had a write.
+  const keepsPromise = state.content === 'lost' ? hasUsableData(volume) : hasData(volume);
+  if (keepsPromise || !isSoleMember(input) || ensembleState !== 'existing') return undefined;
   const subject = displayName(settings, 'ensembleState');
   return {
     id: 'existing-standalone-empty',

@@ -31,6 +31,20 @@ describe('checkVolume on an empty volume', () => {
     ]);
     expect(volumeProblemIds(standalone, data)).toEqual([]);
   });
+
+  it('rejects a standalone server with ZK_ENSEMBLE_STATE=existing that has only a truncated snapshot', () => {
+    const standalone = { ZK_REPLICAS: '1', ZK_ENSEMBLE_STATE: 'existing' };
+    expect(volumeProblemIds(standalone, { tornSnapshots: ['snapshot.2'] })).toEqual([
+      'existing-standalone-empty',
+    ]);
+  });
+
+  it('accepts ZK_ENSEMBLE_STATE=existing if the truncated snapshot never had a write', () => {
+    const standalone = { ZK_REPLICAS: '1', ZK_ENSEMBLE_STATE: 'existing' };
+    expect(volumeProblemIds(standalone, { tornSnapshots: ['snapshot.0'], history: historyOf([]) })).toEqual(
+      [],
+    );
+  });
 });
 
 describe('checkVolumeLossProtection', () => {
