@@ -7,7 +7,7 @@ import type { VolumeProblem } from '../../problems.ts';
 import { displayMyId, hasData, type Volume } from '../../volume.ts';
 import type { VolumeRuleInput } from './rule.ts';
 
-/** Returns the content that myid must have. A correct file is kept exactly as it is. */
+/** Returns the content that myid must have. A file whose first line is exactly the ID is kept as it is. */
 export function renderMyId(volume: Volume, myId: number): string {
   const expected = String(myId);
   return volume.myId !== undefined && firstLine(volume.myId) === expected ? volume.myId : `${expected}\n`;
@@ -22,8 +22,11 @@ export function checkMyId({ volume, ensemble, settings }: VolumeRuleInput): Volu
   const path = myIdPath(dataDir);
   const expected = String(ensemble.myId);
   const actual = firstLine(volume.myId);
-  if (actual === undefined || actual === expected) return undefined;
-  if (actual.trim() === expected) {
+  if (actual === undefined) return undefined;
+  const id = /^\s*\d+\s*$/.test(actual) ? Number(actual) : Number.NaN;
+  if (id === ensemble.myId) {
+    // ZooKeeper accepts leading zeros and a CRLF line ending.
+    if (/^\d+\r?$/.test(actual)) return undefined;
     return {
       id: 'myid-has-blanks',
       severity: 'warning',
@@ -32,7 +35,7 @@ export function checkMyId({ volume, ensemble, settings }: VolumeRuleInput): Volu
       fix: 'none needed',
     };
   }
-  const displayed = displayMyId(actual);
+  const displayed = displayMyId(actual.trim());
   if (!hasData(volume)) {
     return {
       id: 'myid-rewritten',
@@ -42,7 +45,7 @@ export function checkMyId({ volume, ensemble, settings }: VolumeRuleInput): Volu
       fix: 'none needed, unless the volume should have data: then stop the server and attach the right volume',
     };
   }
-  const difference = /^\s*\d{1,3}\s*$/.test(actual) ? Number(actual) - ensemble.myId : Number.NaN;
+  const difference = id < 1000 ? id - ensemble.myId : Number.NaN;
   return {
     id: 'myid-differs',
     severity: 'error',
@@ -54,7 +57,7 @@ export function checkMyId({ volume, ensemble, settings }: VolumeRuleInput): Volu
 
 /**
  * ZK_ID_OFFSET applies only to the IDs that ZK_REPLICAS derives from pod ordinals.
- * @param difference the volume's ID minus this server's ID; NaN if myid is not a number
+ * @param difference the volume's ID minus this server's ID; NaN if the volume's ID is implausibly large
  */
 function suggestKeepingIds(settings: Settings, difference: number): string {
   const listMembers = `list the members with their existing IDs in ${variableFor(settings, 'members')}`;

@@ -9,6 +9,10 @@ describe('checkMyId', () => {
     expect(problem?.message).toContain(`${dataDir}/myid is 2 but this server is 1`);
   });
 
+  it.each(['2\r\n', '2 \n'])('names the ID in the myid %j', (myId) => {
+    expect(validateVolume({}, { ...data, myId }).problems[0]?.message).toContain('myid is 2 but');
+  });
+
   it('hides content that is not a number, because it may be a secret', () => {
     const [problem] = validateVolume({}, { ...data, myId: 'hunter2\n' }).problems;
     expect(problem?.message).toContain(`${dataDir}/myid is not a number but this server is 1`);
@@ -34,6 +38,8 @@ describe('checkMyId', () => {
     ['1\n', '1\n', undefined],
     ['1', '1', undefined],
     ['1\nmore\n', '1\nmore\n', undefined],
+    ['1\r\n', '1\n', undefined],
+    ['01\n', '1\n', undefined],
     ['1 \n', '1\n', 'myid-has-blanks'],
     [' 1\n', '1\n', 'myid-has-blanks'],
     ['2\n', '1\n', 'myid-differs'],
