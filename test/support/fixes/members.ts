@@ -1,5 +1,6 @@
 // Cases for the fixes that change a server's ID or its member list.
 
+import { writeFileSync } from 'node:fs';
 import { Deployment, defaultDirs, officialDirs } from './deployment.ts';
 import type { FixCase } from './fix-case.ts';
 import { alternative, extract } from './printed-fix.ts';
@@ -46,6 +47,15 @@ export const memberCases: readonly FixCase[] = [
     title: 'of volumes whose IDs start at 0',
     arrange: (server) => useStatefulSet(server, 'zk-0', 0),
     follow: (fix, server) => server.follow(alternative(fix, /if every pod reports this/)),
+  },
+  {
+    id: 'myid-differs',
+    title: 'of a volume whose myid is empty',
+    arrange(server) {
+      server.useMember();
+      writeFileSync(server.hostPath(`${defaultDirs.dataDir}/myid`), '');
+    },
+    follow: (fix, server) => server.follow(alternative(fix, /^if /)),
   },
   {
     id: 'id-differs-from-volume',

@@ -1,6 +1,7 @@
 // Validates and renders myid, the file from which ZooKeeper reads its server ID.
 
 import { quote } from '../../../base/problem.ts';
+import { shell } from '../../../base/shell.ts';
 import { nativeName, type Settings, variableFor } from '../../../settings/resolve.ts';
 import { myIdPath } from '../../paths.ts';
 import type { VolumeProblem } from '../../problems.ts';
@@ -45,11 +46,16 @@ export function checkMyId({ volume, ensemble, settings }: VolumeRuleInput): Volu
       fix: 'none needed, unless the volume should have data: then stop the server and attach the right volume',
     };
   }
+  const problem = { id: 'myid-differs', severity: 'error', subject: path } as const;
+  if (Number.isNaN(id))
+    return {
+      ...problem,
+      message: `${path} is ${displayed} but this server is ${expected}: the file is empty or corrupt`,
+      fix: `if this is the volume of server ${expected}, correct the file: ${shell`sh -c ${shell`echo ${expected} > ${path}`}`}`,
+    };
   const difference = id < 1000 ? id - ensemble.myId : Number.NaN;
   return {
-    id: 'myid-differs',
-    severity: 'error',
-    subject: path,
+    ...problem,
     message: `${path} is ${displayed} but this server is ${expected}: the volume belongs to another pod, or the IDs have changed`,
     fix: `attach the volume of server ${expected}; if every pod reports this, ${suggestKeepingIds(settings, difference)}`,
   };
