@@ -53,8 +53,9 @@ function identifyListedMember(
 /** Derives the pod's name from this machine's name: for ordinal 2, zk-0.zk becomes zk-2.zk. The ID follows from the name. */
 function identifyPod({ host, settings }: Server, ordinal: number): MemberIdentity {
   const names = resolveHostname(host, settings);
+  const isSingleServer = settings.values.replicas === 1 && ordinal === settings.values.ordinalStart;
   // `base` is the StatefulSet's name, `zk`. Only a single server may have a name without an ordinal, and so without a base.
-  if (names.base === undefined && settings.values.replicas !== 1) {
+  if (names.base === undefined && !isSingleServer) {
     if (settings.invalid.has('members') || settings.invalid.has('hostName'))
       throw toOperationalError(selectErrors(settings.problems));
     const subject = settings.values.hostName === undefined ? 'host name' : displayName(settings, 'hostName');

@@ -40,6 +40,7 @@ describe('resolveOrdinal', () => {
   it.each([
     ['beyond the member list', list, machine, 2, 'no-such-member'],
     ['when no member name is known', three, machine, 0, 'ordinal-missing'],
+    ['beyond a single server', { ZK_REPLICAS: '1' }, machine, 2, 'ordinal-missing'],
     ['when the member list is invalid', { ZK_SERVERS: 'a:2888:x' }, machine, 0, 'invalid-value'],
     ['when the hostname is invalid', { ...three, ZK_HOST_NAME: 'zk-0.zk:2181' }, machine, 0, 'invalid-value'],
   ])('rejects an ordinal %s', async (_what, environment, host, ordinal, id) => {
