@@ -53,7 +53,7 @@ function conflictsWithSettings(zooCfg: ParsedZooCfg, image: ImageVariables): boo
 function hasHarmfulByteOrderMark(path: string, text: string): boolean {
   const mark = byteOrderMark(readBytes(path));
   // The UTF-8 mark corrupts only the first line, which is harmless if that line is blank or a comment.
-  const isHarmless = mark === 'efbbbf' && /^\s*(?:[#!]|$)/.test(text);
+  const isHarmless = mark === 'efbbbf' && /^\s*(?:[#!\r\n]|$)/.test(text);
   return mark !== undefined && !isHarmless;
 }
 

@@ -495,6 +495,19 @@ it.each(['--print', '--explain', '--all', '--for-ordinal=2'])('%s needs no serve
   expect(zk.files()).toEqual([]);
 });
 
+it.each([
+  ['a blank line', '\r\n', 0],
+  ['a comment', '# ZooKeeper\r\n', 0],
+  ['a key', '', 78],
+])('checks a zoo.cfg with a byte-order mark before %s', async (_label, firstLine, expected) => {
+  using zk = createPod({ ZK_REPLICAS: undefined, ZK_CLIENT_PORT_ADDRESS: undefined });
+  mkdirSync(zk.path('conf'));
+  const entries = `clientPort=2181\r\ndataDir=${zk.path('data')}\r\ndataLogDir=${zk.path('log')}\r\n`;
+  writeFileSync(zk.path('conf/zoo.cfg'), `\ufeff${firstLine}${entries}`);
+  const { status, stderr } = await zk.generate(['--print']);
+  expect(status, stderr).toBe(expected);
+});
+
 describe('informational output', () => {
   it.each([
     ['--help', /--replicas, --servers.*ZK_REPLICAS/s],
