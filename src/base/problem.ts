@@ -125,7 +125,7 @@ const spaceAfterDottedPassword = String.raw`(?<=\.\w{0,40}password)[ \t]+`;
 const memberPorts = String.raw`:\d{4,5}:\d{4,5}\b`;
 const separator = `(?!${memberPorts})(?:${equalsOrColon}|${spaceAfterDottedPassword})`;
 /** Includes continuation lines, which follow a trailing backslash. */
-const restOfLine = String.raw`\S(?:\\\r?\n|.)*`;
+const restOfLine = String.raw`(?=\S)(?:\\\r?\n|.)+`;
 /** Matches a secret property or variable anywhere in a line, even in a comment. Captures the key with its separator. */
 const assignment = `${atKeyStart}(${secretKey}${separator})${restOfLine}`;
 

@@ -508,6 +508,15 @@ it.each([
   expect(status, stderr).toBe(expected);
 });
 
+it('hides a password that starts on a continuation line of zoo.cfg', async () => {
+  using zk = createPod({ ZK_REPLICAS: undefined, ZK_CLIENT_PORT_ADDRESS: undefined });
+  mkdirSync(zk.path('conf'));
+  const entries = `clientPort=2181\ndataDir=${zk.path('data')}\ndataLogDir=${zk.path('log')}\n`;
+  writeFileSync(zk.path('conf/zoo.cfg'), `ssl.keyStore.password=\\\n  hunter2\n${entries}`);
+  const { stdout, stderr } = await zk.generate(['--print']);
+  expect(stdout, stderr).toContain(`ssl.keyStore.password=[hidden]\n${entries}`);
+});
+
 describe('informational output', () => {
   it.each([
     ['--help', /--replicas, --servers.*ZK_REPLICAS/s],
