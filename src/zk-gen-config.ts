@@ -15,7 +15,13 @@ import { loadServer } from './server/load.ts';
 import { needsEntrypoint } from './server/membership-problems.ts';
 import { findListMismatch, resolveAllMembers, resolveOrdinal } from './server/other-members.ts';
 import { reportDifferences, reportFiles, reportSettings } from './server/preview.ts';
-import { compatibilityNotes, requirePlan, selectBySeverity, selectErrors } from './server/report.ts';
+import {
+  compatibilityNotes,
+  requirePlan,
+  selectBySeverity,
+  selectErrors,
+  toOperationalError,
+} from './server/report.ts';
 import type { Server } from './server/server.ts';
 import { buildPlan, type PlanResult } from './server/validate.ts';
 import { renewCertificates, writeFiles } from './server/write.ts';
@@ -127,12 +133,20 @@ async function main(argv: readonly string[]): Promise<number> {
   const load = () => loadServer(settingFlags, process.env);
   const server = load();
   setLogFormat(server.settings.values.logFormat);
-  if (givenOptions.has('renew-certificates')) return renewCertificates(name, server);
+  if (givenOptions.has('renew-certificates')) {
+    rejectInvalidCertificateDirectories(server);
+    return renewCertificates(name, server);
+  }
   if (reportKind !== undefined) return runReport(reportKind, server, givenOptions);
 
   rejectSettingsThatNeedEntrypoint(server);
   await (givenOptions.has('wait') ? generateAndWait(server, load) : generateWithoutWait(server));
   return exitCodes.done;
+}
+
+/** An invalid directory has no value, so a renewal would skip it. Other invalid settings must not let a certificate expire. */
+function rejectInvalidCertificateDirectories({ settings: { invalid, problems } }: Server): void {
+  if (invalid.has('tlsDir') || invalid.has('quorumTlsDir')) throw toOperationalError(selectErrors(problems));
 }
 
 /** Throws unless zkServer.sh can start the server from the generated files, without zk-entrypoint. */

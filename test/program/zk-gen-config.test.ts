@@ -517,6 +517,13 @@ it('hides a password that starts on a continuation line of zoo.cfg', async () =>
   expect(stdout, stderr).toContain(`ssl.keyStore.password=[hidden]\n${entries}`);
 });
 
+it.each(['--tls-dir', '--quorum-tls-dir'])('rejects a renewal from an invalid %s', async (flag) => {
+  using zk = createPod(threeServers);
+  mkdirSync(zk.path('conf'));
+  const { status, stderr } = await zk.generate(['--renew-certificates', `${flag}=./certs`]);
+  expect({ status, ids: printedIds(stderr) }).toEqual({ status: 78, ids: ['invalid-value'] });
+});
+
 describe('informational output', () => {
   it.each([
     ['--help', /--replicas, --servers.*ZK_REPLICAS/s],
