@@ -3,8 +3,9 @@
 
 import type { ServerConfiguration } from '../config/build.ts';
 import { resolveMaxBuffer } from '../config/jvm/max-buffer.ts';
-import { resolveHostname } from '../settings/hostname.ts';
-import { advertisedHost } from '../settings/members.ts';
+import { fullNameOf, type Hostname, isNameOf, resolveHostname } from '../settings/hostname.ts';
+import { advertisedHost, type Ensemble } from '../settings/members.ts';
+import { displayName, type Settings } from '../settings/resolve.ts';
 import type { SettingName } from '../settings/table.ts';
 import { canReplayWithoutSnapshot } from '../volume/state.ts';
 import type { Server } from './server.ts';
@@ -26,26 +27,31 @@ export function deriveSettings(server: Server, configuration: ServerConfiguratio
 
 function deriveIdentity({ settings, host, ensemble }: Server): DerivedSettings {
   const derived: Partial<Record<SettingName, DerivedSetting>> = {};
-  if (ensemble && settings.values.myId === undefined) {
-    // A member list can mark this server's own line with a wildcard address, such as 0.0.0.0. That line gives the ID.
-    // `advertisedHost` returns the host in this server's line, or undefined for a wildcard.
-    const hasWildcardLine = advertisedHost(ensemble) === undefined;
-    const from = hasWildcardLine ? 'the wildcard' : 'the host name';
-    derived.myId = { value: String(ensemble.myId), from };
-  }
-  const { domain } = resolveHostname(host, settings);
+  const hostname = resolveHostname(host, settings);
+  if (ensemble && settings.values.myId === undefined)
+    derived.myId = { value: String(ensemble.myId), from: findIdSource(ensemble, hostname, settings) };
+  const { domain } = hostname;
   if (domain && settings.values.domain === undefined)
     derived.domain = { value: domain, from: 'the host name' };
   return derived;
 }
 
+function findIdSource(ensemble: Ensemble, hostname: Hostname, settings: Settings): string {
+  const listedHost = advertisedHost(ensemble);
+  // A member list can mark this server's own line with a wildcard address, such as 0.0.0.0. That line gives the ID.
+  if (listedHost === undefined) return 'the wildcard';
+  const isFromPodIndex =
+    settings.values.podIndex !== undefined && !isNameOf(listedHost, fullNameOf(hostname));
+  return isFromPodIndex ? displayName(settings, 'podIndex') : 'the host name';
+}
+
 function deriveFromVolume(server: Server, { initLimit }: ServerConfiguration): DerivedSettings {
-  const { values, origins } = server.settings;
+  const { values } = server.settings;
   const derived: Partial<Record<SettingName, DerivedSetting>> = {};
   // ZooKeeper loads transaction logs without a snapshot only with snapshot.trust.empty. That is safe if they are complete.
   if (canReplayWithoutSnapshot(server.volume))
     derived.snapshotTrustEmpty = { value: 'true', from: 'the transaction logs' };
-  if (origins.membership?.text === 'auto') derived.membership = deriveMembership(server);
+  if (values.membership === 'auto') derived.membership = deriveMembership(server);
   if (initLimit !== values.initLimit)
     derived.initLimit = { value: String(initLimit), from: 'the snapshot size' };
   return derived;
@@ -56,8 +62,9 @@ function deriveMembership({ mode, volumeState }: Server): DerivedSetting {
   // The third mode, `kept`, is a server that was switched from dynamic back to static. It is shown as static.
   const value = mode === 'dynamic' ? 'dynamic' : 'static';
   // The history is the toolkit's file on the volume that records earlier startups, including their mode.
-  if (volumeState.history) return { value, from: 'the volume' };
-  // Without a history, `auto` follows the peers, and chooses dynamic for a new ensemble. Settings that conflict with
+  const isAdoptedAsStatic = mode === 'static' && volumeState.content !== 'empty';
+  if (volumeState.history || isAdoptedAsStatic) return { value, from: 'the volume' };
+  // On a new volume, `auto` follows the peers, and chooses dynamic for a new ensemble. Settings that conflict with
   // dynamic membership (see `findDynamicConflicts`) make `auto` choose static.
   return { value, from: mode === 'dynamic' ? 'the other servers, or a bootstrap' : 'the other settings' };
 }
