@@ -41,6 +41,9 @@ const variablesPath = (settings: Settings): string => `${runtimeDirectory(settin
 /** Ignores a failure, because the operator can also pass the variables to the command. */
 export function writeStartupVariables(settings: Settings, environment: NodeJS.ProcessEnv): void {
   const variables = Object.fromEntries(listSharedVariables().map((name) => [name, environment[name]]));
+  // For NAME_FILE, save the contents. A saved path would let the server's user choose a file for root to read.
+  for (const origin of sharedSettings.map((name) => settings.origins[name]))
+    if (origin?.source === 'file' && origin.image === undefined) variables[origin.displayName] = origin.text;
   ignoreErrors(() => {
     makeDirectory(runtimeDirectory(settings), undefined);
     writeFile(variablesPath(settings), JSON.stringify(variables), { isDurable: false });
@@ -53,8 +56,12 @@ export function writeStartupVariables(settings: Settings, environment: NodeJS.Pr
  */
 export function inheritStartupVariables(settings: Settings, environment: NodeJS.ProcessEnv): boolean {
   const stored = ignoreErrors(() => Object.entries(JSON.parse(readText(variablesPath(settings))))) ?? [];
+  // The contents of a file are inherited as NAME, unless the command reads a file itself.
+  const inheritable = stored
+    .filter(([name]) => !(name.endsWith('_FILE') && environment[name]))
+    .map(([name, value]) => [name.replace(/_FILE$/, ''), value] as const);
   // Accept only the known names. The server's user can write the file, and this command may run as root.
-  const variables = new Map(stored.filter(([name]) => listSharedVariables().includes(name)));
+  const variables = new Map(inheritable.filter(([name]) => listSharedVariables().includes(name)));
   // If the command has its own member list or a conflicting value, a mix of both sets of variables would describe no server.
   const hasOtherList = listSettings.some((name) => {
     const origin = settings.origins[name];
