@@ -3,6 +3,7 @@
 
 import { existsSync } from 'node:fs';
 import type { Host } from '../base/host.ts';
+import type { Problem } from '../base/problem.ts';
 import type { CustomConfig } from '../compat/custom-config/index.ts';
 import {
   checkLayout,
@@ -22,6 +23,7 @@ import type { Translation } from '../compat/translation.ts';
 import { fullNameOf, resolveHostname, withSingleServer } from '../settings/hostname.ts';
 import { resolveSettings, type Settings } from '../settings/resolve.ts';
 import type { SettingSources } from '../settings/sources.ts';
+import { isReplaceable } from '../zookeeper/zoo-cfg.ts';
 import { type CustomConfigFile, readCustomConfig } from './read-custom-config.ts';
 import { readSettingFiles } from './read-setting-files.ts';
 import { createStorageReader, inspectDataDirectory } from './read-storage.ts';
@@ -68,7 +70,10 @@ export function readSettings(
   const usesCustomDataDir = foreign.image.customDataDir?.isUsed && foreign.zooCfg === undefined;
   const isDataDirInferred = usesCustomDataDir || usesDefaultDataDir(settings, foreign);
   const layoutProblems = isDataDirInferred ? checkLayout(settings.values, foreign.image, storage) : [];
-  const problems = [...settings.problems, ...layoutProblems];
+  const problems = [
+    ...settings.problems.map((problem) => referToZooCfg(problem, foreign)),
+    ...layoutProblems,
+  ];
   return {
     settings: { ...settings, problems, unusedLayout: unused, isLayoutAdopted: adopted !== undefined },
     untranslatedSettings: isTranslated ? resolveSettings(sources) : settings,
@@ -118,6 +123,17 @@ function chooseLayout(
 /** If no setting defines the members, counts the pods in k8szk's list. If nothing suggests an ensemble, assumes one server. */
 function withDefaultMembers(settings: Settings, environment: NodeJS.ProcessEnv, host: Host): Settings {
   return withSingleServer(withPodList(settings, environment, resolveHostname(host, settings)), host);
+}
+
+/** The usual fix for an assumed single server sets a variable, which would conflict with a user-supplied zoo.cfg. */
+function referToZooCfg(problem: Problem, { zooCfg }: ForeignConfiguration): Problem {
+  if (problem.id !== 'single-server-assumed' || !zooCfg || isReplaceable(zooCfg.text, zooCfg.entries))
+    return problem;
+  return {
+    ...problem,
+    message: `${zooCfg.path} lists no members, so this is a single server`,
+    fix: `none needed; for an ensemble, add a server.N line for each member to ${zooCfg.path}`,
+  };
 }
 
 /** Reads the hostname and the data directory, from which the translation determines the server ID. */

@@ -15,6 +15,8 @@ import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import type { Problem } from '../../src/base/problem.ts';
 import { withoutChecksum } from '../../src/config/conf-files.ts';
+import { readSettings } from '../../src/server/load-settings.ts';
+import { buildHost } from '../support/fixtures/settings.ts';
 import { holdLock } from '../support/process/lock.ts';
 import {
   launcherPath,
@@ -522,6 +524,20 @@ it.each(['--tls-dir', '--quorum-tls-dir'])('rejects a renewal from an invalid %s
   mkdirSync(zk.path('conf'));
   const { status, stderr } = await zk.generate(['--renew-certificates', `${flag}=./certs`]);
   expect({ status, ids: printedIds(stderr) }).toEqual({ status: 78, ids: ['invalid-value'] });
+});
+
+it('points a single server to its user-supplied zoo.cfg, with which ZK_REPLICAS conflicts', () => {
+  using zk = createPod();
+  mkdirSync(zk.path('conf'));
+  writeFileSync(zk.path('conf/zoo.cfg'), `clientPort=2181\ndataDir=${zk.path('data')}\n`);
+  const { settings } = readSettings(
+    new Map(),
+    { ZK_CONF_DIR: zk.path('conf') },
+    buildHost('zookeeper', false),
+  );
+  expect(settings.problems).toMatchObject([
+    { id: 'single-server-assumed', fix: expect.stringContaining(zk.path('conf/zoo.cfg')) },
+  ]);
 });
 
 describe('informational output', () => {
