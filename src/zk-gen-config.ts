@@ -154,7 +154,7 @@ function rejectSettingsThatNeedEntrypoint(server: Server): void {
   const problem =
     server.mode === 'static'
       ? checkDirectStart(server)
-      : needsEntrypoint(formatAssignment(server.settings, 'membership'));
+      : needsEntrypoint(formatAssignment(server.settings, 'membership'), server.volumeState.hasStoredList);
   if (problem) throw new OperationalError(exitCodes.configuration, problem);
   rejectRestoreFrom(server);
   rejectServedRecord(server);

@@ -86,12 +86,15 @@ export function bootstrapSizeTooLarge(subject: string, size: number, replicas: n
 }
 
 /** @param assignment ZK_MEMBERSHIP and its value, as the user wrote them */
-export function needsEntrypoint(assignment: string): Problem {
+export function needsEntrypoint(assignment: string, hasStoredList = false): Problem {
+  // A volume keeps its stored list even with static membership.
+  const cause = hasStoredList ? 'the member list that ZooKeeper has stored on this volume' : assignment;
+  const alternative = hasStoredList ? '' : `, or set ${settingsTable.membership.env}=static`;
   return {
     id: 'dynamic-needs-entrypoint',
     severity: 'error',
     subject: settingsTable.membership.env,
-    message: `${assignment} needs zk-entrypoint: zk-gen-config generates only static configurations`,
-    fix: `start the server with zk-entrypoint, or set ${settingsTable.membership.env}=static`,
+    message: `${cause} needs zk-entrypoint: zk-gen-config generates only static configurations`,
+    fix: `start the server with zk-entrypoint${alternative}`,
   };
 }

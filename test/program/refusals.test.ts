@@ -291,6 +291,22 @@ describe('startup', () => {
     await member.expectRefusal('dynamic-needs-entrypoint', ['zk-gen-config'], { ZK_MEMBERSHIP: 'dynamic' });
   });
 
+  it.each(['static', 'dynamic'])(
+    'advises only zk-entrypoint for a stored member list and %s membership',
+    async (ZK_MEMBERSHIP) => {
+      using member = await createMember();
+      const path = join(member.dataDir, 'zk-bootstrap.json');
+      writeFileSync(
+        path,
+        JSON.stringify({ ...JSON.parse(readFileSync(path, 'utf8')), membership: 'dynamic' }),
+      );
+      const log = await member.expectRefusal('dynamic-needs-entrypoint', ['zk-gen-config'], {
+        ZK_MEMBERSHIP,
+      });
+      expect(log).not.toContain('ZK_MEMBERSHIP=static');
+    },
+  );
+
   const restore = { ZK_SERVERS: undefined, ZK_REPLICAS: '1', ZK_RESTORE_FROM: '/nowhere/backup.tar' };
 
   it('does not prepare an empty server if only zk-entrypoint could restore its backup', async () => {
