@@ -107,7 +107,15 @@ const cases: Readonly<Record<string, Case>> = {
   'runs a script that may read ZK_REPLICAS': { ...wrapped, env: { ZK_REPLICAS: '3' } },
   "skips a script with the chart's variables": {
     ...bypassed,
-    env: { ZK_REPLICAS: '3', ZK_AUTO_RESYNC: 'false' },
+    env: { ZK_REPLICAS: '3', ZK_AUTO_RESYNC: 'false', ZK_HOLD_ON_VOLUME_ERROR: 'true' },
+  },
+  "skips a script with the Compose file's variables": {
+    ...bypassed,
+    env: { ZK_REPLICAS: '3', ZK_AUTO_RESYNC: 'true', ZK_MEMBERSHIP: 'static' },
+  },
+  'still runs a script after the hold is set': {
+    ...wrapped,
+    env: { ZK_REPLICAS: '3', ZK_HOLD_ON_VOLUME_ERROR: 'true' },
   },
   'skips a script for a flag': { ...bypassed, command: [...image, '--data-dir=/a/b'] },
   'skips a script for a flag after zkServer.sh': {
