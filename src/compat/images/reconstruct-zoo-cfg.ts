@@ -8,7 +8,7 @@ import type { Environment } from '../../settings/sources.ts';
 import type { SettingName } from '../../settings/table.ts';
 import type { ConfigEntry } from '../../zookeeper/zoo-cfg.ts';
 import { type ConfigLine, toLines } from '../lines/line.ts';
-import { findTargetSetting } from '../setting-keys.ts';
+import { findSettingStoredIn, findTargetSetting } from '../setting-keys.ts';
 import type { Dialect } from './dialects/dialect.ts';
 import type { VariableDefinition } from './dialects/treatments.ts';
 import { invalidVariable } from './problems.ts';
@@ -46,9 +46,18 @@ export function reconstructZooCfg(
     if (!entries.ok)
       errors.set(findTargetSetting(dialect, name, variable.definition), invalidVariable(variable, entries));
     else if (entries.value.length === 0) ignoredVariables.push(variable.displayName);
-    else lines.push(...toLines(entries.value, variable.displayName));
+    else lines.push(...entries.value.map((entry) => attributeEntry(entry, variable)));
   }
   return { lines, errors, ignoredVariables };
+}
+
+/** One variable can hold several settings, so messages name each by its key, as in `tickTime in ZOO_CFG_EXTRA`. */
+function attributeEntry(
+  [key, value]: ConfigEntry,
+  { definition, displayName }: ConfiguredVariable,
+): ConfigLine {
+  const isNamedByKey = definition.treatedAs === 'zoo.cfg lines' && findSettingStoredIn(key) !== undefined;
+  return { key, value, from: isNamedByKey ? `${key} in ${displayName}` : displayName };
 }
 
 function linesIfUnset(definition: VariableDefinition | undefined): readonly ConfigLine[] {

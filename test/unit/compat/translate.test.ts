@@ -577,3 +577,9 @@ it('ignores a service link even if ZK_DIALECT selects the image', () => {
   expect(errorIds(settings.problems)).toEqual([]);
   expect(settings.values.clientPort).toBe(2181);
 });
+
+it('names the key of an invalid entry in ZOO_CFG_EXTRA', () => {
+  expect(official({ ZOO_CFG_EXTRA: 'snapCount=9 tickTime=2s' }).settings.problems).toMatchObject([
+    { subject: 'tickTime in ZOO_CFG_EXTRA', fix: 'tickTime=2000 in ZOO_CFG_EXTRA' },
+  ]);
+});
