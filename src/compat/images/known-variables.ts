@@ -71,7 +71,7 @@ function isKnown(name: string): boolean {
 function unknownVariable(name: string, text: string, activeDialect: DialectName | undefined): Problem {
   const hasSettingPrefix = name.startsWith('ZK_');
   const fix = hasSettingPrefix
-    ? suggestSettingVariable(closestMatch(name, settingAndFileVariables), text)
+    ? suggestForSettingVariable(name, text, activeDialect)
     : suggestForImageVariable(name, text, activeDialect);
   return {
     id: 'unknown-variable',
@@ -80,6 +80,17 @@ function unknownVariable(name: string, text: string, activeDialect: DialectName 
     message: `${name} is ${hasSettingPrefix ? 'not a setting' : 'not a variable of a supported image'} and has no effect`,
     fix: fix ?? 'remove it, or check its spelling',
   };
+}
+
+/** Another image's name with the wrong prefix, such as ZK_SERVER_ID, is a better match than a similar spelling. */
+function suggestForSettingVariable(
+  name: string,
+  text: string,
+  activeDialect: DialectName | undefined,
+): string | undefined {
+  const imageVariable = imageVariables.find((other) => other.replace(/^ZOO(?:KEEPER)?_/, 'ZK_') === name);
+  const fix = imageVariable && suggestForImageVariable(imageVariable, text, activeDialect);
+  return fix ?? suggestSettingVariable(closestMatch(name, settingAndFileVariables), text);
 }
 
 /** Suggests a ZK_ variable, and describes its expected value if it would reject `text`. */

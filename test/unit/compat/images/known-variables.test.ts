@@ -70,3 +70,11 @@ it('unknownVariables matches known prefixes and suffixes only at the ends of a n
     { subject: 'ZK_SERVICE_HOSTS' },
   ]);
 });
+
+it.each([
+  ['ZK_SERVER_ID', undefined, 'ZK_MY_ID'],
+  ['ZK_SERVER_ID', 'bitnami', 'ZOO_SERVER_ID'],
+  ['ZK_PORT', undefined, 'ZK_CLIENT_PORT'],
+] as const)("recognizes another image's name in %s with the dialect %s", (name, dialect, suggestion) => {
+  expect(unknownVariables({ [name]: '1' }, dialect)).toMatchObject([{ fix: `use ${suggestion} instead` }]);
+});
