@@ -1,7 +1,7 @@
 // Reports the lines of a user-supplied zoo.cfg that the installed ZooKeeper version rejects or ignores. The version is itself a
 // setting, so this check runs after the file has been translated into settings.
 
-import type { Problem } from '../../base/problem.ts';
+import { type Problem, redact } from '../../base/problem.ts';
 import type { ExtraLine } from '../../settings/extra-config.ts';
 import type { Settings } from '../../settings/resolve.ts';
 import { settingsTable } from '../../settings/table.ts';
@@ -85,6 +85,6 @@ function checkExtraLine(
             'is not a ZooKeeper key; it becomes a system property, which only a plug-in would read',
             'check its spelling',
           )
-        : noEffect('is not a ZooKeeper key', `write ${lookup.nearest}=${value} in ${path}`);
+        : noEffect('is not a ZooKeeper key', `write ${redact(`${lookup.nearest}=${value}`)} in ${path}`);
   }
 }

@@ -3,7 +3,7 @@
 // - A native value (zk-bootstrap's own flag or variable, such as ZK_TICK_TIME) that differs from the file's is an error.
 // - Another image's variable, such as ZOO_TICK_TIME, gets only a note, because that image ignored it too.
 
-import { isProblem, type Problem } from '../../base/problem.ts';
+import { hasSecret, isProblem, type Problem } from '../../base/problem.ts';
 import { formatAssignment, type SettingDefinition } from '../../settings/definition.ts';
 import { findNativeOrigin, type SettingSources } from '../../settings/sources.ts';
 import { type SettingName, settingEntries, settingsTable } from '../../settings/table.ts';
@@ -66,7 +66,8 @@ function findConflicts(sources: SettingSources, fromFile: Origins): readonly str
     if (isProblem(native)) return [native.subject];
     const definition: SettingDefinition = settingsTable[name];
     if (isSameValue(definition, native.text, fromFile.get(name)?.text ?? '')) return [];
-    return [definition.isSecret ? native.displayName : formatAssignment(native.displayName, native.text)];
+    const isSecret = definition.isSecret || hasSecret(native.text);
+    return [isSecret ? native.displayName : formatAssignment(native.displayName, native.text)];
   });
 }
 

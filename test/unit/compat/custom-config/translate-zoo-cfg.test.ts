@@ -417,3 +417,12 @@ it('names ZK_DIALECT in the conflict if it selected the image', () => {
 it('keeps an explicit dataLogDir if dataDir is invalid', () => {
   expect(planWithZooCfg('dataDir=data\ndataLogDir=/log\nclientPort=2181').values.dataLogDir).toBe('/log');
 });
+
+it.each([
+  ['zoo-cfg-keys-without-effect', 'ssl.keystore.password=hunter2', {}],
+  ['existing-zoo-cfg', '', { ZK_EXTRA_CONFIG: 'ssl.keyStore.password=hunter2' }],
+])('hides a password in %s', (id, line, environment) => {
+  const { problems } = planWithZooCfg(`${standalone}${line}`, environment);
+  expect(problems).toContainEqual(expect.objectContaining({ id }));
+  expect(JSON.stringify(problems)).not.toContain('hunter2');
+});
