@@ -50,8 +50,15 @@ function securityNotSupported(
     severity: 'error',
     subject: name,
     message: `${name}=${redact(text)} ${effect} in the ${title} image, but is not supported here; the server would run unprotected`,
-    fix: `configure it with ${securitySettings}, then set ${name}=${offValue}, which turns this check off even if the server is unprotected`,
+    fix: `configure it with ${securitySettings}, then ${suggestValue(name, offValue, 'set ')}, which turns this check off even if the server is unprotected`,
   };
+}
+
+/** NAME_FILE holds a path and overrides NAME, so a new value takes effect only in the file. */
+function suggestValue(variable: string, value: string, assignmentPrefix = ''): string {
+  return variable.endsWith('_FILE')
+    ? `write ${value} to the file that ${variable} names`
+    : `${assignmentPrefix}${formatAssignment(variable, value)}`;
 }
 
 /** Reports a TLS-only configuration, which would gain a plaintext port because zk-bootstrap always opens one. */
@@ -77,7 +84,7 @@ function wrongConfigFile(name: string, text: string, generatedName: string): Pro
 
 /** Reports a value that the original image would also have failed to read, or would have read only in part. */
 export function invalidVariable(
-  { name, displayName, text, definition }: ConfiguredVariable,
+  { displayName, text, definition }: ConfiguredVariable,
   { expected, part: invalidPart }: { readonly expected: string; readonly part?: string },
 ): Problem {
   const convert = 'convert' in definition ? definition.convert : undefined;
@@ -85,7 +92,7 @@ export function invalidVariable(
   const unit = convert === parseMebibytes ? 'MiB' : '';
   const intended = convert && findIntendedValue(text, { parse: convert }, unit);
   const form = 'example' in definition && definition.example ? `, in the form ${definition.example}` : '';
-  const fix = intended ? formatAssignment(name, intended) : `correct ${displayName}${form}`;
+  const fix = intended ? suggestValue(displayName, intended) : `correct ${displayName}${form}`;
   return invalidValue(displayName, expected, visiblePart(text, invalidPart), fix);
 }
 

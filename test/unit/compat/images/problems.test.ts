@@ -96,3 +96,18 @@ it('reports foreign-file-unreadable only for an unreadable file of the image', (
 it('accepts ZOOCFG for an image that does not define it', () => {
   expect(errorIds(findProblems({ ZK_DIALECT: 'bitnami', ZOOCFG: 'other.cfg' }))).toEqual([]);
 });
+
+it.each([
+  ['ZOO_HEAP_SIZE_FILE', '2g', '2048'],
+  ['ZOO_TLS_CLIENT_ENABLE_FILE', 'yes', 'no'],
+])('advises correcting the file that %s names', (name, wrong, corrected) => {
+  const findErrors = (text: string) => {
+    const files = { [name]: { path: '/run/a', text } };
+    const { settings, translation } = translateEnvironment({ [name]: '/run/a' }, { files });
+    return [...settings.problems, ...translation.problems].filter(({ severity }) => severity === 'error');
+  };
+  expect(findErrors(wrong)).toMatchObject([
+    { fix: expect.stringContaining(`write ${corrected} to the file`) },
+  ]);
+  expect(findErrors(corrected)).toEqual([]);
+});
