@@ -121,11 +121,12 @@ interface ValueErrors {
 }
 
 /** Reports invalid values, such as tickTime=fast. */
-export function checkValues({ path, entries }: EffectiveZooCfg): ValueErrors {
+export function checkValues({ path, membersPath = path, entries }: EffectiveZooCfg): ValueErrors {
   // The Map keeps the last line of a repeated key, as ZooKeeper does.
   const errors = [...new Map(entries)].flatMap(([key, text]) => {
     const setting = key.startsWith('server.') ? 'members' : findOwningSetting(key);
-    const error = setting && checkSettingLine([key, text], setting, path);
+    const error =
+      setting && checkSettingLine([key, text], setting, setting === 'members' ? membersPath : path);
     return error ? [[setting, error] as const] : [];
   });
   const errorBySetting = new Map(errors);

@@ -30,6 +30,8 @@ export interface UnreadableFile {
 export interface EffectiveZooCfg {
   readonly path: string;
   readonly entries: readonly ConfigEntry[];
+  /** The dynamic configuration file, if the members were read from it. */
+  readonly membersPath?: string;
   readonly unreadableDynamicFile?: UnreadableFile;
 }
 
@@ -38,7 +40,11 @@ export function mergeDynamicConfig({ path, entries, dynamic }: ParsedZooCfg): Ef
   if (dynamic === undefined) return { path, entries: trimEntries(entries) };
   const staticEntries = entries.filter((entry) => !isMembershipEntry(entry));
   if ('code' in dynamic) return { path, entries: trimEntries(staticEntries), unreadableDynamicFile: dynamic };
-  return { path, entries: trimEntries([...staticEntries, ...dynamic.entries.filter(isMembershipEntry)]) };
+  return {
+    path,
+    membersPath: dynamic.path,
+    entries: trimEntries([...staticEntries, ...dynamic.entries.filter(isMembershipEntry)]),
+  };
 }
 
 function trimEntries(entries: readonly ConfigEntry[]): readonly ConfigEntry[] {

@@ -426,3 +426,10 @@ it.each([
   expect(problems).toContainEqual(expect.objectContaining({ id }));
   expect(JSON.stringify(problems)).not.toContain('hunter2');
 });
+
+it('names the dynamic configuration file that has an invalid member', () => {
+  const dynamic = { path: '/conf/members', entries: [['server.1', 'box:2888']] } as const;
+  expect(planWithZooCfg(standalone, {}, { dynamic }).problems).toContainEqual(
+    expect.objectContaining({ id: 'invalid-value', subject: 'server.1 in /conf/members' }),
+  );
+});
