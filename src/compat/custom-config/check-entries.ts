@@ -43,8 +43,9 @@ function findMissingKeys(
   const isStandalone = memberCount < 2 && values.get('standaloneEnabled')?.toLowerCase() !== 'false';
   const required = isStandalone ? ['dataDir'] : ['dataDir', 'initLimit', 'syncLimit'];
   const missing = required.filter((key) => !values.has(key));
-  // An unreadable dynamic configuration file may hold the members, and is reported separately.
-  if (!isStandalone && memberCount === 0 && !unreadableDynamicFile) missing.push('server.1');
+  // An unreadable dynamic configuration file may hold the members and their ports, and is reported separately.
+  if (unreadableDynamicFile) return missing;
+  if (!isStandalone && memberCount === 0) missing.push('server.1');
   // The port may also come from a server.N line.
   if (!settings.has('clientPort') && !isTlsOnly(settings)) missing.push('clientPort');
   return missing;

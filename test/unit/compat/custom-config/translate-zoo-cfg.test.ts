@@ -433,3 +433,8 @@ it('names the dynamic configuration file that has an invalid member', () => {
     expect.objectContaining({ id: 'invalid-value', subject: 'server.1 in /conf/members' }),
   );
 });
+
+it('does not ask for a client port that an unreadable dynamic configuration file may hold', () => {
+  const { problems } = planWithZooCfg('dataDir=/data\ndynamicConfigFile=/none');
+  expect(errorIds(problems)).toEqual(['file-unreadable']);
+});
