@@ -45,7 +45,9 @@ export function withPodList(
     };
   }
   const expected = `this StatefulSet's pods in order, such as ${base}-0;${base}-1;${base}-2`;
-  const fix = `replace it with ${env}=${count}, or list the members with their IDs in ${settingsTable.members.env}`;
+  // A list with commas is invalid, but must not be counted as a single server.
+  const intendedCount = text.split(/[;,\s]+/).filter(Boolean).length;
+  const fix = `replace it with ${env}=${intendedCount}, or list the members with their IDs in ${settingsTable.members.env}`;
   return {
     ...settings,
     invalid: new Set([...settings.invalid, 'replicas']),

@@ -18,3 +18,11 @@ it.each([
   );
   expect([values.replicas, problems.map(({ id }) => id)]).toEqual([replicas, ids]);
 });
+
+it('counts every pod of a comma-separated ZK_ENSEMBLE in the fix', () => {
+  const settings = buildSettings({});
+  const hostname = resolveHostname(buildHost('zk-0.zk'), settings);
+  expect(withPodList(settings, { ZK_ENSEMBLE: 'zk-0,zk-1,zk-2' }, hostname).problems).toMatchObject([
+    { fix: expect.stringContaining('ZK_REPLICAS=3') },
+  ]);
+});
