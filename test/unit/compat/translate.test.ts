@@ -583,3 +583,8 @@ it('names the key of an invalid entry in ZOO_CFG_EXTRA', () => {
     { subject: 'tickTime in ZOO_CFG_EXTRA', fix: 'tickTime=2000 in ZOO_CFG_EXTRA' },
   ]);
 });
+
+it('accepts spaces before the semicolons in ZOOKEEPER_SERVERS', () => {
+  const { values } = confluent({ ZOOKEEPER_SERVERS: 'a:2888:3888 ; b:2888:3888' }).settings;
+  expect(values.members?.map(({ host }) => host)).toEqual(['a', 'b']);
+});

@@ -156,11 +156,11 @@ function enables(feature: string): VariableDefinition {
 const memberPattern = new RegExp(`^${serverAddressPattern}$`, 'i');
 const expectedMembers = 'members separated by semicolons, each HOST:SERVER_PORT:ELECTION_PORT';
 
-/** Parses ZOOKEEPER_SERVERS, assigning IDs by position. Leading spaces are ignored, as they are in a zoo.cfg value. */
+/** Parses ZOOKEEPER_SERVERS, assigning IDs by position. Surrounding spaces are ignored, as they are in a zoo.cfg value. */
 function parseMembers(text: string): ParseResult<readonly ConfigEntry[]> {
   const entries: ConfigEntry[] = [];
   for (const [index, entry] of text.split(';').entries()) {
-    const address = entry.replace(/^ +/, '');
+    const address = entry.replace(/^ +/, '').trimEnd();
     if (!memberPattern.test(address)) return { ok: false, expected: expectedMembers, part: entry };
     entries.push([`server.${index + 1}`, address]);
   }
