@@ -69,6 +69,17 @@ export function buildServerEnvironment(
   return { ...changes, ...dropOverriddenHeapFlags(variables) };
 }
 
+/** Lists variables such as JVMFLAGS_FILE, whose content does not reach zkServer.sh. */
+export function findUnreadFileVariables(
+  dialect: Dialect,
+  variables: readonly ConfiguredVariable[],
+): readonly string[] {
+  const passed = buildServerEnvironment(dialect, variables);
+  return variables
+    .filter(({ name, definition }) => definition.treatedAs === 'zkServer.sh variable' && !(name in passed))
+    .flatMap(({ name, displayName }) => (displayName === name ? [] : displayName));
+}
+
 /** In Bitnami's scripts, ZOO_HEAP_SIZE overrides a lone -Xmx or -Xms in JVMFLAGS. If JVMFLAGS has both, they apply instead. */
 function dropOverriddenHeapFlags(variables: readonly ConfiguredVariable[]): Readonly<Record<string, string>> {
   const flags = variables.find(({ name }) => name === 'JVMFLAGS')?.text.split(/\s+/) ?? [];

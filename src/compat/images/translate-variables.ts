@@ -20,7 +20,7 @@ import {
   findOverriddenVariables,
   findUntranslatedVariables,
 } from './ineffective-variables.ts';
-import { buildServerEnvironment, jvmFlagsToSettings } from './jvm-variables.ts';
+import { buildServerEnvironment, findUnreadFileVariables, jvmFlagsToSettings } from './jvm-variables.ts';
 import { noKafkaLauncher, readKafkaLauncher } from './kafka-launcher.ts';
 import { layouts } from './layout.ts';
 import { checkUnreadableFiles, defaultsChanged, tlsOnlyNotSupported, variablesIgnored } from './problems.ts';
@@ -128,6 +128,7 @@ function noteIgnoredVariables(
 ): readonly Problem[] {
   const names = new Set([
     ...findUntranslatedVariables(configuredVariables),
+    ...findUnreadFileVariables(dialect, configuredVariables),
     ...findOtherImagesVariables(dialect, sources),
     ...ignoredInZooCfg,
     ...findOverriddenVariables(origins, sources),

@@ -111,3 +111,10 @@ it.each([
   ]);
   expect(findErrors(corrected)).toEqual([]);
 });
+
+it('reports that JVMFLAGS_FILE is ignored', () => {
+  const files = { JVMFLAGS_FILE: { path: '/run/a', text: '-Da=b' } };
+  expect(findSubject('foreign-variables-ignored', { JVMFLAGS_FILE: '/run/a' }, { files })).toBe(
+    'JVMFLAGS_FILE',
+  );
+});
