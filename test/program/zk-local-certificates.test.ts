@@ -60,10 +60,11 @@ it('names a corrupt file, and replaces removed files', async () => {
   expect([key, ca].filter(existsSync)).toEqual([key, ca]);
 });
 
-it('does not report a renewal for a mistyped --dir', async () => {
+it('creates a missing --dir with --renew, and reports that it has no ensemble', async () => {
   using directory = temporaryDirectory();
-  expect(await certificates('--renew', '--dir', join(directory.path, 'typo'))).toMatchObject({
-    status: 64,
-    stdout: '',
+  expect(await certificates('--renew', '--dir', join(directory.path, 'new'))).toMatchObject({
+    status: 0,
+    stdout: expect.stringContaining('new/tls/server/tls.crt'),
+    stderr: expect.stringContaining('no running ensemble'),
   });
 });

@@ -4,6 +4,7 @@
 import { existsSync } from 'node:fs';
 import { isIP } from 'node:net';
 import { dirname, join, resolve } from 'node:path';
+import { logInfo } from '../../../base/log.ts';
 import { hostName, invalidValue } from '../../../base/parsers.ts';
 import { deadlineAfter, poll } from '../../../base/poll.ts';
 import { exitCodes, OperationalError } from '../../../base/problem.ts';
@@ -101,7 +102,7 @@ export async function issueCertificates(call: SubcommandCall): Promise<string> {
   if (directory === undefined) throw missingArgument(call, 'DIR');
   const renewsEnsemble = call.options.has('renew') && call.args.length === 0;
   if (renewsEnsemble && !existsSync(dirname(directory)))
-    throw missingArgument(call, `an ensemble directory, and ${call.directory} does not exist`);
+    logInfo('zk-local', `${call.directory} does not exist, so no running ensemble gets these certificates`);
   const names = parseNames(call.options.get('names'));
   const { ensureCertificates } = await import('../credentials/certificates.ts');
   const { issued } = ensureCertificates(resolve(directory), names, { renewAll: call.options.has('renew') });
