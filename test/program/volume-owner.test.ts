@@ -229,6 +229,14 @@ describe.runIf(process.getuid?.() === 0)('as root, on a volume that is in use', 
     expect(statSync(paths.restoreRequestPath(volume.dataDir)).uid).toBe(serverUid);
   });
 
+  it('stages a restore as root for a server that runs as root, whatever ZK_USER selects', async () => {
+    const volume = await createLockedVolume('path');
+    execFileSync('chown', ['-R', '0:0', volume.dataDir, volume.logDir]);
+    const { status, stderr } = await volume.runAs(otherUser, ...restore);
+    expect(status, stderr).toBe(0);
+    expect(statSync(paths.restoreRequestPath(volume.dataDir)).uid).toBe(0);
+  });
+
   it('changes no owner while another restore is running', async () => {
     const volume = await createLockedVolume('path', paths.restoreLockPath('data'));
     const before = volume.listOwners();

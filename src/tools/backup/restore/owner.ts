@@ -13,20 +13,27 @@ import { historyPath, lockPath, restoreLockPath, stagingPath } from '../../../vo
 import { type DataDirs, distinctDirs } from '../../../volume/volume.ts';
 import { rejection } from '../problems.ts';
 
-/** @throws {OperationalError} if a server with another user has locked the volume */
+/** @throws {OperationalError} if a server with another non-root user has locked the volume */
 export function becomeVolumeOwner(dirs: DataDirs, settings: Settings): void {
   const isRoot = process.getuid?.() === 0;
-  const account = isRoot ? findAccount(settings.values.user) : undefined;
+  const configured = isRoot ? findAccount(settings.values.user) : undefined;
   const hasServer = isRoot && findHeldLock(dirs) !== undefined;
-  if (hasServer) requireServerUser(dirs.dataDir, account, settings);
+  const account = hasServer ? chooseStagingAccount(dirs.dataDir, configured, settings) : configured;
   const keepsOwner = hasServer || (isRoot && isLocked(restoreLockPath(dirs.dataDir)));
   for (const directory of distinctDirs(dirs))
     if (!keepsOwner || !existsSync(directory)) makeDirectory(directory, account, volumeContent);
   if (account) dropPrivileges(account);
 }
 
-/** A server that restarts without root cannot move another user's staged files into place. */
-function requireServerUser(dataDir: string, account: ServerAccount | undefined, settings: Settings): void {
+/**
+ * Returns undefined to remain root, if the server runs as root. Any other server must match `account`, because it cannot move
+ * another user's staged files into place.
+ */
+function chooseStagingAccount(
+  dataDir: string,
+  account: ServerAccount | undefined,
+  settings: Settings,
+): ServerAccount | undefined {
   // Startup creates both files. Either can be left from an earlier user, but the history only while the server is on hold.
   const owners = [historyPath(dataDir), lockPath(dataDir)].flatMap(
     (path) => ignoreErrors(() => statSync(path)) ?? [],
@@ -34,7 +41,8 @@ function requireServerUser(dataDir: string, account: ServerAccount | undefined, 
   const [server] = owners;
   const uid = account?.uid ?? 0;
   const isOwner = (candidate: number | undefined): boolean => owners.some((owner) => owner.uid === candidate);
-  if (!server || isOwner(uid) || isOwner(actAs(account, () => findOwnerOfNewFiles(dataDir)))) return;
+  if (!server || isOwner(uid) || isOwner(actAs(account, () => findOwnerOfNewFiles(dataDir)))) return account;
+  if (owners.every((owner) => owner.uid === 0)) return undefined;
   const subject = displayName(settings, 'user');
   throw rejection({
     id: 'volume-in-use',
