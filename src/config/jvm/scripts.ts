@@ -82,7 +82,10 @@ function extractFlags(path: string, code: string): readonly JvmFlag[] {
   return splitFlags(path, words).filter(({ flag }) => flag.startsWith('-') && !isComputedHeapFlag(flag));
 }
 
-/** True if the size is known only when the script runs: -Xmx${HEAP}m, or the end of ${FLAGS:-... -Xmx1g} or an array. */
+/**
+ * True if the size is known only when the script runs: -Xmx${HEAP}m, "-Xmx512"$UNIT, or the end of ${FLAGS:-... -Xmx1g} or
+ * an array.
+ */
 function isComputedHeapFlag(flag: string): boolean {
-  return /^-(?:Xm[sx]|XX:(?:Max|Initial)HeapSize=)(?:$|.*[$`})])/.test(flag);
+  return /^-(?:Xm[sx]|XX:(?:Max|Initial)HeapSize=)(?:$|[1-9]\d{0,5}$|.*[$`})])/.test(flag);
 }

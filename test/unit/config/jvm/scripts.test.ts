@@ -18,6 +18,9 @@ it.each([
   [`JVMFLAGS="-Da=b\${JVMFLAGS:+ $JVMFLAGS}"`, ['-Da=b']],
   [`JVMFLAGS="\${JVMFLAGS:--Xms512m -Xmx1g}"`, []],
   ['flags=(-Xms512m -Xmx1g)', []],
+  ['JVMFLAGS="-Xmx512"$UNIT', []],
+  ['JVMFLAGS=-Xmx1g; if [ "$SMALL" ]; then JVMFLAGS=-Xmx256; fi', ['-Xmx1g']],
+  ['JVMFLAGS=-Xmx1073741824', ['-Xmx1073741824']],
   ['export ZK_SERVER_HEAP=512', ['-Xmx512m']],
   ['JVMFLAGS="-Djaas=$ZOOCFGDIR/jaas.conf"', ['-Djaas=/conf/jaas.conf']],
 ])('finds the possible flags in %j', (text, flags) => {
