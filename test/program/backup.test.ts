@@ -8,6 +8,7 @@ import {
   readdirSync,
   readFileSync,
   rmSync,
+  symlinkSync,
   truncateSync,
   utimesSync,
   writeFileSync,
@@ -294,6 +295,31 @@ describe('zk-backup', () => {
     expect(stdout.match(/0x2\w+/g)).toEqual(['0x200000006', '0x200000007']);
   });
 
+  it.each(['log', 'deletes'])('points out a reversed period in %s', async (subcommand) => {
+    using backup = await createSampleBackup();
+    const result = await run('zk-backup', [subcommand, '--since=10m', '--until=1h'], settingsOf(backup.dirs));
+    expect(result).toMatchObject({ status: 0, stderr: expect.stringContaining('swap') });
+  });
+
+  it('points out a linked directory that it skips', async () => {
+    using backup = await createSampleBackup();
+    symlinkSync(backup.dirs.dataLogDir, `${backup.dirs.dataDir}/datalog`);
+    const { stderr } = await run('zk-backup', ['verify', backup.dirs.dataDir]);
+    expect(stderr).toContain(`symbolic link ${backup.dirs.dataDir}/datalog`);
+  });
+
+  it('does not mistake piped credentials for a backup', async () => {
+    using backup = await createSampleBackup();
+    const line = 'echo app:secret | "$0" undelete --incident=0x1 --path=/absent --digest-file=-';
+    const { stderr } = await run('', [launcherPath('zk-backup')], settingsOf(backup.dirs), [
+      'sh',
+      '-c',
+      line,
+    ]);
+    expect(stderr).toContain(backup.dirs.dataDir);
+    expect(stderr).not.toContain('standard input');
+  });
+
   it('counts the znodes that were created after the snapshot, in verify and in a dry run', async () => {
     using backup = await createSampleBackup();
     const creates = operations.multi(
@@ -483,8 +509,13 @@ describe('zk-restore', () => {
     using backup = await createSampleBackup();
     const settings = settingsOf(backup.dirs);
     const before = readDataFiles(backup.dirs);
-    for (const flags of [[], ['--replace=0x200000008'], ['--replace=all']]) {
+    for (const [flags, reason] of [
+      [[], 'has data'],
+      [['--replace=0x200000008'], 'is below'],
+      [['--replace=all'], 'prefix 0x'],
+    ] as const) {
       const { status, stderr } = await run('zk-restore', [...flags, backup.file], settings);
+      expect(stderr).toContain(reason);
       expect([status, printedIds(stderr)]).toEqual([78, ['restore-over-data']]);
     }
     expect(await run('zk-restore', ['--if-empty', backup.file], settings)).toMatchObject({ status: 0 });

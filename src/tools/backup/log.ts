@@ -9,8 +9,9 @@ import type { DataFile } from '../../zookeeper/data/files.ts';
 import type { Operation, Transaction } from '../../zookeeper/data/transaction.ts';
 import { zxidText } from '../../zookeeper/data/zxid.ts';
 import { loadSettings } from './cli.ts';
+import { logNote } from './diagnostics.ts';
 import { formatJsonLine, formatPath, formatSession } from './format.ts';
-import { backupSpec, logSpec, overlapsPeriod } from './options.ts';
+import { adviseOnPeriod, backupSpec, logSpec, overlapsPeriod } from './options.ts';
 import { visitLogs, withDataFiles } from './read-data.ts';
 
 const flushLength = 64 * 1024;
@@ -19,6 +20,7 @@ type LogOptions = OptionValues<typeof logSpec.options>;
 
 export async function printLog({ options, flags, args: [file] }: Invocation): Promise<void> {
   const logOptions = parseOptionValues(logSpec.options, options);
+  for (const message of adviseOnPeriod(logOptions)) logNote(message);
   const warnings = await withDataFiles(file, loadSettings(flags), 'logs', (subject, { logs }) =>
     printTransactions(subject, logs, logOptions),
   );

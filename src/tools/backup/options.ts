@@ -46,13 +46,17 @@ export function timeOption(name: string, about: string) {
   };
 }
 
+type Period = Readonly<Record<'since' | 'until', number | undefined>>;
+
 /** True if any time from `firstMs` to `lastMs` is within --since and --until. */
-export function overlapsPeriod(
-  firstMs: number,
-  lastMs: number,
-  { since, until }: Readonly<Record<'since' | 'until', number | undefined>>,
-): boolean {
+export function overlapsPeriod(firstMs: number, lastMs: number, { since, until }: Period): boolean {
   return (since === undefined || lastMs >= since) && (until === undefined || firstMs <= until);
+}
+
+/** Ages are easy to swap, because the larger age is the earlier time. */
+export function adviseOnPeriod({ since, until }: Period): readonly string[] {
+  const isReversed = since !== undefined && until !== undefined && since > until;
+  return isReversed ? ['--since is later than --until; swap their values'] : [];
 }
 
 export const backupSpec = {

@@ -34,18 +34,27 @@ export type ReadFiles<Result> = (
   manifest?: Manifest,
 ) => Promise<Result>;
 
-/**
- * Calls `read` with the files of the backup at `location` or, without a location, of the local volume.
- * @param beforeEachChunk is called while a backup is extracted, and can throw to stop that
- */
+interface ReadOptions {
+  /** Is called while a backup is extracted, and can throw to stop that. */
+  readonly beforeEachChunk?: () => void;
+  /** True if standard input carried something other than a backup. */
+  readonly hasReadStdin?: boolean;
+}
+
+/** Calls `read` with the files of the backup at `location` or, without a location, of the local volume. */
 export async function withDataFiles<Result>(
   location: string | undefined,
   settings: Settings,
   needed: NeededFiles,
   read: ReadFiles<Result>,
-  beforeEachChunk = (): void => {},
+  { beforeEachChunk = (): void => {}, hasReadStdin = false }: ReadOptions = {},
 ): Promise<Result> {
-  if (location === undefined) return withVolumeFiles(resolveSourceDirs(settings), needed, read);
+  if (location === undefined) {
+    const dirs = resolveSourceDirs(settings);
+    if (!hasReadStdin && mayHaveInput())
+      logNote(`reading the local volume, ${formatDirs(dirs)}; to read standard input, pass - as the file`);
+    return withVolumeFiles(dirs, needed, read);
+  }
   // A backup is extracted first, because an archive can hold its files in any order and its checksums come last.
   using scratch = scratchDirectory();
   const extractTo = needed === 'logs' ? { log: scratch.path } : { log: scratch.path, snapshot: scratch.path };
@@ -67,8 +76,6 @@ async function withVolumeFiles<Result>(
   read: ReadFiles<Result>,
 ): Promise<Result> {
   const { dataDir, dataLogDir } = dirs;
-  if (mayHaveInput())
-    logNote(`reading the local volume, ${formatDirs(dirs)}; to read standard input, pass - as the file`);
   try {
     if (needed === 'snapshots and logs')
       return await read(formatDirs(dirs), openDataSet(dataDir, dataLogDir));

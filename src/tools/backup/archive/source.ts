@@ -1,13 +1,14 @@
 // Opens a backup: a directory, a tar archive, or a bare snapshot (a single snapshot file without an archive). Files may
 // be compressed with gzip or zstd, and may be in object storage.
 
-import { createReadStream, openSync, readdirSync, statSync } from 'node:fs';
+import { createReadStream, existsSync, openSync, readdirSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { pipeline, Readable, type Transform } from 'node:stream';
 import { errorCode, exitCodes, OperationalError, quote } from '../../../base/problem.ts';
 import { snappyMagic } from '../../../zookeeper/data/decompress.ts';
 import { parseFileName } from '../../../zookeeper/data/files.ts';
 import { snapshotMagic } from '../../../zookeeper/data/snapshot.ts';
+import { logNote } from '../diagnostics.ts';
 import { emptyInput, unreadable, unsupportedCompression } from '../problems.ts';
 import type { StoredBackup } from '../store/entry.ts';
 import { findBackup } from '../store/find.ts';
@@ -76,6 +77,10 @@ function* directoryEntries(root: string, directory: string): Generator<Entry> {
       if (!ignoredDirectory.test(entry.name)) yield* directoryEntries(root, path);
     } else if (relevantFile.test(entry.name) && statSync(join(root, path)).isFile())
       yield { path, content: withReadErrors(join(root, path), openFile(join(root, path))) };
+    else if (entry.isSymbolicLink() && existsSync(join(root, path, 'version-2')))
+      logNote(
+        `skipping the symbolic link ${join(root, path)}; to include its files, copy ${root} with cp -RL and use the copy`,
+      );
   }
 }
 

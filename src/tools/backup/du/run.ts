@@ -31,7 +31,7 @@ export async function printUsage({ options, flags, args: [file] }: Invocation): 
     return { ...usage, last: state.last, maxBuffer };
   };
   const attempt = (): Promise<Report> =>
-    withDataFiles(file, settings, 'snapshots and logs', read, memory.poll);
+    withDataFiles(file, settings, 'snapshots and logs', read, { beforeEachChunk: memory.poll });
   const report = await (file === undefined ? retryOnVolume(attempt) : attempt());
   writeStdout(json ? formatAsJson(report) : formatAsText(report));
 }

@@ -5,6 +5,7 @@
 // - `--salvage` keeps this volume's data up to the first missing transaction, and gives up the rest.
 // - `--lost=IDS` names the servers that the restore must not wait for.
 import { logInfo, logProblems } from '../../../base/log.ts';
+import { quote } from '../../../base/problem.ts';
 import { parseOption, type RawOptions } from '../../../settings/cli/option-values.ts';
 import type { PeerStates } from '../../../startup/decision/peer-state.ts';
 import { isPartlyApplied, isRestorePending } from '../../../volume/changes/staged-restore.ts';
@@ -72,7 +73,13 @@ export function confirmRestore(
   if (ensembleId !== undefined) checkEnsembleId(ensembleId, validIds);
   if (existing && !confirmsLossOf(existing, options)) {
     const suggestedId = ensembleId ?? validIds[0];
-    throw rejection(volumeHasData(existing, suggestedId));
+    const problem = volumeHasData(existing, suggestedId);
+    const zxid = options.get('replace');
+    if (zxid === undefined) throw rejection(problem);
+    const reason = zxidPattern.test(zxid)
+      ? 'is below that zxid'
+      : 'is not a hexadecimal zxid with the prefix 0x';
+    throw rejection({ ...problem, message: `${problem.message}; --replace=${quote(zxid)} ${reason}` });
   }
   return ensembleId || lostIds ? { replaces: ensembleId, lost: lostIds } : undefined;
 }

@@ -11,7 +11,7 @@ import { parseOptionValues } from '../../../settings/cli/option-values.ts';
 import { listDataFiles } from '../../../zookeeper/data/files.ts';
 import { loadSettings } from '../cli.ts';
 import { resolveSourceDirs } from '../directories.ts';
-import { backupSpec, invalidFlag, overlapsPeriod } from '../options.ts';
+import { adviseOnPeriod, backupSpec, invalidFlag, overlapsPeriod } from '../options.ts';
 import { withDataFiles } from '../read-data.ts';
 import { adviseOnIncidents } from './advice.ts';
 import { UndeleteTransactions } from './authorship.ts';
@@ -69,6 +69,7 @@ export async function listDeletes(
 ): Promise<void> {
   const settings = loadSettings(flags);
   const { path = '/', since, until, json } = parseOptionValues(deletesSpec.options, options);
+  for (const message of adviseOnPeriod({ since, until })) advise(message);
   const isInPeriod = (firstMs: number, lastMs: number): boolean =>
     overlapsPeriod(firstMs, lastMs, { since, until });
   const { incidents, warnings } = await withDataFiles(
@@ -76,7 +77,7 @@ export async function listDeletes(
     settings,
     'logs',
     (subject, { logs }) => findIncidents(subject, logs, { subtree: path, isInPeriod }, memory.poll),
-    memory.poll,
+    { beforeEachChunk: memory.poll },
   );
   memory.assertCanGrowBy(incidents.length * outputBytesPerIncident);
   const groups = groupIncidents(incidents);
@@ -114,7 +115,7 @@ export async function undelete(
       undeleteTransactions.addLogs(data.logs, reconstruction.firstDeleteZxid);
       return { subject, provenance, reconstruction };
     },
-    memory.poll,
+    { beforeEachChunk: memory.poll, hasReadStdin: options['digest-file'] === '-' },
   );
   const server = await findServer(options, settings);
   // The files and the server may belong to different ensembles, unless both are local.
