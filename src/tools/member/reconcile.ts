@@ -101,7 +101,7 @@ export async function reconcile(local: LocalMember, options: ReconcileOptions): 
  */
 function planAndApplyStep(
   local: LocalMember,
-  { addPolicy, idsToRemove = [] }: ReconcileOptions,
+  { addPolicy, idsToRemove = [], log }: ReconcileOptions,
   { epoch, mayDelay, removedIds }: Round,
 ): Promise<Step> {
   return withSyncedSession(local, async (session) => {
@@ -115,6 +115,10 @@ function planAndApplyStep(
     const membership = { committed, desired, myId: local.myId, addPolicy };
     const readyIds = await findReadyMembers(local, membersToAdd(membership), configuration, epoch);
     const step = planStep({ ...membership, readyIds, mayDelay, removedIds });
+    const absentIds = idsToRemove.filter((id) => !committed.has(id) && !removedIds.includes(id));
+    if (step.kind === 'done')
+      for (const id of absentIds)
+        log(`server ${id} is not a member; the members are ${[...committed.keys()].join(', ')}`);
     if (step.kind !== 'change') return step;
     // A voter with static membership would ignore the change.
     const why = explainStaticVoter(await queryReports(local, listVoters(committed)));

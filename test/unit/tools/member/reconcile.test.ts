@@ -53,6 +53,13 @@ describe('reconcile', () => {
     expect(member.changes).toEqual([`+server.2=${line(1)} from 100000000`]);
   });
 
+  it('points out an ID to remove that is not a member', async () => {
+    await using member = await fakeMember({ servers: oneServer });
+    const messages: string[] = [];
+    expect(await join(member, { idsToRemove: [9], log: (message) => messages.push(message) })).toBe(true);
+    expect(messages).toContain('server 9 is not a member; the members are 1, 2');
+  });
+
   it('adds nobody while every voter is foreign', async () => {
     await using member = await fakeMember({ servers: new Map([[1, '127.0.0.1:2888:3888:participant']]) });
     expect(await join(member)).toBe(true);
