@@ -4,6 +4,7 @@ import { globSync, mkdirSync, readFileSync, statSync, writeFileSync } from 'node
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
+import { resyncRequestPath } from '../../src/volume/paths.ts';
 import { renderHistory } from '../../src/volume/records/history-json.ts';
 import { type EnsembleIdentity, renderIdentity } from '../../src/zookeeper/ensemble-id.ts';
 import { publishedPath } from '../../src/zookeeper/published-state.ts';
@@ -265,6 +266,14 @@ it.runIf(process.getuid?.() === 0)(
     });
   },
 );
+
+it('zk-member status points out an expired resync', async () => {
+  using member = await createMember();
+  const deadline = '2020-01-01T00:00:00.000Z';
+  writeFileSync(resyncRequestPath(member.dataDir), `force expires=${deadline},epoch=2\n`);
+  const { stdout } = await run('zk-member', ['status'], member.environment);
+  expect(stdout).toContain(`it expired at ${deadline}`);
+});
 
 it.runIf(process.getuid?.() === 0)('zk-member names the namespace of the pod to delete', async () => {
   using member = await createMember();

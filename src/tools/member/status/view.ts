@@ -10,6 +10,7 @@ export function formatStatus(report: StatusReport): string {
   const { membershipMode, pendingRequest, setAsideDirectories, isServing, hasQuorum } = report;
   const lines = [formatEnsembleId(report), `membership: ${membershipMode}`];
   if (pendingRequest) lines.push(`pending request: ${pendingRequest}`);
+  if (report.expiryReason) lines.push(`the next startup will discard this request: ${report.expiryReason}`);
   if (setAsideDirectories.length > 0)
     lines.push(`earlier data, set aside by a resync or a restore: ${setAsideDirectories.join(', ')}`);
   if (!isServing) lines.push('this server is not serving; these are its last known members');

@@ -2,7 +2,10 @@
 // waiting for the next startup, and earlier data that was set aside.
 
 import { existsSync, readdirSync } from 'node:fs';
+import { ignoreErrors } from '../../../base/files.ts';
+import { findRestoreExpiryReason } from '../../../volume/changes/staged-restore.ts';
 import { readVolume } from '../../../volume/read.ts';
+import { findExpiryReason } from '../../../volume/records/expiry.ts';
 import { readResyncRequest } from '../../../volume/records/resync-request.ts';
 import { resolveVolumeState } from '../../../volume/state.ts';
 import type { DataDirs, Volume } from '../../../volume/volume.ts';
@@ -22,6 +25,8 @@ export interface VolumeReport {
   /** The IDs of any other ensembles that serving peers belong to. Normally empty. */
   readonly otherEnsembleIds: readonly string[];
   readonly pendingRequest: 'recover' | 'restore' | 'resync' | undefined;
+  /** Set if the next startup will discard the pending request. */
+  readonly expiryReason?: string | undefined;
   /** The directories in which a resync or a restore has kept the volume's earlier data. */
   readonly setAsideDirectories: readonly string[];
 }
@@ -41,6 +46,7 @@ export async function reportVolume(
     ensembleId,
     otherEnsembleIds,
     pendingRequest: findPendingRequest(volume, values),
+    expiryReason: findRequestExpiryReason(volume, values),
     setAsideDirectories: listEarlierData(values),
   };
 }
@@ -66,6 +72,15 @@ function findPendingRequest(volume: Volume, directories: DataDirs): VolumeReport
   if (volume.hasPendingRestore) return 'restore';
   if (readResyncRequest(directories)) return 'resync';
   return resolveVolumeState(volume).isRecoverySource ? 'recover' : undefined;
+}
+
+function findRequestExpiryReason(volume: Volume, directories: DataDirs): string | undefined {
+  // The staged files may be unreadable for this user.
+  if (volume.hasPendingRestore) return ignoreErrors(() => findRestoreExpiryReason(directories));
+  const request = readResyncRequest(directories);
+  return request?.force
+    ? findExpiryReason(request.expiry, { volume, time: new Date().toISOString() })
+    : undefined;
 }
 
 /** A resync renames `version-2` with the suffix `.aside-TIME`, and a restore with `.before-TIME`. */
