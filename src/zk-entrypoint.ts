@@ -42,6 +42,10 @@ const program: CommandSpec = {
       command: `${name} --my-id 1 --server-list zk1:2888:3888,zk2:2888:3888,zk3:2888:3888`,
     },
   ],
+  unknownArgumentFix: (arg) =>
+    arg.endsWith('.cfg')
+      ? 'remove the argument; to use that file, name it zoo.cfg and set ZK_CONF_DIR to its directory'
+      : undefined,
   takesSettings: true,
   mainSettings: ['replicas', 'members', 'membership', 'myId', 'heapSize', 'extraConfig', 'dataDir'],
   epilogue:

@@ -1,6 +1,7 @@
 // Startup stage: applies a pending restore. zk-restore has unpacked that backup on the volume while the server was running.
 
 import { spawnSync } from 'node:child_process';
+import { logInfo } from '../base/log.ts';
 import { exitCodes, OperationalError } from '../base/problem.ts';
 import { toolkitCommand } from '../base/toolkit-command.ts';
 import type { Server } from '../server/server.ts';
@@ -18,10 +19,15 @@ export function applyPendingRestore(startup: StartupProcess, { volume, startsSer
   if (!volume.hasPendingRestore || !startsServer) return false;
   if (startup.hasAcquiredVolume || startup.hasRunRestore) return false;
   startup.hasRunRestore = true;
-  const { status } = spawnSync(toolkitCommand('zk-restore'), startup.flags, {
+  const { status, signal } = spawnSync(toolkitCommand('zk-restore'), startup.flags, {
     env: { ...process.env, ...forwardingEnvironment },
     stdio: 'inherit',
   });
+  if (signal)
+    logInfo(
+      startup.program,
+      `zk-restore was killed by ${signal}; restart this server to continue the restore`,
+    );
   if (status !== exitCodes.done) throw new OperationalError(status ?? exitCodes.bug, []);
   return true;
 }

@@ -94,7 +94,7 @@ function checkRepeatedCorruption(server: Server): Problem | undefined {
   const wasKilledWhileCopying = server.volume.epochFilesAtMinusOne.includes('currentEpoch');
   const allowedResyncs = wasKilledWhileCopying ? 2 : 1;
   if (earlierResyncs < allowedResyncs) return undefined;
-  const reason = `data was already set aside in ${copies.join(' and ')}, so the storage may be failing`;
+  const reason = `data was already set aside in ${copies.join(' and ')}; unless that was for a restore, a recovery or a manual resync, the storage may be failing`;
   return resyncRefused(server, reason, fixes.repeatedCorruption);
 }
 

@@ -168,7 +168,7 @@ function readCertificates(reader: Reader, name: string): readonly ParsedCertific
       severity: 'error',
       subject,
       message: `${subject} does not contain a valid PEM certificate`,
-      fix: `inspect it with openssl x509 -noout -in ${quoteForShell(subject)}, and reissue it`,
+      fix: `if it is in DER format, use the output of openssl x509 -inform DER -in ${quoteForShell(subject)} instead; otherwise reissue it`,
     });
   }
   return certificates;

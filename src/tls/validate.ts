@@ -101,12 +101,12 @@ function checkIssuer(bundle: ReadableBundle): Problem | undefined {
     )
     .join('; ');
   const message = `${subject} does not contain the CA ${untrusted.issuer}, which issued ${untrusted.subject} in ${certificateFile}; it contains ${trustedNames}`;
-  const useOneSecret = `mount ${certificateFile} and ca.crt from the same Secret`;
+  const completeChain = `append any missing intermediate CA to ${certificateFile}, or mount ${certificateFile} and ca.crt from the same Secret`;
   if (purpose === 'quorum') {
-    const fix = `${useOneSecret}; during CA rotation, ca.crt must contain both CAs`;
+    const fix = `${completeChain}; during CA rotation, ca.crt must contain both CAs`;
     return { id: 'certificate-untrusted', severity: 'error', subject, message, fix };
   }
-  const fix = `${useOneSecret}, or configure clients and zk-ok (--ca) to trust the issuer`;
+  const fix = `${completeChain}, or configure clients and zk-ok (--ca) to trust the issuer`;
   return { id: 'server-certificate-of-another-authority', severity: 'warning', subject, message, fix };
 }
 

@@ -161,6 +161,11 @@ describe('command lookup in zk-entrypoint', () => {
   });
 });
 
+it('points out ZK_CONF_DIR if start-foreground has a zoo.cfg argument', async () => {
+  const result = await entrypoint('zkServer.sh', 'start-foreground', '/conf/zoo.cfg');
+  expect(result).toMatchObject({ status: 64, stderr: expect.stringContaining('ZK_CONF_DIR') });
+});
+
 describe('a custom command that starts ZooKeeper', () => {
   const start = 'zkServer.sh start-foreground';
 

@@ -70,7 +70,7 @@ const fixes: Readonly<Record<BlockCause, string>> = {
   'may-have-data':
     'wait for an election; if a majority of the volumes is lost, run zk-member recover on the server with the newest data and restart it, which discards the writes that it lacks',
   'name-not-found':
-    "start these servers; on Kubernetes, check that the headless Service exists, is the StatefulSet's serviceName and has publishNotReadyAddresses: true",
+    "start these servers, or correct their host names in the member list; on Kubernetes, check that the headless Service exists, is the StatefulSet's serviceName and has publishNotReadyAddresses: true",
   'unexpected-process': `check what listens on the client port at these addresses, and the hosts and ports in the member list; ${repairBeforeUpdate}`,
   'tls-failed': `check that these servers use TLS, and that their certificates and this server's trust each other; ${repairBeforeUpdate}`,
   'too-few-members': `start these servers, or ${pauseSync} and scale the StatefulSet up to its previous size, with podManagementPolicy: Parallel; if they are running, correct their addresses in the member list or in DNS; to start without waiting, set ZK_WAIT_FOR_QUORUM=false, which lets another ensemble's volume overwrite this ensemble's data; if a majority of the volumes is lost, run zk-member recover on the server with the newest data, which discards the writes that it lacks; ${repairBeforeUpdate}`,

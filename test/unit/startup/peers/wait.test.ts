@@ -599,7 +599,7 @@ describe('waitToStart while it is waiting', () => {
 
   it.each([
     ['timeout', /name lookup timed out.*\n {2}fix: check DNS/],
-    ['ENOTFOUND', /name not found\n {2}fix: start these servers; .*headless Service/],
+    ['ENOTFOUND', /name not found\n {2}fix: start these servers, .*host names.*headless Service/],
     ['EAI_AGAIN', /EAI_AGAIN.*\n {2}fix: check DNS/],
   ])('suggests a specific fix for the DNS result %s', async (code, expected) => {
     const failed = code === 'timeout' ? { kind: 'timeout' as const } : { kind: 'failed' as const, code };
