@@ -229,12 +229,16 @@ describe.runIf(process.getuid?.() === 0)('as root, on a volume that is in use', 
     expect(statSync(paths.restoreRequestPath(volume.dataDir)).uid).toBe(serverUid);
   });
 
-  it('stages a restore as root for a server that runs as root, whatever ZK_USER selects', async () => {
+  it.each([
+    [0, '755'],
+    [otherUid, '777'],
+  ])('stages a restore as user %i for a root server with the directory mode %s', async (uid, mode) => {
     const volume = await createLockedVolume('path');
     execFileSync('chown', ['-R', '0:0', volume.dataDir, volume.logDir]);
+    execFileSync('chmod', [mode, volume.dataDir, volume.logDir]);
     const { status, stderr } = await volume.runAs(otherUser, ...restore);
     expect(status, stderr).toBe(0);
-    expect(statSync(paths.restoreRequestPath(volume.dataDir)).uid).toBe(0);
+    expect(statSync(paths.restoreRequestPath(volume.dataDir)).uid).toBe(uid);
   });
 
   it('changes no owner while another restore is running', async () => {

@@ -1,7 +1,7 @@
 // Switches zk-restore from root to the server's user. A volume that is in use keeps its owner, because a chown would take the
 // files from the running server.
 
-import { existsSync, mkdtempSync, rmdirSync, statSync } from 'node:fs';
+import { existsSync, lstatSync, mkdtempSync, rmdirSync } from 'node:fs';
 import { actAs, dropPrivileges, findAccount, type ServerAccount } from '../../../base/accounts.ts';
 import { makeDirectory } from '../../../base/directories.ts';
 import { ignoreErrors } from '../../../base/files.ts';
@@ -26,8 +26,8 @@ export function becomeVolumeOwner(dirs: DataDirs, settings: Settings): void {
 }
 
 /**
- * Returns undefined to remain root, if the server runs as root. Any other server must match `account`, because it cannot move
- * another user's staged files into place.
+ * Returns undefined to remain root, if only root can write the volume. A server without root must match `account`, because it
+ * cannot move another user's staged files into place.
  */
 function chooseStagingAccount(
   dataDir: string,
@@ -36,13 +36,16 @@ function chooseStagingAccount(
 ): ServerAccount | undefined {
   // Startup creates both files. Either can be left from an earlier user, but the history only while the server is on hold.
   const owners = [historyPath(dataDir), lockPath(dataDir)].flatMap(
-    (path) => ignoreErrors(() => statSync(path)) ?? [],
+    (path) => ignoreErrors(() => lstatSync(path)) ?? [],
   );
   const [server] = owners;
   const uid = account?.uid ?? 0;
   const isOwner = (candidate: number | undefined): boolean => owners.some((owner) => owner.uid === candidate);
-  if (!server || isOwner(uid) || isOwner(actAs(account, () => findOwnerOfNewFiles(dataDir)))) return account;
-  if (owners.every((owner) => owner.uid === 0)) return undefined;
+  if (!server || isOwner(uid)) return account;
+  const newOwner = actAs(account, () => findOwnerOfNewFiles(dataDir));
+  if (isOwner(newOwner)) return account;
+  // Root must not write where another user can plant a link.
+  if (owners.every((owner) => owner.uid === 0)) return newOwner === undefined ? undefined : account;
   const subject = displayName(settings, 'user');
   throw rejection({
     id: 'volume-in-use',
@@ -53,11 +56,11 @@ function chooseStagingAccount(
   });
 }
 
-/** Some network file systems assign one owner to all files, whichever user creates them. */
+/** Returns undefined without write access. Some network file systems assign one owner to all files, whoever creates them. */
 function findOwnerOfNewFiles(directory: string): number | undefined {
   return ignoreErrors(() => {
     const path = mkdtempSync(`${stagingPath(directory)}.`);
-    const { uid } = statSync(path);
+    const { uid } = lstatSync(path);
     rmdirSync(path);
     return uid;
   });
