@@ -9,7 +9,6 @@ import { noDynamicConfig } from '../volume/membership/directory.ts';
 import { emptyVolume } from '../volume/volume.ts';
 import type { Member } from '../zookeeper/member.ts';
 import { formatMemberList, toMemberList } from '../zookeeper/member-list.ts';
-import { selectErrors, toOperationalError } from './report.ts';
 import { resolveServer, type Server } from './server.ts';
 
 /**
@@ -57,7 +56,10 @@ function identifyPod({ host, settings }: Server, ordinal: number): MemberIdentit
   // `base` is the StatefulSet's name, `zk`. Only a single server may have a name without an ordinal, and so without a base.
   if (names.base === undefined && !isSingleServer) {
     if (settings.invalid.has('members') || settings.invalid.has('hostName'))
-      throw toOperationalError(selectErrors(settings.problems));
+      throw new OperationalError(
+        exitCodes.configuration,
+        settings.problems.filter(({ severity }) => severity === 'error'),
+      );
     const subject = settings.values.hostName === undefined ? 'host name' : displayName(settings, 'hostName');
     throw new OperationalError(exitCodes.configuration, {
       id: 'ordinal-missing',
