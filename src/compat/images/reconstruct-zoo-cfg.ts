@@ -5,7 +5,7 @@
 import type { ParseResult } from '../../base/parsers.ts';
 import type { Problem } from '../../base/problem.ts';
 import type { Environment } from '../../settings/sources.ts';
-import type { SettingName } from '../../settings/table.ts';
+import { type SettingName, settingsTable } from '../../settings/table.ts';
 import type { ConfigEntry } from '../../zookeeper/zoo-cfg.ts';
 import { type ConfigLine, toLines } from '../lines/line.ts';
 import { findSettingStoredIn, findTargetSetting } from '../setting-keys.ts';
@@ -51,13 +51,14 @@ export function reconstructZooCfg(
   return { lines, errors, ignoredVariables };
 }
 
-/** One variable can hold several settings, so messages name each by its key, as in `tickTime in ZOO_CFG_EXTRA`. */
+/** One variable can hold several settings, so an error names the invalid one by its key, as in `tickTime in ZOO_CFG_EXTRA`. */
 function attributeEntry(
   [key, value]: ConfigEntry,
   { definition, displayName }: ConfiguredVariable,
 ): ConfigLine {
-  const isNamedByKey = definition.treatedAs === 'zoo.cfg lines' && findSettingStoredIn(key) !== undefined;
-  return { key, value, from: isNamedByKey ? `${key} in ${displayName}` : displayName };
+  const setting = definition.treatedAs === 'zoo.cfg lines' ? findSettingStoredIn(key) : undefined;
+  const isInvalid = setting !== undefined && !settingsTable[setting].parser.parse(value).ok;
+  return { key, value, from: isInvalid ? `${key} in ${displayName}` : displayName };
 }
 
 function linesIfUnset(definition: VariableDefinition | undefined): readonly ConfigLine[] {

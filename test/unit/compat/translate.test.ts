@@ -584,6 +584,12 @@ it('names the key of an invalid entry in ZOO_CFG_EXTRA', () => {
   ]);
 });
 
+it('attributes a valid entry to ZOO_CFG_EXTRA itself', () => {
+  expect(official({ ZOO_CFG_EXTRA: 'tickTime=3000' }).settings.origins.tickTime?.displayName).toBe(
+    'ZOO_CFG_EXTRA',
+  );
+});
+
 it('accepts spaces before the semicolons in ZOOKEEPER_SERVERS', () => {
   const { values } = confluent({ ZOOKEEPER_SERVERS: 'a:2888:3888 ; b:2888:3888' }).settings;
   expect(values.members?.map(({ host }) => host)).toEqual(['a', 'b']);
