@@ -1,6 +1,5 @@
 // Tests zk-backup and zk-restore on running ensembles, including the restore drill in docs/backup.md.
 import { existsSync, mkdirSync, readdirSync } from 'node:fs';
-import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import { type ExecaError, execa } from 'execa';
 import { describe, expect, it } from 'vitest';
@@ -70,8 +69,7 @@ it('reproduces the source tree with the drill in docs/backup.md, even if the tre
   const started = await sandbox.run(['--detach', '--json', '--servers=1']);
   const { folder: directory, connect } = JSON.parse(started.stdout) as EnsembleDocument;
   const home = findLocalZooKeeper({ PATH: process.env.PATH }, sandbox.path);
-  const { uid, gid } = userInfo();
-  const user = { ZK_USER: `${uid}:${gid}` };
+  const user = { ZK_USER: `${process.getuid?.()}:${process.getgid?.()}` };
   const source = {
     ...user,
     ZK_DATA_DIR: join(directory, 'zk-0', 'data'),

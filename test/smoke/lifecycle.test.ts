@@ -1,7 +1,6 @@
 // Tests the main workflow end to end on real servers. It needs only Java, because zk-local finds or downloads ZooKeeper.
 import { readFileSync } from 'node:fs';
 import { createRequire } from 'node:module';
-import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import { expect, it, vi } from 'vitest';
 import type * as Api from '../../src/index.ts';
@@ -23,12 +22,11 @@ const settings = { ZK_HEAP_SIZE: '64m', ZK_JVM_FLAGS: '-XX:TieredStopAtLevel=1 -
 const ready = ({ ports }: Api.ServerDocument) => run('zk-ok', ['--ready', String(ports.client)]);
 
 async function runOnVolume(directory: string, command: string, ...args: readonly string[]): Promise<void> {
-  const { uid, gid } = userInfo();
   const { status, stderr } = await run(command, args, {
     ZK_DATA_DIR: join(directory, 'data'),
     ZK_DATA_LOG_DIR: join(directory, 'log'),
     ZK_CONF_DIR: join(directory, 'conf'),
-    ZK_USER: `${uid}:${gid}`,
+    ZK_USER: `${process.getuid?.()}:${process.getgid?.()}`,
   });
   expect(status, stderr).toBe(0);
 }

@@ -90,6 +90,8 @@ async function findNodeGlobals(root: string, pureFiles: readonly string[]): Prom
     'tsc',
     [
       ...options,
+      // FORCE_COLOR would change the format of the errors.
+      ...['--pretty', 'false'],
       '--types',
       '',
       '--lib',

@@ -64,7 +64,7 @@ export const unresolvableHost = `${'x'.repeat(64)}.invalid`;
 /** Starts a suspended server with a full accept queue, so that connect() never completes. */
 export async function frozenServer(): Promise<AsyncDisposable & { readonly port: number }> {
   const serve = `require('net').createServer().listen({ port: 0, host: '127.0.0.1', backlog: 1 },
-    function () { console.log(this.address().port) })`;
+    function () { console.log(String(this.address().port)) })`;
   const frozen = spawn(process.execPath, ['-e', serve], { stdio: ['ignore', 'pipe', 'inherit'] });
   const port = Number(String((await once(frozen.stdout, 'data'))[0]));
   frozen.kill('SIGSTOP');

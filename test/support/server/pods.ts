@@ -9,7 +9,7 @@ import {
   rmSync,
   writeFileSync,
 } from 'node:fs';
-import { tmpdir, userInfo } from 'node:os';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Ports } from '../../../src/tools/local/document.ts';
 import { loopback } from '../../../src/tools/local/servers/ports.ts';
@@ -68,7 +68,6 @@ export class Pod extends ServerProcess {
 
   /** Returns the pod's environment. An undefined override removes the variable. */
   environment(overrides: Environment = {}): Record<string, string> {
-    const { uid, gid } = userInfo();
     const all = {
       PATH: process.env.PATH,
       JAVA_HOME: process.env.JAVA_HOME,
@@ -81,7 +80,7 @@ export class Pod extends ServerProcess {
       ZK_DATA_LOG_DIR: this.dataLogDir,
       ZK_LOG_DIR: join(this.directory, 'logs'),
       ZK_CONF_DIR: join(this.directory, 'conf'),
-      ZK_USER: `${uid}:${gid}`,
+      ZK_USER: `${process.getuid?.()}:${process.getgid?.()}`,
       ZK_HOME: this.#home,
       ZK_HEAP_SIZE: '96m',
       ZK_JVM_FLAGS: quickJvmFlags,
