@@ -36,6 +36,7 @@ ${await describeVersions()}
 
 The scenarios in [test/cluster](../test/cluster) run the documented commands, and fail if any server lacks an acknowledged
 write afterwards. The table has the latest result of ${rows.length} of the ${ids.length} scenarios; a run replaces only the rows of its own scenarios.
+The versions and the machine above are from the latest run.
 
 - A pause is the longest time between two successful requests. Other programs may have used the machine, which lengthens it.
 - One writer and one reader connect through the Service from a pod. They wait 5 ms between requests, and abandon a request or a
