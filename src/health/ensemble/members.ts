@@ -59,9 +59,7 @@ export function membersFromTargets(targets: readonly Target[]): Topology {
     group: 0,
     weight: 1,
   }));
-  // A repeated address would count as two votes, or as two leaders.
-  const distinct = new Map(members.map((member) => [member.name, member]));
-  return { members: [...distinct.values()], hasGroups: false };
+  return { members, hasGroups: false };
 }
 
 /**

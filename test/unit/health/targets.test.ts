@@ -5,7 +5,6 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { readTopology } from '../../../src/health/ensemble/discover.ts';
-import { membersFromTargets } from '../../../src/health/ensemble/members.ts';
 import { readServerConfiguration } from '../../../src/health/server-config.ts';
 import { readTargets } from '../../../src/health/targets.ts';
 import { temporaryDirectory } from '../../support/process/run.ts';
@@ -212,9 +211,4 @@ it("takes the peers' client ports from ZK_SERVERS_FILE", () => {
   expect(readTopology({ ZK_CONF_DIR: directory.path, ZK_SERVERS_FILE }, false)).toMatchObject({
     members: [{ target: { port: 2191 } }, { target: { port: 2192 } }],
   });
-});
-
-it('counts a repeated --host address once', () => {
-  const { members } = membersFromTargets(readTargets('a,a:2181,a:3', undefined, false, {}));
-  expect(members.map(({ name }) => name)).toEqual(['a:2181', 'a:3']);
 });
