@@ -101,10 +101,10 @@ export const fileCases: readonly FixCase[] = [
     },
     command: restore,
     async follow(fix, server) {
-      const log = readFileSync(server.hostPath(`${dataLogDir}/version-2/log.200000001`));
+      const log = readFileSync(server.hostPath(`${dataLogDir}/version-2/log.100000001`));
       await server.succeed(`${restore} ${extract(fix, /^confirm with (\S+)/)}`);
       server.write('/backups/log', log);
-      await server.succeed(`cmp /backups/log ${dataLogDir}/version-2.*/log.200000001`);
+      await server.succeed(`cmp /backups/log ${dataLogDir}/version-2.*/log.100000001`);
       // The other members would have to agree.
       server.startCommand = `zk-backup du --json`;
     },
