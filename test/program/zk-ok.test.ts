@@ -405,10 +405,15 @@ describe.concurrent('invoking zk-ok', () => {
 
   it('reads the port from zoo.cfg if none is specified', async () => {
     using directory = temporaryDirectory();
-    await using server = await fakeServer(answering('imok'));
+    // The probe tries port 2181 first, where the machine may have a server on 127.0.0.1.
+    const host = '127.0.0.78';
+    await using server = await fakeServer(answering('imok'), { host });
     writeFileSync(join(directory.path, 'zoo.cfg'), `clientPort=${server.port}\n`);
-    const { stdout, status } = await run('zk-ok', [], { ZK_CONF_DIR: directory.path });
-    expect({ stdout, status }).toEqual({ stdout: `ok: 127.0.0.1:${server.port} is alive`, status: 0 });
+    const { stdout, status } = await run('zk-ok', [], {
+      ZK_CONF_DIR: directory.path,
+      ZK_CLIENT_PORT_ADDRESS: host,
+    });
+    expect({ stdout, status }).toEqual({ stdout: `ok: ${host}:${server.port} is alive`, status: 0 });
   });
 
   it('polls with --wait until the server is ready', async () => {

@@ -1,5 +1,5 @@
 // Runs the built commands with a clean environment, as a container would, and captures their output.
-import { chmodSync, cpSync, mkdtempSync, rmSync } from 'node:fs';
+import { chmodSync, cpSync, mkdtempSync, realpathSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -89,6 +89,7 @@ export function printedIds(stderr: string): readonly string[] {
 
 /** Creates a directory that is deleted at the end of the scope: `using directory = temporaryDirectory()`. */
 export function temporaryDirectory(): { readonly path: string; [Symbol.dispose](): void } {
-  const path = mkdtempSync(join(tmpdir(), 'zk-bootstrap-test-'));
+  // The kernel reports mounts and open files by their real paths, and TMPDIR may be behind a symbolic link.
+  const path = mkdtempSync(join(realpathSync(tmpdir()), 'zk-bootstrap-test-'));
   return { path, [Symbol.dispose]: () => rmSync(path, { recursive: true, force: true }) };
 }
