@@ -408,7 +408,7 @@ describe.concurrent('invoking zk-ok', () => {
     // The probe tries port 2181 first, where the machine may have a server on 127.0.0.1.
     const host = '127.0.0.78';
     await using server = await fakeServer(answering('imok'), { host });
-    writeFileSync(join(directory.path, 'zoo.cfg'), `clientPort=${server.port}\n`);
+    writeFileSync(join(directory.path, 'zoo.cfg'), `clientPort=${server.port}\nclientPortAddress=${host}\n`);
     const { stdout, status } = await run('zk-ok', [], {
       ZK_CONF_DIR: directory.path,
       ZK_CLIENT_PORT_ADDRESS: host,
