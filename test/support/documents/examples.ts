@@ -62,7 +62,7 @@ export const exampleTests: Readonly<Record<string, Readonly<Record<string, reado
     'Pause and resume Argo CD': [clientSide, argoCd, argoCd, argoCd, argoCd],
   },
   'docs/images.md': {
-    Building: [containers, containers],
+    Building: [containers, 'needs Podman', containers],
     Running: [containers],
     'Three servers with Compose': [compose, compose],
     'Restricted containers': [containers, containers],
