@@ -415,7 +415,7 @@ describe('zk-local preflight checks', () => {
     ['--json with a command', ['--json', '--', 'true'], /error\[conflicting-flags\]/],
     [
       'a path too long for a socket',
-      ['--data-dir', `/tmp/${'x'.repeat(90)}`],
+      ['--client-port=0', '--data-dir', `/tmp/${'x'.repeat(90)}`],
       /error\[folder-path-too-long\]/,
     ],
   ])('exit with code 64 for %s', async (_description, args, message) => {
