@@ -13,9 +13,11 @@ export async function cacheWithArchive(home: string): Promise<string> {
   const copy = await fillOnce(cachedCopyOf(home), (staging) =>
     cp(home, staging, { recursive: true, verbatimSymlinks: true }),
   );
-  // The archive records absolute paths, so it is built in place.
+  // The archive records absolute paths, so it is built in place. The locale orders the class path, and the servers have none.
   if (!hasArchive(copy))
-    await execa(launcherPath('zk-class-archive'), { env: { ZK_HOME: copy, ZK_CLASS_ARCHIVE: '' } });
+    await execa(launcherPath('zk-class-archive'), {
+      env: { ZK_HOME: copy, ZK_CLASS_ARCHIVE: '', LC_ALL: 'C' },
+    });
   return copy;
 }
 
