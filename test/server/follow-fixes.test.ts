@@ -6,7 +6,7 @@ import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { findExecutable } from '../../src/base/exec.ts';
 import { create, read, untilRead } from '../support/client/clients.ts';
-import { ensembleCases, useRecording } from '../support/fixes/ensembles.ts';
+import { ensembleCases, recordedRelease, useRecording } from '../support/fixes/ensembles.ts';
 import { extract, findFix } from '../support/fixes/printed-fix.ts';
 import { backupPath, unpackVolumes, volumeCommits, writtenPaths } from '../support/last-release/volumes.ts';
 import { launcherPath, temporaryDirectory } from '../support/process/run.ts';
@@ -19,7 +19,7 @@ describe('a member of a serving ensemble', () => {
   let pods: Pods;
   beforeAll(async () => {
     pods = await Pods.create(3);
-    unpackVolumes(release, 'served', pods);
+    unpackVolumes(recordedRelease, 'served', pods);
     for (const pod of pods.pods(2, 3)) pod.start();
     await pods.untilAllServe(2, 3);
     await create(pods.pod(2).address, '/later', '/later');

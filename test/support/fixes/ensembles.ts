@@ -3,7 +3,7 @@
 
 import { expect } from 'vitest';
 import type { ProblemId } from '../../../src/base/problem-ids.ts';
-import { unpackVolumes, volumeCommits } from '../last-release/volumes.ts';
+import { unpackVolumes } from '../last-release/volumes.ts';
 import { launcherPath, run } from '../process/run.ts';
 import type { Pod, Pods } from '../server/pods.ts';
 import { damages } from './damage.ts';
@@ -24,14 +24,17 @@ async function paste(pod: Pod, command: string | undefined): Promise<void> {
   expect(status, `${command}\n${stderr}`).toBe(0);
 }
 
+/** The damages assume one snapshot, and one log for each epoch. In other recordings, that depends on which server led. */
+export const recordedRelease = '7f9e93b8';
+
 /** Replaces the volume of server 1 with a recorded one. */
 export function useRecording(
   pods: Pods,
-  commit = volumeCommits.at(-1),
+  commit = recordedRelease,
   scenario: 'served' | 'start-failed' = 'served',
 ): void {
   pods.pod(1).loseVolume();
-  unpackVolumes(commit ?? '', scenario, pods, [pods.pod(1)]);
+  unpackVolumes(commit, scenario, pods, [pods.pod(1)]);
 }
 
 export const ensembleCases: readonly EnsembleCase[] = [
@@ -49,7 +52,7 @@ export const ensembleCases: readonly EnsembleCase[] = [
   },
   {
     id: 'ensemble-identity-mismatch',
-    arrange: (_pod, pods) => useRecording(pods, volumeCommits.at(-2)),
+    arrange: (_pod, pods) => useRecording(pods, '826e7303'),
     async follow(fix, pod, pods) {
       const keepThisVolume = alternative(fix, /to keep this volume's data/);
       for (const peer of pods.pods(2, 3))
