@@ -28,8 +28,9 @@ it('offers a shell for a downloaded release, and needs no --dir for the only ens
     /^hello$/m,
   );
 
+  // On a machine with a name such as build-7, zk-member would assume that it runs on a member, and require ZK_REPLICAS.
   const status = await runScript(
-    `zk-member status --client-port=${port} --data-dir=$PWD/none --data-log-dir=$PWD/none`,
+    `unshare --uts sh -c 'hostname localhost && zk-member status --client-port=${port} --data-dir=$PWD/none --data-log-dir=$PWD/none'`,
   );
   expect(status.stdout).toContain('the members match');
 

@@ -5,6 +5,7 @@ import {
   mkdirSync,
   mkdtempSync,
   readFileSync,
+  realpathSync,
   renameSync,
   rmSync,
   writeFileSync,
@@ -235,7 +236,7 @@ export class Pods {
    * @param release the ZooKeeper release, which defaults to the installed release
    */
   static async create(count: number, environment: Environment = {}, release?: string): Promise<Pods> {
-    const directory = mkdtempSync(join(tmpdir(), 'zk-bootstrap-pods-'));
+    const directory = mkdtempSync(join(realpathSync(tmpdir()), 'zk-bootstrap-pods-'));
     const home = release ? await releaseHome(release, directory) : findLocalZooKeeper(process.env, directory);
     linkCachedArchive(home);
     const ports = await freePorts(count);
