@@ -12,7 +12,13 @@ import { writeLargeData } from '../support/data-files/large-data.ts';
 import { logOf } from '../support/data-files/transaction-log.ts';
 import { FakeS3, type Intercept, type S3Request, s3Error } from '../support/fakes/fake-s3.ts';
 import { fakeServer } from '../support/fakes/fake-server.ts';
-import { printedIds, type RunResult, run, temporaryDirectory } from '../support/process/run.ts';
+import {
+  printedIds,
+  type RunResult,
+  run,
+  runUnprivileged,
+  temporaryDirectory,
+} from '../support/process/run.ts';
 import { createCertificate } from '../support/server/certificates.ts';
 
 const url = 's3://backups/zk';
@@ -325,6 +331,13 @@ describe('a broken download', () => {
 });
 
 describe('the variables of the AWS CLI', () => {
+  it.runIf(process.getuid?.() === 0)('need no HOME for a user without a passwd entry', async () => {
+    await using test = await setUp();
+    const key = await test.store('aaaa', 2001);
+    const { stdout } = await runUnprivileged('zk-backup', ['list', url], test.s3.environment, 1_234_500_001);
+    expect(stdout).toContain(key);
+  });
+
   it('may be capitalized, or end with a newline', async () => {
     await using test = await setUp();
     const variables = Object.entries({

@@ -64,14 +64,15 @@ export function copyToolkitForAllUsers(): ReturnType<typeof temporaryDirectory> 
   return copy;
 }
 
-/** Runs a command as the user `nobody`; requires root. Node itself switches user, since its path may be private too. */
+/** Runs a command as another user, by default `nobody`; requires root. Node itself switches user, since its path may be private too. */
 export async function runUnprivileged(
   name: string,
   args: readonly string[],
   environment: Readonly<Record<string, string | undefined>>,
+  id = 65_534,
 ): Promise<RunResult> {
   using toolkit = copyToolkitForAllUsers();
-  const switchUser = 'data:text/javascript,process.setgroups([]);process.setgid(65534);process.setuid(65534)';
+  const switchUser = `data:text/javascript,process.setgroups([]);process.setgid(${id});process.setuid(${id})`;
   return await run(name, args, environment, [
     process.execPath,
     '--import',

@@ -1,5 +1,7 @@
 // Implements a store under a prefix of an S3 bucket, and translates the SDK's errors into problems.
 
+import { homedir } from 'node:os';
+import { ignoreErrors } from '../../../base/files.ts';
 import { OperationalError } from '../../../base/problem.ts';
 import { beginUninterruptibleWork, cleanUpRemotelyOnStop } from '../../../base/signals.ts';
 import { logNote, startProgress } from '../diagnostics.ts';
@@ -18,6 +20,8 @@ const signals = { cleanUpRemotelyOnStop, beginUninterruptibleWork };
 export async function openS3Store(bucketName: string, segments: readonly string[]): Promise<Store> {
   // The SDK reads its variables from the process's environment.
   Object.assign(process.env, normalizeVariables(process.env));
+  // The SDK crashes while it looks for ~/.aws if there is neither HOME nor a passwd entry.
+  process.env.HOME ||= ignoreErrors(homedir) || '/';
   const options = readS3Options(process.env);
   // The AWS SDK is in a separate bundle, which no other code loads.
   const { Bucket } = await import('./s3-client.ts');
