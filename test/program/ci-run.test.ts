@@ -98,7 +98,10 @@ async function runTests(source: string, env: Record<string, string | undefined>)
   };
   for (const [name, text] of Object.entries(files)) writeFileSync(join(project.path, name), text);
   const options = { cwd: project.path, extendEnv: false, reject: false };
-  return await execa('vitest', ['run'], { ...options, env: { PATH: process.env.PATH, ...env } });
+  return await execa('vitest', ['run'], {
+    ...options,
+    env: { PATH: process.env.PATH, HOME: project.path, ...env },
+  });
 }
 
 it.each([

@@ -127,6 +127,7 @@ describe('a user-supplied zoo.cfg', () => {
     );
     const variables = {
       ZK_REPLICAS: '1',
+      ZK_HOST_NAME: 'zk-0',
       ZK_DATA_DIR: `${directory.path}/data`,
       ZK_DATA_LOG_DIR: `${directory.path}/data`,
     };

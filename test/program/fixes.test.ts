@@ -4,7 +4,7 @@ import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node
 import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { writeData, writeHistory } from '../support/data-files/data-directories.ts';
-import { launcherPath, printedIds, run, temporaryDirectory } from '../support/process/run.ts';
+import { printedIds, run, temporaryDirectory, withNodeFlags } from '../support/process/run.ts';
 import { createFakeHome, serverEnvironment } from '../support/server/one-shot-server.ts';
 
 type Variables = Record<string, string | undefined>;
@@ -42,10 +42,12 @@ function createServer(configure: (root: string) => Variables, mounts: readonly s
   const { ZK_CONF_DIR, ZK_LOG_DIR, ZK_USER } = serverEnvironment(root);
   const ZK_HOME = createFakeHome(root, `#!/bin/sh\ngrep '^data' "$ZOOCFGDIR/zoo.cfg"\n`);
   const environment: Variables = { ZK_CONF_DIR, ZK_LOG_DIR, ZK_USER, ZK_HOME, ...configure(root) };
-  const script = `${mounts.map((name) => `mount --bind ${root}/${name} ${root}/${name} && `).join('')}exec "$0"`;
-  const entrypoint = launcherPath('zk-entrypoint');
+  const script = `${mounts.map((name) => `mount --bind ${root}/${name} ${root}/${name} && `).join('')}exec "$0" "$@"`;
+  // A machine with a name such as build-7 would be taken for a member, and ZK_HOST_NAME counts as a member setting.
+  const setHostName = "data:text/javascript,process.getBuiltinModule('os').hostname=()=>'localhost'";
+  const entrypoint = withNodeFlags('zk-entrypoint', '--import', setHostName);
   const command: [string, ...string[]] =
-    mounts.length > 0 ? ['unshare', '--mount', 'sh', '-c', script, entrypoint] : [entrypoint];
+    mounts.length > 0 ? ['unshare', '--mount', 'sh', '-c', script, ...entrypoint] : [...entrypoint];
   const start = () => run('zk-entrypoint', [], environment, command);
 
   /** Expects startup to fail, and applies the assignments in the matching clause of the fix. */

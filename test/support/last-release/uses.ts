@@ -209,7 +209,8 @@ export function listUses(settings: readonly SettingDefinition[]): Readonly<Recor
     ...fixedUses,
     'every variable': explain(Object.fromEntries(examples((setting) => [setting.env]))),
     'every other name of a variable': explain({
-      ZK_REPLICAS: '1',
+      // Two voters cause a warning for every user. Otherwise, only root would get a problem.
+      ZK_REPLICAS: '2',
       ...Object.fromEntries(examples((setting) => variableNames(setting).slice(1))),
     }),
     'every flag': explain({}, half(0)),
