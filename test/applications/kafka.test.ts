@@ -1,5 +1,5 @@
 // Tests the Kafka recipe of docs/clients.md through a leader restart, an undelete and a restore.
-import { writeFileSync } from 'node:fs';
+import { globSync, rmSync, writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { Ensemble } from '../support/applications/ensemble.ts';
 import { applicationFlags, javaSource } from '../support/applications/jars.ts';
@@ -79,10 +79,18 @@ it('keeps a topic working after an undelete', async () => {
 });
 
 it('keeps all messages, and stores new ones, after the documented restore', async () => {
-  await expectWorkingTopic();
+  // Each restart raises the leader epoch above the one in the backup.
+  for (const broker of brokers) {
+    await stop([broker]);
+    await start([broker]);
+    await expectWorkingTopic();
+  }
   await stop(brokers);
   await zk.restore();
   await zk.shell(readSectionCode('docs/clients.md', 'Kafka').join(''));
-  await start(brokers);
+  for (const file of globSync(`${zk.directory}/kafka-*/*/leader-epoch-checkpoint`)) rmSync(file);
+  // If both brokers started together, the follower would count as in sync without having fetched.
+  await brokers[1]?.start(async () => (await client.send('brokers')) === '1');
+  await start(brokers.slice(0, 1));
   await expectWorkingTopic();
 });
