@@ -27,10 +27,18 @@ export function requirePlan(
   return plan;
 }
 
+/**
+ * The warnings that ZK_STRICT does not make fatal. A server whose configuration has not changed must keep starting, both
+ * as its data grows and after an upgrade that adds a warning.
+ */
+const strictExemptIds: readonly ProblemId[] = [
+  // Appears as the data grows.
+  'init-limit-too-short',
+];
+
 /** Returns the error that ZK_STRICT adds. The warnings keep their severity, so they read the same with and without it. */
 export function strictModeError(settings: Settings, warnings: readonly Problem[]): Problem | undefined {
-  // init-limit-too-short appears as the data grows, which must not stop a server whose configuration has not changed.
-  const fatal = warnings.filter(({ id }) => id !== 'init-limit-too-short');
+  const fatal = warnings.filter(({ id }) => !strictExemptIds.includes(id));
   if (!settings.values.strict || fatal.length === 0) return undefined;
   const subject = displayName(settings, 'strict');
   const ids = [...new Set(fatal.map(({ id }) => id))].join(', ');
