@@ -32,6 +32,7 @@ export const volumeCommits = [
   '826e7303',
   '7f9e93b8',
   '5dcbbb0d',
+  '1538c35a',
 ] as const;
 
 /** The recorded releases that support dynamic membership and backups. */
@@ -45,6 +46,7 @@ export const dynamicCommits = [
   '826e7303',
   '7f9e93b8',
   '5dcbbb0d',
+  '1538c35a',
 ] as const;
 
 export type Scenario = 'served' | 'start-failed' | 'dynamic';
