@@ -3,7 +3,7 @@
 import { basename } from 'node:path';
 import { diffArrays } from 'diff';
 import { readTextIfExists } from '../base/files.ts';
-import { errorCode, exitCodes, OperationalError, redact } from '../base/problem.ts';
+import { errorCode, exitCodes, OperationalError, redact, visiblePart } from '../base/problem.ts';
 import { withoutChecksum } from '../config/conf-files.ts';
 import { withoutInitialHeap } from '../config/jvm/initial-heap.ts';
 import type { PlannedFile } from '../volume/changes/next-state.ts';
@@ -48,14 +48,15 @@ function compareFile(
   normalize: (text: string) => string,
 ): Comparison {
   const existing = readExisting(path);
-  const { state, lines } = compareTexts(
-    path,
-    normalize(text),
-    existing && normalize(withoutChecksum(existing)),
-  );
+  const [planned, onDisk] = [normalize(text), existing && normalize(withoutChecksum(existing))];
+  const { state, lines } = compareTexts(path, planned, onDisk);
   // A file with `redactedText`, such as a JAAS file, has secrets that `redact` would miss, so its lines are never shown.
   const hasUnrecognizedSecrets = redactedText !== undefined;
-  return { path, state, lines: hasUnrecognizedSecrets ? [] : lines.map((line) => redactLine(path, line)) };
+  return {
+    path,
+    state,
+    lines: hasUnrecognizedSecrets ? [] : lines.map((line) => redactLine(path, line, onDisk)),
+  };
 }
 
 /**
@@ -79,9 +80,12 @@ function stableEntries(zooCfg: string): string {
 }
 
 /** @param line a `+` or `-` sign, followed by a line of the file */
-function redactLine(path: string, line: string): string {
+function redactLine(path: string, line: string, onDisk = ''): string {
+  const [sign, text] = [line.slice(0, 1), line.slice(1)];
   // If the wrong volume is mounted, a file named myid could hold a secret, so anything but a number is hidden.
-  return basename(path) === 'myid' ? line.slice(0, 1) + displayMyId(line.slice(1)) : redact(line);
+  if (basename(path) === 'myid') return sign + displayMyId(text);
+  // A removed line can continue a secret that starts on the line before it.
+  return sign + redact(sign === '-' ? visiblePart(onDisk, text) : text);
 }
 
 function readExisting(path: string): string | undefined {

@@ -125,8 +125,12 @@ function scanArguments(
   const { args, errors } = scanned;
   const maxArgs = command.positionals?.length ?? 0;
   const flagNamesToSuggest = [...listUsedFlags(knownFlags), 'help', 'version'];
-  const reject = (arg: string) =>
-    errors.push((problems) => problems.unknownArgument(command, arg, flagNamesToSuggest));
+  let rejectedSinceKnownFlag: readonly string[] = [];
+  const reject = (arg: string): void => {
+    const preceding = rejectedSinceKnownFlag;
+    errors.push((problems) => problems.unknownArgument(command, arg, flagNamesToSuggest, preceding));
+    rejectedSinceKnownFlag = [...preceding, arg];
+  };
 
   const rest = [...argv];
   for (let arg = rest.shift(); arg !== undefined; arg = rest.shift()) {
@@ -134,8 +138,10 @@ function scanArguments(
     const isPositional = arg === '-' || !arg.startsWith('-');
     const typed = splitFlag(arg);
     const flag = knownFlags.get(typed.name);
-    if (flag) scanFlag(flag, typed, rest, scanned);
-    else if (isPositional && args.length < maxArgs) args.push(arg);
+    if (flag) {
+      scanFlag(flag, typed, rest, scanned);
+      rejectedSinceKnownFlag = [];
+    } else if (isPositional && args.length < maxArgs) args.push(arg);
     else if (arg === '--' && maxArgs > 0) {
       // Everything after `--` is positional.
       args.push(...rest.splice(0, maxArgs - args.length));

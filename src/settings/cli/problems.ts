@@ -1,11 +1,23 @@
 // Builds the problems that any command reports for an invalid command line.
+
 import { type Problem, quote, redact } from '../../base/problem.ts';
 import { closestMatch } from '../../base/suggest.ts';
 import { formatAssignment } from '../definition.ts';
+import { isSecretName, redactArgument } from '../misplaced-secrets.ts';
 import type { CommandSpec } from './command.ts';
 
-/** @param names the command's flags, without dashes */
-function unknownArgument(command: CommandSpec, arg: string, names: readonly string[]): Problem {
+/**
+ * @param names the command's flags, without dashes
+ * @param preceding the unrecognized arguments immediately before this one
+ */
+function unknownArgument(
+  command: CommandSpec,
+  input: string,
+  names: readonly string[],
+  preceding: readonly string[] = [],
+): Problem {
+  if (mayBeSecret(command, input, preceding)) return valueOfUnknownFlag;
+  const arg = redactArgument(input);
   const isFlag = arg.startsWith('-');
   const typed = arg.replace(/=.*/s, '');
   // Escapes control characters, but drops the surrounding quotes.
@@ -20,6 +32,21 @@ function unknownArgument(command: CommandSpec, arg: string, names: readonly stri
     fix: command.unknownArgumentFix?.(typed) ?? suggestArgument(command, typed, names),
   };
 }
+
+/** Any unknown flag may be a misspelled flag for a secret. Even a secret that starts with a hyphen can follow a secret's name. */
+function mayBeSecret(command: CommandSpec, arg: string, preceding: readonly string[]): boolean {
+  if (arg.startsWith('-'))
+    return preceding.slice(-1).some((flag) => /^-[\w.-]+$/.test(flag) && isSecretName(flag));
+  return !command.positionalChoices?.includes(arg) && preceding.some((flag) => /^--?[^-]/.test(flag));
+}
+
+const valueOfUnknownFlag: Problem = {
+  id: 'unexpected-argument',
+  severity: 'error',
+  subject: '[hidden]',
+  message: 'unexpected argument after an unknown flag; it is not shown, because it may be a secret',
+  fix: 'correct the flag, or remove it with its value',
+};
 
 function suggestArgument(command: CommandSpec, typed: string, names: readonly string[]): string {
   const isSubcommand = !command.positionals && command.positionalChoices?.includes(typed);

@@ -77,7 +77,7 @@ describe('readOptions with an invalid command line', () => {
         ['unknown-flag', '--redy'],
         ['flag-needs-value', '--timeout'],
         ['unknown-flag', '--x'],
-        ['unexpected-argument', 'y'],
+        ['unexpected-argument', '[hidden]'],
       ],
     ],
   ])('reports the problem IDs and subjects for %j', async (argv, expected) => {

@@ -214,7 +214,7 @@ describe('readCommandLine with an invalid command line', () => {
 
   it('reports all problems together', async () => {
     const problems = await problemsOf('--one-thing', 'word', '--dir=a', '--dir=b');
-    expect(problems.map(({ subject }) => subject)).toEqual(['--one-thing', 'word', '--dir']);
+    expect(problems.map(({ subject }) => subject)).toEqual(['--one-thing', '[hidden]', '--dir']);
   });
 });
 
