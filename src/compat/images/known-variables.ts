@@ -116,7 +116,7 @@ function suggestForImageVariable(
 ): string | undefined {
   const baseName = name.replace(/_FILE$/, '');
   const fileSuffix = name.slice(baseName.length);
-  const closest = closestMatch(baseName, imageVariables);
+  const closest = findClosestImageVariable(baseName);
   if (closest === undefined) return undefined;
   const matches = findInAllDialects(closest).filter(({ definition }) => configuresSomething(definition));
   if (matches.some(({ definition }) => definition.treatedAs === 'security switch'))
@@ -131,6 +131,14 @@ function suggestForImageVariable(
     .map(({ dialect, definition }) => findTargetSetting(dialect, closest, definition))
     .find((target) => target !== 'extraConfig');
   return setting && suggestEquivalentVariable(setting, fileSuffix, text, active);
+}
+
+/** Shortens the prefixes, because a long shared prefix would make unrelated names look alike. The whole name breaks a tie. */
+function findClosestImageVariable(name: string): string | undefined {
+  const shorten = (variable: string): string => variable.replace(/^(?:ZOO|ZOOKEEPER|KAFKA)_/, 'Z_');
+  const closest = closestMatch(shorten(name), imageVariables.map(shorten));
+  const candidates = imageVariables.filter((variable) => shorten(variable) === closest);
+  return closestMatch(name, candidates) ?? candidates[0];
 }
 
 /** The variable for the config file's name configures nothing, because its only valid value is the generated file. */

@@ -78,3 +78,10 @@ it.each([
 ] as const)("recognizes another image's name in %s with the dialect %s", (name, dialect, suggestion) => {
   expect(unknownVariables({ [name]: '1' }, dialect)).toMatchObject([{ fix: `use ${suggestion} instead` }]);
 });
+
+it.each([
+  ['ZOOKEEPER_HEAP_OPTS', 'use KAFKA_HEAP_OPTS instead'],
+  ['ZOOKEEPER_HOST_NAME', 'remove it, or check its spelling'],
+])('does not match %s by its long prefix', (name, fix) => {
+  expect(unknownVariables({ [name]: '1' }, 'confluent')).toMatchObject([{ fix }]);
+});
