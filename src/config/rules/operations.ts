@@ -89,7 +89,8 @@ export const storageRules = {
   'data-folder-shared': {
     severity: 'error',
     reads: ['dataDir', 'dataLogDir', 'confDir', 'logDir'],
-    find({ settings }) {
+    withCustomConfig: 'unchanged',
+    find({ settings, customConfig }) {
       const { values } = settings;
       return (['dataDir', 'dataLogDir'] as const).flatMap((dataDir) =>
         (['confDir', 'logDir'] as const)
@@ -97,7 +98,7 @@ export const storageRules = {
           .map((otherDir) => ({
             subject: displayName(settings, dataDir),
             message: `${displayName(settings, dataDir)} and ${displayName(settings, otherDir)} are the same directory, ${values[dataDir]}`,
-            fix: `set ${variableFor(settings, otherDir)} to another directory`,
+            fix: `set ${variableFor(settings, otherDir)} to another directory${customConfig && otherDir === 'confDir' ? `, and move ${customConfig.path} and your other configuration files there` : ''}`,
           })),
       );
     },

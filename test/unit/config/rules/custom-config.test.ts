@@ -1,4 +1,6 @@
 import { describe, expect, it } from 'vitest';
+import { buildPlan } from '../../../../src/server/validate.ts';
+import { buildCustomConfigServer } from '../../../support/fixtures/dialects.ts';
 import { findRuleProblems } from '../../../support/fixtures/rules.ts';
 
 const customConfig = { path: '/conf/zoo.cfg', text: '' };
@@ -33,4 +35,15 @@ describe('rules with a user-supplied zoo.cfg', () => {
     expect(problems).toMatchObject([{ id: 'unknown-user' }]);
     expect(problems).toEqual(findRuleProblems(environment, { uid: 0 }));
   });
+});
+
+it.each([
+  ['/logs', 'set ZK_LOG_DIR'],
+  ['/conf', 'move /conf/zoo.cfg'],
+])('advises moving the other files out of dataLogDir=%s', (directory, advice) => {
+  const server = buildCustomConfigServer(
+    { ZOO_MY_ID: '1' },
+    `clientPort=2181\ndataDir=/data\ndataLogDir=${directory}`,
+  );
+  expect(buildPlan(server).problems.find(({ id }) => id === 'data-folder-shared')?.fix).toContain(advice);
 });
