@@ -28,6 +28,11 @@ export function derivedOrigin(
     : defaultOrigin(name, text, imageTitle);
 }
 
+/** Returns the variables that `derivedOrigin` or `variableOrigin` has attributed a value to. */
+export function listVariables({ source, displayName }: Origin): readonly string[] {
+  return source === 'variable' ? displayName.split(' and ') : [];
+}
+
 export function withImage(origin: Origin, imageTitle: string | undefined): Origin {
   return imageTitle === undefined ? origin : { ...origin, image: imageTitle };
 }

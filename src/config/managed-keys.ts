@@ -2,6 +2,7 @@
 // settings. Two sources for one key would compete, so the problem's fix tells the operator how to use the setting.
 
 import type { Problem } from '../base/problem.ts';
+import { isCustomProviderPort } from '../settings/custom-provider.ts';
 import { formatAssignment, type SettingDefinition } from '../settings/definition.ts';
 import type { ExtraLine } from '../settings/extra-config.ts';
 import { displayName, nativeName, type Settings } from '../settings/resolve.ts';
@@ -68,6 +69,7 @@ function checkSecurityKey(key: string, subject: string, settings: Settings): Pro
  * its value from that entry, so the two agree. The entry then works, and the warning only recommends the setting.
  */
 function checkSettingKey([key, text]: ExtraLine, subject: string, settings: Settings): Problem | undefined {
+  if (isCustomProviderPort(key, (other) => new Map(settings.values.extraConfig).get(other))) return undefined;
   const owner = findKeyOwner(key, settings);
   if (!owner) return undefined;
   const { env } = owner.definition;

@@ -4,6 +4,7 @@
 import { findIntendedValue } from '../base/intended-value.ts';
 import { invalidValue } from '../base/parsers.ts';
 import { isProblem, type Problem, quote, visiblePart } from '../base/problem.ts';
+import { isCustomProviderPort } from './custom-provider.ts';
 import { findDependentDefault } from './defaults.ts';
 import { formatAssignment, type SettingDefinition } from './definition.ts';
 import { parseExtraConfig } from './extra-config.ts';
@@ -110,7 +111,9 @@ function findInExtraConfig(
 ): Origin | undefined {
   // With a `fixedValue`, the zoo.cfg key holds a constant instead of the setting's value.
   const keyHoldsValue = writtenTo !== undefined && 'key' in writtenTo && writtenTo.fixedValue === undefined;
-  const origin = keyHoldsValue ? entries.get(writtenTo.key) : undefined;
+  if (!keyHoldsValue || isCustomProviderPort(writtenTo.key, (key) => entries.get(key)?.text))
+    return undefined;
+  const origin = entries.get(writtenTo.key);
   // An invalid entry is skipped here, because config/managed-keys.ts reports it.
   return origin?.text && parser.parse(origin.text).ok ? origin : undefined;
 }

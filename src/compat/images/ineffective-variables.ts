@@ -8,7 +8,8 @@
 import type { SettingDefinition } from '../../settings/definition.ts';
 import { isSetNatively, type SettingSources } from '../../settings/sources.ts';
 import { type SettingName, settingsTable } from '../../settings/table.ts';
-import type { Origins } from '../origins.ts';
+import type { ConfigLine } from '../lines/line.ts';
+import { listVariables, type Origins } from '../origins.ts';
 import { findTargetSetting } from '../setting-keys.ts';
 import type { Dialect } from './dialects/dialect.ts';
 import { type VariableDefinition, zkServerVariables } from './dialects/treatments.ts';
@@ -22,10 +23,13 @@ import type { ConfiguredVariable } from './variables.ts';
  * ZooKeeper's own start script reads it, such as JVMFLAGS, because that works without a dialect.
  */
 export function findVariablesWithoutDialect(sources: SettingSources): readonly string[] {
-  const isReadByStartScript = (name: string) => Object.hasOwn(zkServerVariables, name);
   return findImageVariables(sources.environment).filter(
     (name) => !isReadByStartScript(name) && !isNativeEquivalentSet(name, sources),
   );
+}
+
+function isReadByStartScript(name: string): boolean {
+  return Object.hasOwn(zkServerVariables, name);
 }
 
 function isNativeEquivalentSet(name: string, sources: SettingSources): boolean {
@@ -42,8 +46,9 @@ function translatesToSetting({ treatedAs }: VariableDefinition): boolean {
 
 /** Lists the variables that belong only to images other than the active one. */
 export function findOtherImagesVariables(activeDialect: Dialect, sources: SettingSources): readonly string[] {
-  return findImageVariables(sources.environment).filter((name) =>
-    findInAllDialects(name).every(({ dialect }) => dialect !== activeDialect),
+  return findImageVariables(sources.environment).filter(
+    (name) =>
+      !isReadByStartScript(name) && findInAllDialects(name).every(({ dialect }) => dialect !== activeDialect),
   );
 }
 
@@ -51,30 +56,54 @@ export function findOtherImagesVariables(activeDialect: Dialect, sources: Settin
  * Lists the active image's variables that zk-bootstrap never applies. That includes any client authentication variable in
  * `variables`, because `readVariables` has already removed those that take effect.
  */
-export function findUntranslatedVariables(variables: readonly ConfiguredVariable[]): readonly string[] {
+export function findUntranslatedVariables(
+  dialect: Dialect,
+  variables: readonly ConfiguredVariable[],
+): readonly string[] {
   const untranslated: readonly VariableDefinition['treatedAs'][] = [
     'ignored',
     'security switch',
     'client authentication',
     'config file name',
   ];
+  // For example, ALLOW_EMPTY_PASSWORD disables the AdminServer.
+  const changesDefaults = (name: string): boolean =>
+    dialect.defaultLines(new Set([name])).join() !== dialect.defaultLines(new Set()).join();
   return variables
-    .filter(({ definition }) => untranslated.includes(definition.treatedAs))
+    .filter(({ name, definition }) => untranslated.includes(definition.treatedAs) && !changesDefaults(name))
     .map(({ displayName }) => displayName);
 }
 
 /**
- * Lists the active image's variables over which a native setting takes precedence.
- * @param originsBySetting for each setting that the image configures, the variable or default that supplies the value
+ * Lists the active image's variables that configure a disabled feature, or over which a native setting takes precedence. If
+ * another part of the variable is in use, only the unused key is named, as in `tickTime in ZOO_CFG_EXTRA`.
+ * @param origins for each setting that the image configures, the variable or default that supplies the value
  */
-export function findOverriddenVariables(
-  originsBySetting: Origins,
+export function findUnusedValues(
+  origins: Origins,
+  lines: readonly ConfigLine[],
+  unusedLines: readonly ConfigLine[],
   sources: SettingSources,
 ): readonly string[] {
-  return [...originsBySetting]
-    .filter(([, origin]) => origin.source === 'variable')
-    .filter(([setting]) => isSetNatively(setting, sources) && !appendsNativeValue(setting))
-    .map(([, origin]) => origin.displayName);
+  const isOverridden = (setting: SettingName): boolean =>
+    isSetNatively(setting, sources) && !appendsNativeValue(setting);
+  const values = [...origins].flatMap(([setting, origin]) =>
+    listVariables(origin).map((from) => ({ setting, key: findKey(setting), from })),
+  );
+  // A disabled AdminServer has no origin, although the line that disables it is in use.
+  const switches = isOverridden('adminPort') ? [] : lines.filter(({ key }) => key === 'admin.enableServer');
+  const used = [...values.filter(({ setting }) => !isOverridden(setting)), ...switches].map(
+    ({ from }) => from,
+  );
+  return [...unusedLines, ...values.filter(({ setting }) => isOverridden(setting))].flatMap(
+    ({ key, from }) => (from && used.includes(from) ? `${key} in ${from}` : (from ?? [])),
+  );
+}
+
+/** Returns the setting's zoo.cfg key, or its name if several keys make up the setting. */
+function findKey(setting: SettingName): string {
+  const { writtenTo }: SettingDefinition = settingsTable[setting];
+  return writtenTo && 'key' in writtenTo ? writtenTo.key : setting;
 }
 
 /** True for a list, such as the JVM flags. Its native value is appended to the image's value, so both take effect. */

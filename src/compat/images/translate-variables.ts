@@ -17,8 +17,8 @@ import type { Translation } from '../translation.ts';
 import type { Dialect } from './dialects/dialect.ts';
 import {
   findOtherImagesVariables,
-  findOverriddenVariables,
   findUntranslatedVariables,
+  findUnusedValues,
 } from './ineffective-variables.ts';
 import { buildServerEnvironment, findUnreadFileVariables, jvmFlagsToSettings } from './jvm-variables.ts';
 import { noKafkaLauncher, readKafkaLauncher } from './kafka-launcher.ts';
@@ -43,7 +43,7 @@ export function translateVariables(image: DetectedImage, machine: Machine): Tran
       ...image.unsupportedErrors,
       ...checkUnreadableFiles(dialect, sources),
       ...problems,
-      ...noteIgnoredVariables(image, origins, ignoredVariables),
+      ...noteIgnoredVariables(image, ignoredVariables),
       ...noteReplacedDefaults(image, origins),
     ],
     serverEnvironment: buildServerEnvironment(dialect, configuredVariables),
@@ -55,7 +55,10 @@ function deriveSettings(image: DetectedImage, machine: Machine) {
   const zooCfg = reconstructZooCfg(dialect, configuredVariables, sources.environment);
   const converted = linesToSettings(zooCfg.lines.map(withProbeCommands), dialect.title);
   const errorBySetting = zooCfg.errors;
-  const ignoredVariables = [...zooCfg.ignoredVariables, ...converted.ignoredVariables];
+  const findIgnored = (origins: Origins): readonly string[] => [
+    ...zooCfg.ignoredVariables,
+    ...findUnusedValues(origins, zooCfg.lines, converted.unusedLines, sources),
+  ];
   const launcher =
     dialect.name === 'confluent' ? readKafkaLauncher(sources.environment, machine) : noKafkaLauncher;
   const fromJvmFlags = jvmFlagsToSettings([...configuredVariables, ...launcher.variables], dialect.title);
@@ -65,7 +68,12 @@ function deriveSettings(image: DetectedImage, machine: Machine) {
   );
   // Without a valid member list, this server cannot be identified.
   if (errorBySetting.has('members'))
-    return { origins: configuredOrigins, errorBySetting, problems: launcher.problems, ignoredVariables };
+    return {
+      origins: configuredOrigins,
+      errorBySetting,
+      problems: launcher.problems,
+      ignoredVariables: findIgnored(configuredOrigins),
+    };
 
   const list = {
     members: converted.members,
@@ -77,7 +85,7 @@ function deriveSettings(image: DetectedImage, machine: Machine) {
   const dataLogDir = deriveDataLogDir(machine, configuredOrigins, dialect.title);
   const origins = new Map([...configuredOrigins, ...dataLogDir, ...identity.settings]);
   const problems = [...identity.problems, ...checkPlaintextPort(origins, dialect), ...launcher.problems];
-  return { origins, errorBySetting, problems, ignoredVariables };
+  return { origins, errorBySetting, problems, ignoredVariables: findIgnored(origins) };
 }
 
 /** Adds the commands that the probes need to a whitelist line. An invalid whitelist is left for validation to report. */
@@ -123,15 +131,13 @@ function detectedDialect({ dialect, evidence }: DetectedImage): Origins {
 
 function noteIgnoredVariables(
   { dialect, sources, configuredVariables }: DetectedImage,
-  origins: Origins,
   ignoredInZooCfg: readonly string[],
 ): readonly Problem[] {
   const names = new Set([
-    ...findUntranslatedVariables(configuredVariables),
+    ...findUntranslatedVariables(dialect, configuredVariables),
     ...findUnreadFileVariables(dialect, configuredVariables),
     ...findOtherImagesVariables(dialect, sources),
     ...ignoredInZooCfg,
-    ...findOverriddenVariables(origins, sources),
   ]);
   return names.size > 0 ? [variablesIgnored([...names], dialect)] : [];
 }

@@ -2,6 +2,7 @@
 // user-supplied zoo.cfg. Most keys have a setting of their own, such as tickTime. The server.N lines are returned for
 // members.ts to interpret, and lines without a setting become ZK_EXTRA_CONFIG (`extraConfig`).
 
+import { isCustomProviderPort } from '../../settings/custom-provider.ts';
 import { type SettingName, settingsTable } from '../../settings/table.ts';
 import { derivedOrigin, type Origins } from '../origins.ts';
 import { findSettingStoredIn } from '../setting-keys.ts';
@@ -11,8 +12,8 @@ export interface ConvertedLines {
   readonly settings: Origins;
   /** The server.N lines, sorted by ID. */
   readonly members: readonly ConfigLine[];
-  /** The variables that configure a disabled feature, such as the port of a disabled AdminServer. */
-  readonly ignoredVariables: readonly string[];
+  /** The lines that configure a disabled feature, such as the port of a disabled AdminServer. */
+  readonly unusedLines: readonly ConfigLine[];
 }
 
 /** A setting's text, and the lines that it was derived from. */
@@ -26,6 +27,7 @@ interface Assignment {
 type RemainingLines = Map<string, ConfigLine>;
 
 const prometheusProviderClass = settingsTable.metricsPort.writtenTo.entriesIfSet['metricsProvider.className'];
+const metricsPortKey = settingsTable.metricsPort.writtenTo.key;
 const nettyFactoryClass = settingsTable.secureClientPort.writtenTo.entriesIfSet.serverCnxnFactory;
 
 /** @param imageTitle the image that would have written the lines, if any */
@@ -47,8 +49,7 @@ export function linesToSettings(lines: readonly ConfigLine[], imageTitle?: strin
       assignments.map(({ name, text, lines }) => [name, derivedOrigin(name, text, lines, imageTitle)]),
     ),
     members,
-    // `from` names the variable that produced the line. A default line has none.
-    ignoredVariables: unusedLines.flatMap(({ from }) => from ?? []),
+    unusedLines,
   };
 }
 
@@ -78,7 +79,8 @@ function takeAdminServer(remaining: RemainingLines): OptionalFeature {
 
 /** ZooKeeper enables Prometheus if a line names its class, by default on port 7000. */
 function takePrometheus(remaining: RemainingLines): OptionalFeature {
-  const port = take(remaining, 'metricsProvider.httpPort');
+  if (isCustomProviderPort(metricsPortKey, (key) => remaining.get(key)?.value)) return disabled();
+  const port = take(remaining, metricsPortKey);
   if (remaining.get('metricsProvider.className')?.value !== prometheusProviderClass) return disabled(port);
   const provider = take(remaining, 'metricsProvider.className');
   return enabled('metricsPort', port?.value ?? '7000', port ?? provider);
@@ -113,7 +115,8 @@ function assignByKey(lines: readonly ConfigLine[]): readonly Assignment[] {
   const assignments: Assignment[] = [];
   const extra: ConfigLine[] = [];
   for (const line of lines) {
-    const name = findSettingStoredIn(line.key);
+    // `takePrometheus` leaves only the port of a custom provider.
+    const name = line.key === metricsPortKey ? undefined : findSettingStoredIn(line.key);
     if (name === undefined) extra.push(line);
     else assignments.push({ name, text: line.value, lines: [line] });
   }
