@@ -14,6 +14,7 @@ import {
   type OtherLayout,
   readVariables,
   type Storage,
+  withoutRemovalAdvice,
   withPodList,
 } from '../compat/images/index.ts';
 import { type Machine, unknownMachine } from '../compat/machine.ts';
@@ -24,6 +25,7 @@ import { fullNameOf, resolveHostname, withSingleServer } from '../settings/hostn
 import { resolveSettings, type Settings } from '../settings/resolve.ts';
 import type { SettingSources } from '../settings/sources.ts';
 import { isReplaceable } from '../zookeeper/zoo-cfg.ts';
+import { checkServedData, wasOverwrittenByEarlierBuilds } from './overwritten-config.ts';
 import { type CustomConfigFile, readCustomConfig } from './read-custom-config.ts';
 import { readSettingFiles } from './read-setting-files.ts';
 import { createStorageReader, inspectDataDirectory } from './read-storage.ts';
@@ -42,10 +44,6 @@ interface ForeignConfiguration {
   readonly zooCfg: CustomConfigFile | undefined;
 }
 
-/**
- * Resolves the settings in two passes. The translation needs the "machine": the hostname and the data directory's contents.
- * The first pass finds that directory, and the second translates with it.
- */
 export function readSettings(
   flags: ReadonlyMap<string, readonly string[]>,
   environment: NodeJS.ProcessEnv,
@@ -53,8 +51,27 @@ export function readSettings(
 ): LoadedSettings {
   const sources = { flags, environment, files: readSettingFiles(environment) };
   const storage = createStorageReader();
-
   const foreign = findForeignConfiguration(sources, host, storage);
+  const loaded = translateAndResolve(sources, foreign, host, storage);
+  if (!foreign.zooCfg || !wasOverwrittenByEarlierBuilds(foreign.zooCfg)) return loaded;
+
+  const { settings } = loaded;
+  const variablesOnly = { image: readVariables(sources, host, storage), zooCfg: undefined };
+  const withoutFile = translateAndResolve(sources, variablesOnly, host, storage).settings;
+  const errors = checkServedData(foreign.zooCfg.path, settings.values, withoutFile.values, storage);
+  return { ...loaded, settings: { ...settings, problems: [...errors, ...settings.problems] } };
+}
+
+/**
+ * Resolves the settings in two passes. The translation needs the "machine": the hostname and the data directory's contents.
+ * The first pass finds that directory, and the second translates with it.
+ */
+function translateAndResolve(
+  sources: SettingSources,
+  foreign: ForeignConfiguration,
+  host: Host,
+  storage: Storage,
+): LoadedSettings {
   // The first pass can find the directories, because their translation does not depend on the machine.
   const withoutMachine = translate(foreign.image, foreign.zooCfg, unknownMachine);
   const preliminary = resolveSettings({ ...sources, translated: withoutMachine });
@@ -64,7 +81,7 @@ export function readSettings(
   const machine = inspectMachine(foreign, preliminary, layout, host, storage);
   const translation = withDefaultLayout(translate(foreign.image, foreign.zooCfg, machine), adopted);
   const resolved = resolveSettings({ ...sources, translated: translation });
-  const settings = withDefaultMembers(resolved, environment, host);
+  const settings = withDefaultMembers(resolved, sources.environment, host);
 
   const isTranslated = translation.settings.size > 0 || translation.errors.size > 0;
   const usesCustomDataDir = foreign.image.customDataDir?.isUsed && foreign.zooCfg === undefined;
@@ -77,7 +94,7 @@ export function readSettings(
   return {
     settings: { ...settings, problems, unusedLayout: unused, isLayoutAdopted: adopted !== undefined },
     untranslatedSettings: isTranslated ? resolveSettings(sources) : settings,
-    translation,
+    translation: { ...translation, problems: withoutRemovalAdvice(translation.problems, layoutProblems) },
     customConfig: foreign.zooCfg,
   };
 }

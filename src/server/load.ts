@@ -1,6 +1,7 @@
 // Loads a `Server`: reads its inputs from the environment, the machine and the volume, and has server.ts derive the rest.
 // An unreadable input does not throw. It is recorded, and validation reports it with all other problems.
 
+import { existsSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -10,10 +11,11 @@ import { isExecutable } from '../base/exec.ts';
 import { ignoreErrors, readText } from '../base/files.ts';
 import { randomId, readContainerMounts, readHost } from '../base/host.ts';
 import { readMemoryCeiling, readMemoryLimit } from '../base/memory-limit.ts';
-import { unknownVariables } from '../compat/images/index.ts';
+import { checkConfluentTemplate, unknownVariables } from '../compat/images/index.ts';
 import { findLoginModules, isKafkaModule } from '../config/jaas.ts';
 import { findScript } from '../config/jvm/scripts.ts';
 import { findMetricsProvider } from '../config/rules/platform.ts';
+import { describeExtraConfig } from '../config/rules/rule.ts';
 import type { Settings } from '../settings/resolve.ts';
 import type { Certificates, Purpose } from '../tls/certificate.ts';
 import { readCertificateBundle } from '../tls/read.ts';
@@ -94,7 +96,11 @@ function readInputs(
   return {
     settings,
     customConfig,
-    variableProblems: [...translation.problems, ...unknownVariables(environment, translation.dialectName)],
+    variableProblems: [
+      ...translation.problems,
+      ...unknownVariables(environment, translation.dialectName),
+      ...checkConfluentTemplate(existsSync, describeExtraConfig({ settings, customConfig })),
+    ],
     rootAclVariable: translation.rootAclVariable,
     serverEnvironment: translation.serverEnvironment,
     jvmEnvironment: { ...environment, ...translation.serverEnvironment },

@@ -1,14 +1,24 @@
 // Reads the zoo.cfg in the configuration directory, if the user supplied it.
 
+import { realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { byteOrderMark, readBytes } from '../base/files.ts';
+import { readMounts } from '../base/host.ts';
+import { findMount } from '../base/mounts.ts';
 import type { CustomConfig, ParsedZooCfg } from '../compat/custom-config/index.ts';
 import type { ImageVariables } from '../compat/images/index.ts';
 import { unknownMachine } from '../compat/machine.ts';
 import { translate } from '../compat/translate.ts';
 import { isEdited } from '../config/conf-files.ts';
 import { isLinkToVolume } from '../volume/membership/files.ts';
-import { type ConfigEntry, isGenerated, isReplaceable, parseProperties } from '../zookeeper/zoo-cfg.ts';
+import {
+  type ConfigEntry,
+  hasK8szkHeader,
+  isEditedK8szkFile,
+  isGenerated,
+  isReplaceable,
+  parseProperties,
+} from '../zookeeper/zoo-cfg.ts';
 import { isMountPoint } from './read-conf-files.ts';
 import { tryReadText } from './read-setting-files.ts';
 
@@ -39,8 +49,17 @@ export function readCustomConfig(confDir: string, image: ImageVariables): Custom
  * is not enough, because a startup script may apply the same edit each time the file is regenerated.
  */
 function belongsToToolkit(path: string, text: string): boolean {
+  if (hasK8szkHeader(text)) return !isMountedK8szkCopy(path, text);
   const isTakenOverByUser = isEdited(text) && isMountPoint(path);
   return isGenerated(text) && !isTakenOverByUser;
+}
+
+/** k8szk itself may have generated a file in a writable mounted directory, so such a file also needs an edit to be the user's. */
+function isMountedK8szkCopy(path: string, text: string): boolean {
+  const realPath = realpathSync(path);
+  const mount = findMount(realPath, readMounts());
+  const isReadOnly = mount.kind === 'none';
+  return mount.path !== '/' && (mount.path === realPath || isReadOnly || isEditedK8szkFile(text));
 }
 
 function conflictsWithSettings(zooCfg: ParsedZooCfg, image: ImageVariables): boolean {

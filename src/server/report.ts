@@ -34,6 +34,11 @@ export function requirePlan(
 const strictExemptIds: readonly ProblemId[] = [
   // Appears as the data grows.
   'init-limit-too-short',
+  // Earlier builds started with these configurations, and reported nothing.
+  'admin-server-shows-secrets',
+  'client-address-not-bound',
+  'template-ignored',
+  'variable-moves-data',
 ];
 
 /** Returns the error that ZK_STRICT adds. The warnings keep their severity, so they read the same with and without it. */

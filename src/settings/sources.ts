@@ -6,6 +6,7 @@ import { convertDuration, isTimeUnit } from '../base/duration.ts';
 import { isServiceLink } from '../base/parsers.ts';
 import { isProblem, type Problem, quote } from '../base/problem.ts';
 import { flagNames, type SettingDefinition, variableNames } from './definition.ts';
+import { quoteFilePath } from './misplaced-secrets.ts';
 import { type SettingName, settingEntries, settingsTable } from './table.ts';
 
 /** The unparsed value of a setting, and where it came from. */
@@ -14,6 +15,8 @@ export interface Origin {
   /** The name as the operator wrote it, such as `--tick-time` or `tickTime in /conf/zoo.cfg`. */
   readonly displayName: string;
   readonly text: string;
+  /** What the operator wrote, if a translation has replaced it with a placeholder in `text`. */
+  readonly originalText?: string;
   /** The title of the image that defines the variable or default, if it is not zk-bootstrap. */
   readonly image?: string;
 }
@@ -153,7 +156,7 @@ export function fileUnreadable(env: string, path: string, code: string): Problem
     id: 'file-unreadable',
     severity: 'error',
     subject: `${env}_FILE`,
-    message: `${env}_FILE points to ${quote(path)}, which cannot be read: ${code}`,
+    message: `${env}_FILE points to ${quoteFilePath(env, path)}, which cannot be read: ${code}`,
     fix: `mount a file there that this user can read, or unset ${env}_FILE and set ${env}`,
   };
 }

@@ -4,6 +4,7 @@ import { ignoreErrors, readText } from '../base/files.ts';
 import type { Problem } from '../base/problem.ts';
 import { isEdited } from '../config/conf-files.ts';
 import { writeConfiguration } from '../server/write.ts';
+import { isEditedK8szkFile } from '../zookeeper/zoo-cfg.ts';
 import type { Acquired } from './acquire-volume.ts';
 import type { StartupProcess } from './startup-process.ts';
 
@@ -18,7 +19,8 @@ export function configure(startup: StartupProcess, acquired: Acquired): Configur
   // After zk-gen-config, a script can apply its edit again. After zk-entrypoint, nothing runs before the server.
   if (startup.program === 'zk-entrypoint') {
     const paths = plan.files.map(({ path }) => path).filter((path) => path.endsWith('/zoo.cfg'));
-    startup.logOnce(paths.filter((path) => ignoreErrors(() => isEdited(readText(path)))).map(editsDiscarded));
+    const hasEdits = (text: string): boolean => isEdited(text) || isEditedK8szkFile(text);
+    startup.logOnce(paths.filter((path) => ignoreErrors(() => hasEdits(readText(path)))).map(editsDiscarded));
   }
   writeConfiguration(startup.program, plan, server, { logUnchanged: !startup.hasWrittenConfiguration });
   startup.hasWrittenConfiguration = true;

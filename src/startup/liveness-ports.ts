@@ -7,6 +7,7 @@
 import type { Socket } from 'node:net';
 import type { SecureContext } from 'node:tls';
 import { ignoreErrors } from '../base/files.ts';
+import { findAdminPort } from '../config/admin-server.ts';
 import { findKeyOrFlag } from '../config/jvm/flags.ts';
 import { readBindAddress } from '../health/client-port.ts';
 import { readTls } from '../health/tls.ts';
@@ -44,7 +45,7 @@ export function withLivenessPorts(io: PeerIo, server: Server): PeerIo {
 }
 
 async function openAdminPort(server: Server): Promise<Listener | undefined> {
-  const { adminPort } = server.settings.values;
+  const adminPort = findAdminPort(server);
   if (adminPort === undefined) return undefined;
   const isEnabled = (key: string): boolean => readConfigValue(server, key)?.toLowerCase() === 'true';
   const requiresTls = isEnabled('admin.forceHttps');

@@ -59,20 +59,28 @@ export const reportedMemberList: Parser<readonly Member[]> = {
 
 /** Parses ZK_SERVERS. An ID comes from `server.ID=` or `::ID`, or else from the entry's position, starting at 1. */
 export function parseMembers(text: string): ParseResult<readonly Member[]> {
+  const lines = parseMemberLines(text);
+  return lines.ok ? { ok: true, value: lines.value.map(([id, line]) => toMember(id, line)) } : lines;
+}
+
+type MemberLine = readonly [id: number, line: ServerLine];
+
+/** Like `parseMembers`, but keeps the client addresses. */
+export function parseMemberLines(text: string): ParseResult<readonly MemberLine[]> {
   const entries = text
     .trim()
     .split(separatorPattern)
     .filter((entry) => entry !== '');
   if (entries.length > maxEntries)
     return { ok: false, expected: `at most 255 members instead of ${entries.length}` };
-  const members: Member[] = [];
+  const members: MemberLine[] = [];
   for (const [index, entry] of entries.entries()) {
     const [, prefixId, quorum = '', suffixId, clients = ''] = entryPattern.exec(entry) ?? [];
     const line = parseServerLine(quorum + clients);
     const idsConflict =
       prefixId !== undefined && suffixId !== undefined && Number(prefixId) !== Number(suffixId);
     if (!line || idsConflict) return { ok: false, expected, part: entry };
-    members.push(toMember(Number(prefixId ?? suffixId ?? index + 1), line));
+    members.push([Number(prefixId ?? suffixId ?? index + 1), line]);
   }
   return members.length > 0 ? { ok: true, value: members } : { ok: false, expected };
 }

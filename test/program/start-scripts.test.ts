@@ -66,6 +66,29 @@ const cases: Readonly<Record<string, Case>> = {
     scripts: { [entrypoint]: 'exec @/entrypoint.sh @/run.sh' },
     command: [entrypoint],
     output: [entrypoint, guarded],
+    skipped: [entrypoint],
+  },
+  'runs an entrypoint once if it calls a link by a relative path': {
+    scripts: { [run]: 'cd @/; exec ./run.sh' },
+    command: [run],
+    output: [run, guarded],
+    skipped: [run],
+  },
+  'runs a script whose paths only contain the path of the calling alias': {
+    scripts: { [run]: `: @/run.sh.orig @/run.sh-old "$HOME"@/run.sh $(pwd)@/run.sh; ${wrap}` },
+    command: ['sh', '-c', 'exec @/entrypoint.sh @/run.sh'],
+    output: [run, guarded],
+  },
+  'warns about a script that is skipped because it names the calling alias': {
+    scripts: { [run]: `: "@/run.sh"; ${wrap}` },
+    command: ['sh', '-c', 'exec @/entrypoint.sh @/run.sh'],
+    output: [guarded],
+    skipped: [run],
+  },
+  'warns about a setup script if only its original is named': {
+    scripts: { [run]: `: ${setup}.orig; ${wrap}`, [setup]: '' },
+    output: [run, guarded],
+    skipped: [setup],
   },
   "chains Bitnami's scripts": {
     scripts: { [entrypoint]: `${setup}; ${wrap}`, [setup]: '', [run]: wrap },
@@ -163,6 +186,19 @@ it('names a script that a custom entrypoint may have skipped', async () => {
   using root = new ImageRoot();
   root.replace(official, wrap);
   expect((await root.run(['sh', '-c', 'exec zk-entrypoint'])).stderr).toContain(official);
+});
+
+it.each([
+  [
+    'warns if a script calls the entrypoint without arguments',
+    `${official}; true`,
+    ['entrypoint-does-not-return'],
+  ],
+  ['accepts a call of the entrypoint with arguments', `${official} ${start}; true`, []],
+  ['accepts an init process as the caller', `printf docker-init >/proc/$$/comm; ${official}; true`, []],
+])('%s', async (_, script, ids) => {
+  using root = new ImageRoot();
+  expect(printedIds((await root.run(['sh', '-c', script])).stderr)).toEqual(ids);
 });
 
 describe('a volume that the toolkit has served', () => {

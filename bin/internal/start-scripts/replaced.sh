@@ -1,6 +1,7 @@
 # shellcheck shell=bash disable=SC2034  # sourced
-# Finds the other images' scripts that the user has replaced, and tracks which of them have run. Two variables carry that to the server:
+# Finds the other images' scripts that the user has replaced, and tracks which of them have run. Three variables carry that to the server:
 #   START_SCRIPTS_CALLED   the replaced scripts that a command line has named
+#   START_SCRIPTS_ASSUMED  the replaced scripts that were skipped because their text suggests that they have run
 #   START_SCRIPTS_TRACKED  set if the toolkit was the container's first command, so that no script can have run before it
 
 # Empty, except in a copy of the image's file system.
@@ -21,9 +22,19 @@ is_replaced() {
 }
 
 was_called() { [[ :${START_SCRIPTS_CALLED-}: == *:"$1":* ]]; }
+was_assumed_to_run() { [[ :${START_SCRIPTS_ASSUMED-}: == *:"$1":* ]]; }
 
 # code_matches PATH GREP_ARG...: searches a script, except for its comments.
 code_matches() { grep -sv '^\s*#' "$1" | grep -q "${@:2}"; }
+
+# names_path SCRIPT PATH: true if the script's code has the whole path. /run.sh.orig and "$dir"/run.sh do not name /run.sh.
+names_path() {
+  local word
+  while read -r word; do
+    [[ $word == */* && ($word -ef $2 || $word == *"../${2##*/}") ]] && return
+  done < <(sed "/^\s*#/d; s/[\"']//g; s/:-/ /g" "$1" 2>/dev/null | grep -aoE '[$})]?[[:alnum:]_./+~@-]+')
+  return 1
+}
 
 # track_command ARG...: records the replaced scripts in a command line, including those in the argument of `sh -c`.
 track_command() {

@@ -4,7 +4,7 @@
 
 import type { Problem } from '../../base/problem.ts';
 import { settingsTable } from '../../settings/table.ts';
-import type { ImageDetection } from './detect.ts';
+import { findCandidates, type ImageDetection } from './detect.ts';
 import { defaultVolume, directoryWithData, type Layout, layouts, type Storage } from './layout.ts';
 import type { ImageVariables } from './read-variables.ts';
 
@@ -15,7 +15,8 @@ export function checkLayout(chosen: Layout, detection: ImageVariables, inspect: 
   const problem =
     checkSecondCopy(chosen, detection, inspect) ??
     checkUnusedVolume(chosen, inspect) ??
-    checkConfluentVolumes(chosen, detection, inspect);
+    checkConfluentVolumes(chosen, detection, inspect) ??
+    checkStrayVariables(chosen, detection, inspect);
   return problem ? [problem] : [];
 }
 
@@ -80,7 +81,7 @@ function checkUnusedVolume({ dataDir, dataLogDir }: Layout, inspect: Storage): P
       severity: 'warning',
       subject: dataDir,
       message: `${dataDir} is not on the volume mounted at ${unusedDirectory.mount.path}; the data is lost when the container is removed`,
-      fix: `save any data with zk-backup, mount volumes at ${[...new Set([dataDir, dataLogDir])].join(' and ')}, then run zk-restore`,
+      fix: suggestVolumes({ dataDir, dataLogDir }),
     }
   );
 }
@@ -106,4 +107,43 @@ function checkConfluentVolumes(
     message: `${chosen.dataDir} is empty; if this container replaces the Confluent image, the data is in anonymous volumes that this image does not attach`,
     fix: `find them with "docker volume ls --filter dangling=true" and mount them at ${chosen.dataDir} and ${chosen.dataLogDir}; migrate other servers with the build target confluent`,
   };
+}
+
+/** Warns if another image's variable, such as ALLOW_ANONYMOUS_LOGIN, has moved a Confluent server's data off its volumes. */
+function checkStrayVariables(
+  chosen: Layout,
+  { dialect, evidence, sources }: ImageVariables,
+  inspect: Storage,
+): Problem | undefined {
+  const isOnVolume = ({ dataDir }: Layout): boolean => inspect(dataDir).mount.kind !== 'none';
+  // Without evidence, ZK_DIALECT has named the image.
+  if (dialect === undefined || evidence.length === 0 || isOnVolume(chosen)) return undefined;
+  const hasConfluentVariables = findCandidates(sources.environment).some(
+    (candidate) => candidate.dialect.name === 'confluent',
+  );
+  if (dialect.name === 'confluent' || !hasConfluentVariables || !isOnVolume(layouts.confluent))
+    return undefined;
+  return {
+    id: 'variable-moves-data',
+    severity: 'warning',
+    subject: chosen.dataDir,
+    message: `because of ${evidence.join(', ')}, the server uses ${chosen.dataDir}, which is not on a volume, instead of the Confluent image's ${layouts.confluent.dataDir}; the data is lost when the container is recreated, as it is after any change of its variables`,
+    fix: `keep the variables; ${suggestVolumes(chosen)}`,
+  };
+}
+
+function suggestVolumes({ dataDir, dataLogDir }: Layout): string {
+  return `save any data with zk-backup, mount volumes at ${[...new Set([dataDir, dataLogDir])].join(' and ')}, then run zk-restore`;
+}
+
+/** A variable that has moved the data must not be called removable, even if it configures nothing. */
+export function withoutRemovalAdvice(
+  problems: readonly Problem[],
+  layoutProblems: readonly Problem[],
+): readonly Problem[] {
+  if (!layoutProblems.some(({ id }) => id === 'variable-moves-data')) return problems;
+  const fix = 'keep the variables until the data is on a volume';
+  return problems.map((problem) =>
+    problem.id === 'foreign-variables-ignored' ? { ...problem, fix } : problem,
+  );
 }

@@ -6,6 +6,7 @@ import { findIntendedValue } from '../../base/intended-value.ts';
 import { invalidValue } from '../../base/parsers.ts';
 import { type Problem, quote, redact, visiblePart } from '../../base/problem.ts';
 import { formatAssignment } from '../../settings/definition.ts';
+import { quoteFilePath } from '../../settings/misplaced-secrets.ts';
 import type { SettingSources } from '../../settings/sources.ts';
 import { settingsTable } from '../../settings/table.ts';
 import type { Dialect } from './dialects/dialect.ts';
@@ -106,11 +107,26 @@ export function checkUnreadableFiles(dialect: Dialect, { files }: SettingSources
         id: 'foreign-file-unreadable',
         severity: 'warning',
         subject,
-        message: `${subject} names the file ${quote(file.path)}, which cannot be read: ${file.code}; ${name} is used, as in the ${dialect.title} image`,
+        message: `${subject} names the file ${quoteFilePath(name, file.path)}, which cannot be read: ${file.code}; ${name} is used, as in the ${dialect.title} image`,
         fix: `mount a file there that this user can read, or unset ${subject}`,
       } as const,
     ];
   });
+}
+
+/**
+ * Warns about the template from which Confluent's image renders its configuration. zk-bootstrap's images do not ship that file.
+ * @param destination the setting or file that takes additional zoo.cfg lines
+ */
+export function checkConfluentTemplate(
+  fileExists: (path: string) => boolean,
+  destination: string,
+): readonly Problem[] {
+  const subject = '/etc/confluent/docker/zookeeper.properties.template';
+  if (!fileExists(subject)) return [];
+  const message = `${subject} has no effect; the server starts without its settings, including any for authentication`;
+  const fix = `move your own lines from the template to ${destination}, and remove the template`;
+  return [{ id: 'template-ignored', severity: 'warning', subject, message, fix }];
 }
 
 /** Warns about other images' variables when no dialect is active. The operator probably expects them to work. */
@@ -133,7 +149,7 @@ export function variablesIgnored(names: readonly string[], { title }: Dialect): 
     severity: 'note',
     subject,
     message: `ignoring ${subject} while replacing the ${title} image`,
-    fix: 'none needed; you can remove the variables after the migration',
+    fix: 'none needed; you can remove them after the migration',
   };
 }
 

@@ -26,7 +26,7 @@ export function deriveClientPorts(
   localMember: ConfigLine | undefined,
   configured: Origins,
 ): Origins {
-  // The bind address in a line belongs to the port in that line, so a configured clientPort replaces both.
+  // A configured clientPort replaces both. ZooKeeper would keep the address, so `client-address-not-bound` warns about it.
   const { port, address } = configured.has('clientPort') ? {} : findClientAddress(localMember, members);
   const sourceLines = localMember ? [localMember] : members;
   const origins = new Map<SettingName, Origin>();

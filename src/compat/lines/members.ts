@@ -63,7 +63,7 @@ function asSingleServer(list: MemberList, id: ServerId, hostName = 'localhost'):
 function asEnsembleMember({ members }: MemberList, id: ServerId, hostName: string | undefined): Membership {
   return {
     myId: id.translated,
-    serverLines: members.map(({ key, value }) => `${key}=${value}`).join(' '),
+    serverLines: formatLines(members),
     localLine: findLocalLine(members, id.value, hostName),
   };
 }
@@ -88,5 +88,10 @@ function hostOf({ value }: ConfigLine): string {
 function memberListOrigin(list: MemberList, serverLines: string): Origin {
   const origin = derivedOrigin('members', serverLines, list.members, list.imageTitle);
   // If the operator wrote no list, messages would call it ZK_SERVERS. Use the name that they know, such as ZOO_SERVERS.
-  return origin.source === 'default' ? { ...origin, displayName: list.listName } : origin;
+  if (origin.source === 'default') return { ...origin, displayName: list.listName };
+  return list.members.length === 1 ? { ...origin, originalText: formatLines(list.members) } : origin;
+}
+
+function formatLines(lines: readonly ConfigLine[]): string {
+  return lines.map(({ key, value }) => `${key}=${value}`).join(' ');
 }

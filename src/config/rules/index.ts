@@ -8,6 +8,7 @@ import type { ConfigContext } from '../context.ts';
 import type { ServerHeap } from '../jvm/heap.ts';
 import { authRules } from './auth.ts';
 import { dynamicRules } from './dynamic.ts';
+import { exposureRules } from './exposure.ts';
 import { joinRules } from './join.ts';
 import { maxBufferRules } from './max-buffer.ts';
 import { memberListRules, memberSettingRules, portRules } from './members.ts';
@@ -32,7 +33,7 @@ const settingRules = (mode: ConfigContext['mode']) => ({
   ...secretRules,
   ...machineRules,
 });
-const ensembleRules = { ...portRules, ...memberListRules, ...quorumRules, ...joinRules };
+const ensembleRules = { ...portRules, ...exposureRules, ...memberListRules, ...quorumRules, ...joinRules };
 
 /** Every rule, keyed by the ID of its problem. */
 export const rules = { ...settingRules('dynamic'), ...ensembleRules, ...memoryRules };

@@ -3,6 +3,7 @@
 import { displayName, nativeName, type Settings } from '../../settings/resolve.ts';
 import { settingsTable } from '../../settings/table.ts';
 import { addressText, isWildcard } from '../../zookeeper/address.ts';
+import { findAdminPort } from '../admin-server.ts';
 import type { ConfigContext } from '../context.ts';
 import { dynamicRules } from './dynamic.ts';
 import {
@@ -159,7 +160,12 @@ function isPeerPort(name: Port): name is 'serverPort' | 'electionPort' {
 }
 
 /** Returns the ports that this server listens on. A standalone server opens no peer ports. */
-function listeningPorts({ settings: { values }, ensemble: { members, myId } }: EnsembleContext) {
+function listeningPorts(context: EnsembleContext) {
+  const { members, myId } = context.ensemble;
+  const adminPort = findAdminPort(context);
+  // If a script may disable or move the AdminServer, a collision is not proven.
+  const isAdminPortCertain = adminPort === findAdminPort(context, context.allJvmFlags);
+  const values = { ...context.settings.values, adminPort: isAdminPortCertain ? adminPort : undefined };
   const localMember = members.find(({ id }) => id === myId);
   return portSettings.flatMap((name) => {
     if (isPeerPort(name) && members.length < 2) return [];

@@ -4,7 +4,7 @@ import type { Problem, Severity } from '../../base/problem.ts';
 import type { ProblemId } from '../../base/problem-ids.ts';
 import { formatRemoval, formatSetting } from '../../settings/definition.ts';
 import type { Ensemble } from '../../settings/members.ts';
-import { displayName, type Settings } from '../../settings/resolve.ts';
+import { displayName, nativeName, type Settings } from '../../settings/resolve.ts';
 import type { SettingName } from '../../settings/table.ts';
 import type { ConfigContext } from '../context.ts';
 import type { ServerHeap } from '../jvm/heap.ts';
@@ -46,6 +46,18 @@ export function formatAssignment(settings: Settings, name: SettingName): string 
 /** Returns the instruction for unsetting a setting, for use in a fix. */
 export function unsetInstruction(settings: Settings, name: SettingName): string {
   return formatRemoval(displayName(settings, name));
+}
+
+/** Returns where a fix can add a zoo.cfg line. Setting ZK_EXTRA_CONFIG would turn off the lines in ZK_EXTRA_CONFIG_FILE. */
+export function describeExtraConfig({
+  settings,
+  customConfig,
+}: Pick<ConfigContext, 'settings' | 'customConfig'>): string {
+  if (customConfig) return customConfig.path;
+  const origin = settings.origins.extraConfig;
+  return origin?.source === 'file'
+    ? `the file that ${origin.displayName} names`
+    : nativeName(settings, 'extraConfig');
 }
 
 export function duplicates<T>(items: readonly T[]): readonly T[] {

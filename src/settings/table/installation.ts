@@ -50,7 +50,7 @@ export const installationSettings = {
   strict: {
     env: 'ZK_STRICT',
     description:
-      'Treat validation warnings, such as a misspelled variable, as errors, except init-limit-too-short, which appears as the data grows',
+      'Treat validation warnings, such as a misspelled variable, as errors, except those that data growth or an upgrade can add',
     parser: boolean,
     default: 'false',
   },

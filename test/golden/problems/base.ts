@@ -50,6 +50,14 @@ export const baseProblems: readonly ProblemCase[] = [
     problems: () => problemsThrown(() => writeStdout('tickTime=2000\n', openSync('/dev/full', 'w'))),
   },
   { id: 'start-script-skipped', problems: () => startWithScript('zk-entrypoint') },
+  {
+    id: 'entrypoint-does-not-return',
+    async problems() {
+      using root = new ImageRoot();
+      const { stderr } = await root.run(['sh', '-c', `${official}; true`]);
+      return parseProblem(stderr.replaceAll('@', ''), '/docker-entrypoint.sh');
+    },
+  },
   { id: 'start-script-changes-data', problems: () => startWithScript() },
   { id: 'zoo-cfg-edits-discarded', problems: () => [editsDiscarded('/conf/zoo.cfg')] },
   { id: 'start-stalled', problems: () => receivePartialCommand('3\\0/bin/internal/run-server\\0/opt/zoo') },

@@ -1,6 +1,9 @@
 // Cases that trigger the problems of src/compat: other images' variables and user-supplied zoo.cfg files.
+
 import { flagsNotPassed } from '../../../src/compat/custom-config/index.ts';
+import { checkConfluentTemplate } from '../../../src/compat/images/problems.ts';
 import { checkDirectStart } from '../../../src/config/user-files.ts';
+import { checkServedData } from '../../../src/server/overwritten-config.ts';
 import { buildPlan } from '../../../src/server/validate.ts';
 import { rejectUnprotectedBootstrap } from '../../../src/startup/root-acl.ts';
 import { checkOtherDirectories } from '../../../src/volume/checks/rules/other-directories.ts';
@@ -53,6 +56,31 @@ export const compatProblems: readonly ProblemCase[] = [
   {
     id: 'unused-data-directory',
     problems: fromStorage({}, { data: ['/data'], managed: ['/var/lib/zookeeper/data'] }),
+  },
+  {
+    id: 'variable-moves-data',
+    problems: fromStorage(
+      {
+        ZOOKEEPER_CLIENT_PORT: '2181',
+        ALLOW_ANONYMOUS_LOGIN: 'yes',
+        ZOO_CONF_DIR: '/conf',
+        ZOO_LOG_DIR: '/logs',
+        ZOO_DATA_DIR: '/data',
+        ZOO_DATA_LOG_DIR: '/datalog',
+      },
+      { anonymous: ['/var/lib/zookeeper/data'] },
+    ),
+  },
+  { id: 'template-ignored', problems: () => checkConfluentTemplate(() => true, 'ZK_EXTRA_CONFIG') },
+  {
+    id: 'zoo-cfg-changes-data',
+    problems: () =>
+      checkServedData(
+        '/conf/zoo.cfg',
+        buildSettings({ ZK_DATA_DIR: '/srv/zookeeper' }).values,
+        buildSettings({}).values,
+        buildStorage({ managed: ['/var/lib/zookeeper/data'] }),
+      ),
   },
   { id: 'data-not-on-volume', problems: fromStorage({ ZK_REPLICAS: '1' }, { explicit: ['/data'] }) },
   {

@@ -20,6 +20,7 @@ const changesNoData: readonly ProblemId[] = [
   'backup-to-terminal',
   'setting-ignored',
   'backup-without-manifest',
+  'client-address-not-bound',
   'client-port-differs-from-list',
   'foreign-file-unreadable',
   'invalid-value',

@@ -376,6 +376,16 @@ export const ruleCases: Readonly<Record<keyof typeof rules, RuleCase>> = {
     passing: { ZK_JVM_FLAGS: '-Djava.security.krb5.conf=/krb5.conf' },
     passingMachine: { version: '3.5.0' },
   },
+  'admin-server-shows-secrets': {
+    failing: { ZK_ADMIN_PORT: '8080', ZK_EXTRA_CONFIG: 'ssl.keyStore.password=secret' },
+    subject: 'AdminServer',
+    passing: { ZK_EXTRA_CONFIG: 'ssl.keyStore.password=secret' },
+  },
+  'client-address-not-bound': {
+    failing: { ZK_SERVERS: 'zk-0:2888:3888;10.0.0.1:2181 b:1:2 c:1:2' },
+    subject: 'ZK_SERVERS',
+    passing: { ZK_SERVERS: 'zk-0:2888:3888;0.0.0.0:2181 b:1:2;10.0.0.2:2181 c:1:2' },
+  },
   'secret-in-extra-config': {
     failing: { ZK_EXTRA_CONFIG: 'ssl.keyStore.password=secret' },
     machine: { version: '3.8.0' },

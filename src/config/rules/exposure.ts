@@ -1,0 +1,111 @@
+// Warns about ports that expose more than the configuration suggests.
+
+import { displayName, nativeName } from '../../settings/resolve.ts';
+import { canonicalHost, isLoopback, isWildcard } from '../../zookeeper/address.ts';
+import { parseMemberLines } from '../../zookeeper/member.ts';
+import type { ServerLine } from '../../zookeeper/server-line.ts';
+import { isAtLeast } from '../../zookeeper/version.ts';
+import type { ConfigEntry } from '../../zookeeper/zoo-cfg.ts';
+import { findAdminAddress, findAdminPort } from '../admin-server.ts';
+import type { ConfigContext } from '../context.ts';
+import { isSecretEntry } from '../private-entries.ts';
+import { isPlaintextLoopbackOnly } from '../security.ts';
+import { describeExtraConfig, type EnsembleContext, type Finding, type Rules } from './rule.ts';
+
+export const exposureRules = {
+  'admin-server-shows-secrets': {
+    severity: 'warning',
+    reads: ['adminPort', 'extraConfig'],
+    withCustomConfig: 'unchanged',
+    find(context) {
+      const [port, address] = [findAdminPort(context), findAdminAddress(context)];
+      const hasCommand = context.version === undefined || isAtLeast(context.version, '3.6.0');
+      if (port === undefined || !hasCommand) return undefined;
+      if (address && isLoopback(canonicalHost(address.replace(/^\[|\]$/g, '')))) return undefined;
+      const secrets = listSecretProperties(context);
+      if (secrets.length === 0) return undefined;
+      const restrict =
+        address === undefined
+          ? `add admin.serverAddress=127.0.0.1 to ${describeExtraConfig(context)}`
+          : `change the AdminServer's address from ${address} to 127.0.0.1`;
+      return {
+        subject: 'AdminServer',
+        message: `the AdminServer's system_properties command shows ${secrets.join(', ')} to anyone who can reach port ${port}`,
+        fix: `${restrict}; first replace any HTTP probe of that port with zk-ok`,
+      };
+    },
+  },
+  'client-address-not-bound': {
+    severity: 'warning',
+    reads: ['members', 'clientPortAddress', 'extraConfig'],
+    // ZooKeeper reads the server lines of a user-supplied file itself.
+    withCustomConfig: 'skipped',
+    find(context) {
+      const line = findLocalLine(context);
+      return [
+        ...checkPlaintextAddress(context, line?.client?.address),
+        ...checkSecureAddress(context, line?.secureClient?.address),
+      ];
+    },
+  },
+} as const satisfies Rules<EnsembleContext>;
+
+/** Names each secret that becomes a system property, with its source. A metrics provider gets its keys directly. */
+function listSecretProperties({ settings, allJvmFlags, userScripts }: ConfigContext): readonly string[] {
+  const describe = (entry: ConfigEntry, source: string): readonly string[] =>
+    isSecretEntry(entry) ? [`${entry[0]} (${source})`] : [];
+  const entries = (settings.values.extraConfig ?? []).filter(([key]) => !key.startsWith('metricsProvider.'));
+  return [
+    ...entries.flatMap((entry) => describe(entry, displayName(settings, 'extraConfig'))),
+    ...allJvmFlags.flatMap(({ flag, from }) => {
+      const [, key, value] = /^["']?-D([^=]+)=(.*)/.exec(flag) ?? [];
+      // The flags of a script lack their quoted values, so an empty value proves nothing.
+      const mayHaveValue = value !== '' || userScripts.some(({ path }) => path === from);
+      return key !== undefined && mayHaveValue ? describe([key, value || 'unknown'], from) : [];
+    }),
+  ];
+}
+
+function findLocalLine({ settings, ensemble }: EnsembleContext): ServerLine | undefined {
+  const origin = settings.origins.members;
+  const lines = parseMemberLines(origin?.originalText ?? origin?.text ?? '');
+  return lines.ok ? new Map(lines.value).get(ensemble.myId) : undefined;
+}
+
+function checkPlaintextAddress(context: ConfigContext, listed: string | undefined): readonly Finding[] {
+  const { settings, mode } = context;
+  if (isPlaintextLoopbackOnly(settings.values)) return [];
+  const fix =
+    mode === 'static'
+      ? `set ${nativeName(settings, 'clientPortAddress')}=${listed}`
+      : 'restrict the port with a firewall, because members with dynamic membership share one bind address';
+  return compareAddresses(context, 'client', listed, settings.values.clientPortAddress, fix);
+}
+
+function checkSecureAddress(context: ConfigContext, listed: string | undefined): readonly Finding[] {
+  const { values } = context.settings;
+  if (isPlaintextLoopbackOnly(values)) {
+    const fix = `set ${nativeName(context.settings, 'clientPortAddress')}=${listed}`;
+    return compareAddresses(context, 'secure client', listed, values.clientPortAddress, fix);
+  }
+  const key = 'secureClientPortAddress';
+  // ZK_TLS_DIR reserves the key.
+  const fix = values.tlsDir
+    ? 'restrict the port with a firewall'
+    : `set ${key}=${listed} in ${describeExtraConfig(context)}`;
+  return compareAddresses(context, 'secure client', listed, new Map(values.extraConfig).get(key), fix);
+}
+
+function compareAddresses(
+  { settings }: ConfigContext,
+  portName: string,
+  listed: string | undefined,
+  bound: string | undefined,
+  fix: string,
+): readonly Finding[] {
+  if (listed === undefined || isWildcard(canonicalHost(listed))) return [];
+  if (bound !== undefined && canonicalHost(bound) === canonicalHost(listed)) return [];
+  const subject = displayName(settings, 'members');
+  const message = `${subject} has the ${portName} address ${listed} for this server, but the port listens on ${bound ?? 'all addresses'}`;
+  return [{ subject, message, fix: `${fix}; or, to accept that, remove the client address from ${subject}` }];
+}

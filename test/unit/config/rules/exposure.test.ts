@@ -1,0 +1,75 @@
+import { describe, expect, it } from 'vitest';
+import type { Problem } from '../../../../src/base/problem.ts';
+import { strictModeError } from '../../../../src/server/report.ts';
+import type { Server } from '../../../../src/server/server.ts';
+import { buildPlan } from '../../../../src/server/validate.ts';
+import { buildCustomConfigServer, buildImageServer } from '../../../support/fixtures/dialects.ts';
+import { buildSettings } from '../../../support/fixtures/settings.ts';
+
+type Case = [title: string, environment: Readonly<Record<string, string>>, count: number];
+
+const find = (id: string, server: Server): readonly Problem[] =>
+  buildPlan(server).problems.filter((problem) => problem.id === id);
+const strict = buildSettings({ ZK_STRICT: 'true' });
+const secret = 'ssl.keyStore.password=made-up';
+const disable = '-Dzookeeper.admin.enableServer=false';
+
+describe('admin-server-shows-secrets', () => {
+  const id = 'admin-server-shows-secrets';
+
+  it.each<Case>([
+    ['warns once about several secrets', { ZOO_CFG_EXTRA: secret, JVMFLAGS: `-D${secret}` }, 1],
+    ['warns about a JVM flag', { JVMFLAGS: `-D${secret}` }, 1],
+    ['warns if zoo.cfg overrides the disabling flag', { ZOO_CFG_EXTRA: secret, ZK_JVM_FLAGS: disable }, 1],
+    ['accepts loopback', { ZOO_CFG_EXTRA: secret, ZK_EXTRA_CONFIG: 'admin.serverAddress=127.0.0.1' }, 0],
+    ['accepts a password file', { ZOO_CFG_EXTRA: 'ssl.keyStore.passwordPath=/a' }, 0],
+    ["accepts a metrics provider's key", { ZOO_CFG_EXTRA: 'metricsProvider.token=a' }, 0],
+    ['accepts the generated superuser', { ZK_MEMBERSHIP: 'dynamic' }, 0],
+  ])('%s', (_, environment, count) => {
+    const warnings = find(id, buildImageServer({ ZOO_MY_ID: '1', ...environment }));
+    expect(warnings).toHaveLength(count);
+    expect(JSON.stringify(warnings)).not.toContain('made-up');
+    expect(strictModeError(strict, warnings)).toBeUndefined();
+  });
+
+  it('points to a user-supplied zoo.cfg', () => {
+    const server = buildCustomConfigServer({}, `dataDir=/data\nclientPort=2181\n${secret}`);
+    expect(find(id, server)[0]?.fix).toContain('/conf/zoo.cfg');
+  });
+
+  it('does not suggest a variable that would turn off ZK_EXTRA_CONFIG_FILE', () => {
+    const files = { ZK_EXTRA_CONFIG_FILE: { path: '/extra', text: secret } };
+    expect(find(id, buildImageServer({ ZOO_MY_ID: '1' }, { files }))[0]?.fix).toContain(
+      'ZK_EXTRA_CONFIG_FILE',
+    );
+  });
+});
+
+describe('client-address-not-bound', () => {
+  it.each<Case>([
+    ['accepts a translated address', {}, 0],
+    ['warns if clientPort replaces the address', { ZOO_CFG_EXTRA: 'clientPort=2181' }, 1],
+    ['accepts the fix', { ZOO_CFG_EXTRA: 'clientPort=2181', ZK_CLIENT_PORT_ADDRESS: '10.0.0.1' }, 0],
+    ['warns about a TLS address', { ZOO_SERVERS: 'server.1=a:2888:3888;2181;10.0.0.1:2281' }, 1],
+  ])('%s', (_, environment, count) => {
+    const server = buildImageServer({ ZOO_SERVERS: 'server.1=a:2888:3888;10.0.0.1:2181', ...environment });
+    const warnings = find('client-address-not-bound', server);
+    expect(warnings).toHaveLength(count);
+    expect(strictModeError(strict, warnings)).toBeUndefined();
+  });
+});
+
+describe("the AdminServer's port with a user-supplied zoo.cfg", () => {
+  it.each([
+    ['collides by default', '', '', undefined, 1],
+    ['is free if a flag disables it', disable, '', undefined, 0],
+    ['is free if a flag moves it', '-Dzookeeper.admin.serverPort=8081', '', undefined, 0],
+    ['is free if a script may disable it', '', '', `true && JVMFLAGS=${disable}`, 0],
+    ['collides if the file overrides the flag', disable, 'admin.enableServer=true', undefined, 1],
+  ])('%s', (_, ZK_JVM_FLAGS, line, javaEnv, count) => {
+    const server = buildCustomConfigServer({ ZK_JVM_FLAGS }, `dataDir=/data\nclientPort=8080\n${line}`, {
+      javaEnv,
+    });
+    expect(find('ports-collide', server)).toHaveLength(count);
+  });
+});
