@@ -5,6 +5,7 @@ import { basename } from 'node:path';
 import { execCommand } from './base/exec.ts';
 import { exitOnSignals, exitProcess, reportError, runCommand } from './base/exit.ts';
 import { logInfo, logProblems, setDetailLevel, setLogFormat, writeTerminationLog } from './base/log.ts';
+import { runsInPod } from './base/pod.ts';
 import { exitCodes, OperationalError, type Problem, redact } from './base/problem.ts';
 import { adviseOnRollout, formatWithAdvice } from './base/rollout.ts';
 import { leaveSignalsToKernel } from './base/signals.ts';
@@ -178,9 +179,9 @@ function logStartup({ plan, server: { mode, settings } }: PreparedServer): void 
 function reportFailure(error: unknown, server?: Server): number {
   const exitCode = reportError(name, error);
   if (!(error instanceof OperationalError)) return exitCode;
-  const isPod = Boolean(process.env.KUBERNETES_SERVICE_HOST);
+  const isPod = runsInPod();
   const advice = adviseOnRollout(error.problems, isPod);
-  writeTerminationLog(formatWithAdvice(name, error.problems, advice));
+  writeTerminationLog(formatWithAdvice(name, error.problems, isPod));
   if (server && hasEnsemble(server) && isFixableVolumeError(error, server)) {
     const hold = suggestSetting(server.settings, 'holdOnVolumeError', 'true');
     logInfo(name, `to keep the container running while you fix the volume, set ${hold}`);

@@ -3,6 +3,7 @@ import { existsSync, readFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { ignoreErrors } from './files.ts';
 import { hasContainerRoot, type Mount, parseMounts } from './mounts.ts';
+import { runsInPod } from './pod.ts';
 
 export interface Host {
   /** The output of `hostname`. */
@@ -15,7 +16,7 @@ export interface Host {
 export function readHost(environment: NodeJS.ProcessEnv, hostsFile = '/etc/hosts'): Host {
   const name = hostname();
   const fullName = findFullName(readSystemFile(hostsFile), name);
-  const isPod = Boolean(environment.KUBERNETES_SERVICE_HOST);
+  const isPod = runsInPod(environment);
   return { name, isPod, ...(fullName ? { fullName } : {}) };
 }
 

@@ -3,8 +3,9 @@
 import { closeSync, constants, openSync, writeSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import type { LoggerOptions, pino } from 'pino';
+import { runsInPod } from './pod.ts';
 import type { Severity } from './problem.ts';
-import { formatProblem, type Problem, redactProblem, redactSentence } from './problem.ts';
+import { formatProblem, type Problem, redactProblem, redactSentence, selectFix } from './problem.ts';
 import { writeStderr } from './streams.ts';
 
 export type LogFormat = 'text' | 'json';
@@ -46,10 +47,15 @@ export function logDetail(program: string, message: string): void {
   writeStderr(format === 'text' ? `${program}: ${message}\n` : jsonLine(detailLevel, program, message, {}));
 }
 
+/** Formats a problem as text, with the fix for where this process runs. */
+export function problemText(program: string, problem: Problem): string {
+  return formatProblem(program, selectFix(problem, runsInPod()));
+}
+
 /** Formats a problem in the current log format. */
 export function problemEntry(program: string, problem: Problem): string {
-  if (format === 'text') return formatProblem(program, problem);
-  const { id, severity, subject, message, fix } = redactProblem(problem);
+  if (format === 'text') return problemText(program, problem);
+  const { id, severity, subject, message, fix } = redactProblem(selectFix(problem, runsInPod()));
   return jsonLine(levelBySeverity[severity] ?? 'info', program, message, { problem: id, subject, fix });
 }
 

@@ -31,6 +31,26 @@ export interface Problem {
   readonly message: string;
   /** The safest remedy, as a command or setting if possible. */
   readonly fix: string;
+  readonly inPod?: PodAdvice;
+}
+
+/** Replaces a problem's fix in a Kubernetes pod. Steps for StatefulSets, rollouts and GitOps belong here. */
+interface PodAdvice {
+  readonly fix: string;
+  /** True if the fix says how to restart the pods, which the general advice in rollout.ts would contradict. */
+  readonly hasRestartSteps?: true;
+}
+
+export type Advice = Pick<Problem, 'fix' | 'inPod'>;
+
+/** Returns the problem with only the fix that applies where it is shown. */
+export function selectFix({ inPod, ...problem }: Problem, isPod: boolean): Problem {
+  return isPod && inPod ? { ...problem, fix: inPod.fix } : problem;
+}
+
+/** Applies the same edit to the fix and to its variant for a pod. */
+export function editAdvice({ fix, inPod }: Advice, edit: (fix: string) => string): Advice {
+  return { fix: edit(fix), ...(inPod && { inPod: { ...inPod, fix: edit(inPod.fix) } }) };
 }
 
 /** Narrows the result of a function that returns either a value or a problem. */

@@ -1,7 +1,7 @@
 // Words the steps that keep a fix from starting a harmful rollout. With Parallel pods, a rolling update stops the pod with the
 // highest ordinal even while another pod is down, and then waits until its replacement is ready.
 
-import { formatProblem, type Problem } from './problem.ts';
+import { formatProblem, type Problem, selectFix } from './problem.ts';
 
 /** Follows any fix that may change a setting while a member is down. */
 export const repairBeforeUpdate =
@@ -13,15 +13,12 @@ export const restartTogether =
 
 /** Returns the line that follows a pod's startup errors, unless a fix has its own procedure. */
 export function adviseOnRollout(problems: readonly Problem[], isPod: boolean): string | undefined {
-  return isPod && !problems.some(({ fix }) => fix.includes(restartTogether)) ? repairBeforeUpdate : undefined;
+  return isPod && !problems.some(({ inPod }) => inPod?.hasRestartSteps) ? repairBeforeUpdate : undefined;
 }
 
 /** Formats startup errors for `kubectl describe pod`, whose reader may never see the log. */
-export function formatWithAdvice(
-  program: string,
-  problems: readonly Problem[],
-  advice: string | undefined,
-): string {
-  const text = problems.map((problem) => formatProblem(program, problem)).join('');
+export function formatWithAdvice(program: string, problems: readonly Problem[], isPod: boolean): string {
+  const advice = adviseOnRollout(problems, isPod);
+  const text = problems.map((problem) => formatProblem(program, selectFix(problem, isPod))).join('');
   return text && advice ? `${text}${program}: ${advice}\n` : text;
 }

@@ -3,7 +3,7 @@
 // volume (`volumeFiles`), such as the epoch files and, with dynamic membership, the member list.
 // The JSON keys are a released interface, so this file spells out each key instead of serializing internal objects.
 
-import { type Problem, redact, redactProblem } from '../base/problem.ts';
+import { type Problem, redact, redactProblem, selectFix } from '../base/problem.ts';
 import type { PlannedFile } from '../volume/changes/next-state.ts';
 import { dynamicConfigDirName } from '../volume/paths.ts';
 import type { StartupOutcome } from '../zookeeper/startup-outcome.ts';
@@ -92,8 +92,9 @@ function buildReport<Entry extends { readonly id: number | null }>(
 }
 
 /** Returns the keys that start a member's entry in every report. */
-function encodeIdAndProblems({ result: { plan, problems } }: PreviewedMember) {
-  return { id: plan?.ensemble.myId ?? null, problems: problems.map(redactProblem).map(encodeProblem) };
+function encodeIdAndProblems({ server, result: { plan, problems } }: PreviewedMember) {
+  const shown = problems.map((problem) => redactProblem(selectFix(problem, server.host.isPod)));
+  return { id: plan?.ensemble.myId ?? null, problems: shown.map(encodeProblem) };
 }
 
 function encodeProblem({ id, severity, subject, message, fix }: Problem) {

@@ -32,12 +32,15 @@ function requireReplicaCount(settings: Settings): Problem | undefined {
   const { values, invalid } = settings;
   if (values.replicas !== undefined || invalid.has('replicas')) return undefined;
   const subject = settingsTable.replicas.env;
+  const suggestCount = (count: string): string =>
+    `set ${subject} to ${count} (${subject}=1 for a standalone server), or list the members in ${nativeName(settings, 'members')}${suggestUnusedLayout(settings)}; to use another image's variables, set ${nativeName(settings, 'dialect')}=official, bitnami or confluent`;
   return withEmptyMemberFile(settings, {
     id: 'replicas-missing',
     severity: 'error',
     subject,
     message: `${subject} is not set; the number of servers is unknown`,
-    fix: `set ${subject} to the StatefulSet's replica count (${subject}=1 for a standalone server), or list the members in ${nativeName(settings, 'members')}${suggestUnusedLayout(settings)}; to use another image's variables, set ${nativeName(settings, 'dialect')}=official, bitnami or confluent`,
+    fix: suggestCount('the number of servers'),
+    inPod: { fix: suggestCount("the StatefulSet's replica count") },
   });
 }
 
@@ -58,12 +61,14 @@ function requireOrdinal({ short, ordinal }: Replica, settings: Settings): Proble
   const { replicas, hostName } = settings.values;
   if (ordinal !== undefined || replicas === 1 || settings.invalid.has('hostName')) return undefined;
   const subject = hostName === undefined ? 'host name' : displayName(settings, 'hostName');
+  const fix = `set ${nativeName(settings, 'hostName')}, or list the members in ${nativeName(settings, 'members')}`;
   return withEmptyMemberFile(settings, {
     id: 'ordinal-missing',
     severity: 'error',
     subject,
     message: `${subject} ${quote(short)} does not end in an ordinal, such as the 0 in zk-0`,
-    fix: `run the server in a StatefulSet, set ${nativeName(settings, 'hostName')}, or list the members in ${nativeName(settings, 'members')}`,
+    fix,
+    inPod: { fix: `run the server in a StatefulSet, ${fix}` },
   });
 }
 
@@ -79,7 +84,10 @@ function requireNameForPodIndex(
     severity: 'error',
     subject,
     message: `${subject} needs the StatefulSet name in ${settingsTable.hostName.env}; the hostname ${quote(short)} has no ordinal`,
-    fix: `set ${nativeName(settings, 'hostName')} to the StatefulSet name or the pod's metadata.name`,
+    fix: `set ${nativeName(settings, 'hostName')} to the part of the servers' host names that precedes the ordinal, without the hyphen`,
+    inPod: {
+      fix: `set ${nativeName(settings, 'hostName')} to the StatefulSet name or the pod's metadata.name`,
+    },
   };
 }
 
@@ -119,7 +127,8 @@ function checkOrdinalStart(replica: Replica, settings: Settings): Problem | unde
     severity: 'error',
     subject,
     message: `${subject}=${ordinalStart}, but the ordinal of ${describe(replica)} is ${replica.ordinal}`,
-    fix: `set ${subject} to the StatefulSet's spec.ordinals.start (0 by default)`,
+    fix: `set ${subject} to the first server's ordinal (0 by default)`,
+    inPod: { fix: `set ${subject} to the StatefulSet's spec.ordinals.start (0 by default)` },
   };
 }
 
@@ -129,16 +138,18 @@ function checkOrdinalWithinReplicas(replica: Replica, settings: Settings): Probl
   const neededReplicas = replica.ordinal - ordinalStart + 1;
   if (neededReplicas <= replicas) return undefined;
   const subject = displayName(settings, 'replicas');
-  // The name of a machine, such as ip-10-0-0-12, can end in any number.
-  const listFix = replica.isPod
-    ? ''
-    : `; if ${replica.ordinal} is not an ordinal, unset ${subject} and list the members in ${nativeName(settings, 'members')}`;
+  const startFix = `if the ordinals do not start at ${ordinalStart}, set ${nativeName(settings, 'ordinalStart')}`;
   return {
     id: 'ordinal-outside-replicas',
     severity: 'error',
     subject,
     message: `${subject}=${replicas}, but ${describe(replica)} needs at least ${neededReplicas}`,
-    fix: `the ensemble has static membership: ${pauseSync} and scale back to ${replicas}; or set ${subject} to the StatefulSet's spec.replicas and ${restartTogether}; if the ordinals do not start at ${ordinalStart}, set ${nativeName(settings, 'ordinalStart')} to spec.ordinals.start instead${listFix}`,
+    // The name of a machine, such as ip-10-0-0-12, can end in any number.
+    fix: `the ensemble has static membership: stop this server; or set ${subject} to the number of servers everywhere and ${restartTogether}; ${startFix} to the first ordinal instead; if ${replica.ordinal} is not an ordinal, unset ${subject} and list the members in ${nativeName(settings, 'members')}`,
+    inPod: {
+      fix: `the ensemble has static membership: ${pauseSync} and scale back to ${replicas}; or set ${subject} to the StatefulSet's spec.replicas and ${restartTogether}; ${startFix} to spec.ordinals.start instead`,
+      hasRestartSteps: true,
+    },
   };
 }
 

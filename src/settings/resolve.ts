@@ -3,7 +3,7 @@
 
 import { findIntendedValue } from '../base/intended-value.ts';
 import { invalidValue } from '../base/parsers.ts';
-import { isProblem, type Problem, quote, visiblePart } from '../base/problem.ts';
+import { editAdvice, isProblem, type Problem, quote, visiblePart } from '../base/problem.ts';
 import { isCustomProviderPort } from './custom-provider.ts';
 import { findDependentDefault } from './defaults.ts';
 import { formatAssignment, type SettingDefinition } from './definition.ts';
@@ -165,7 +165,7 @@ export function withEmptyMemberFile({ emptyFiles, origins }: Settings, problem: 
     return {
       ...problem,
       message: `${problem.message}; ${variable} points to ${quote(path)}, which is empty`,
-      fix: `write the value to that file; or unset ${variable} and ${problem.fix}`,
+      ...editAdvice(problem, (fix) => `write the value to that file; or unset ${variable} and ${fix}`),
     };
   }
   return problem;

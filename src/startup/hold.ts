@@ -50,7 +50,7 @@ export class VolumeErrorHold {
   #updateReason({ problems }: OperationalError, { host }: Server): void {
     const { program } = this.#startup;
     const advice = adviseOnRollout(problems, host.isPod);
-    const reason = formatWithAdvice(program, problems, advice);
+    const reason = formatWithAdvice(program, problems, host.isPod);
     // Ignore digits, because the sizes in a message can change with every attempt.
     const isSameReason = reason.replace(/\d/g, '') === this.#reason.replace(/\d/g, '');
     this.#reason = reason;

@@ -5,9 +5,9 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { ignoreErrors } from '../base/files.ts';
-import { logInfo, logProblems } from '../base/log.ts';
+import { logInfo, logProblems, problemText } from '../base/log.ts';
 import { deadlineAfter, poll } from '../base/poll.ts';
-import { exitCodes, formatProblem, OperationalError, type Problem } from '../base/problem.ts';
+import { exitCodes, OperationalError, type Problem } from '../base/problem.ts';
 import { deferCleanup } from '../base/signals.ts';
 import { toolkitCommand } from '../base/toolkit-command.ts';
 import type { MemberServer, Server } from '../server/server.ts';
@@ -35,7 +35,7 @@ export async function restoreBackup(
   const { settings } = server;
   const { values } = settings;
   let failure: Problem | undefined;
-  const listener = await answerProbesAndPeers(server, () => (failure ? formatProblem(program, failure) : ''));
+  const listener = await answerProbesAndPeers(server, () => (failure ? problemText(program, failure) : ''));
   try {
     logInfo(program, `every member has an empty volume; restoring ${values.restoreFrom}`);
     const startMs = performance.now();
@@ -85,12 +85,17 @@ async function stageBackup({ values }: Settings, flags: readonly string[]): Prom
 
 export function restoreFromFailed(settings: Settings, error: string): Problem {
   const subject = displayName(settings, 'restoreFrom');
+  const fix = `follow the fix that zk-restore printed in this server's log; to start with no data instead, unset ${subject}`;
   return {
     id: 'restore-from-failed',
     severity: 'error',
     subject,
     message: `${subject} was not restored, so the servers wait and retry: ${error}`,
-    fix: `follow the fix that zk-restore printed in this server's log; to start with no data instead, unset ${subject}; in Kubernetes, delete the pods after you change a value, because a rolling update waits for a ready pod`,
+    fix,
+    inPod: {
+      fix: `${fix}; delete the pods after you change a value, because a rolling update waits for a ready pod`,
+      hasRestartSteps: true,
+    },
   };
 }
 

@@ -57,10 +57,15 @@ const results = await Promise.all(
   }),
 );
 const messages = results.flatMap(({ matching }) => matching);
+const allFixes = messages.flatMap(({ id, fix, inPod }) => [
+  { id, fix },
+  ...(inPod ? [{ id, fix: inPod.fix }] : []),
+]);
 
 /** Formats a problem, replacing the values that differ between runs: user IDs, temporary paths and lock holders. */
 function formatStable(problem: Problem): string {
-  return formatProblem('zk', problem)
+  const podFix = problem.inPod ? `  fix in a pod: ${problem.inPod.fix}\n` : '';
+  return (formatProblem('zk', problem) + podFix)
     .replace(/ by user \d+/g, ' by user 1000')
     .replace(/[^\s']*zk-bootstrap-test-\w+/g, '/pod')
     .replace(/\(PID \d+\)/g, '(PID 7)')
@@ -93,10 +98,17 @@ describe.each(messages.map((problem) => [problem.id, problem] as const))('%s', (
   });
 });
 
+it('keeps StatefulSets, rollouts and GitOps out of the fixes that a starting server prints outside a pod', () => {
+  const found = messages.filter(({ fix }) => /StatefulSet|rollout|rolling update|GitOps/.test(fix));
+  const onlyInPod = ['bootstrap-size-exceeds-replicas', 'domain-missing'];
+  const fromOtherCommands = ['leader-init-limit-too-short', 'removed-member-wanted'];
+  expect(new Set(found.map(({ id }) => id))).toEqual(new Set([...onlyInPod, ...fromOtherCommands]));
+});
+
 it('says so in every fix that discards writes', () => {
   const discardsWrites = /resync --force|resync --ensemble|--discard-newer|truncate -s/;
   const namesTheLoss = /discard(?!-newer)|gives? up/;
-  const silentFixes = messages.filter(({ fix }) => discardsWrites.test(fix) && !namesTheLoss.test(fix));
+  const silentFixes = allFixes.filter(({ fix }) => discardsWrites.test(fix) && !namesTheLoss.test(fix));
   expect(silentFixes.map(({ id, fix }) => `${id}: ${fix}`)).toEqual([]);
 });
 
@@ -104,7 +116,7 @@ it('offers a safe fix first, and names the consequence, wherever a fix weakens s
   const weakens =
     /_NAMES=ignore|_AUTH=none|_AUTH to an empty|skipACL=yes|JMXPORT=|ANONYMOUS_LOGIN=yes|from ZK_REQUIRE_AUTH|unset ZK_(?:TLS_DIR|SECURE_CLIENT_PORT|CLIENT_PORT_ADDRESS)/;
   const isExplained = new RegExp(`[,;] (?:or|then) .*(?:${weakens.source})[^,;]*, which `);
-  const silentFixes = messages.filter(({ fix }) => weakens.test(fix) && !isExplained.test(fix));
+  const silentFixes = allFixes.filter(({ fix }) => weakens.test(fix) && !isExplained.test(fix));
   expect(silentFixes.map(({ id, fix }) => `${id}: ${fix}`)).toEqual([]);
 });
 
@@ -117,7 +129,7 @@ describe('a fix that affects data', () => {
   });
 
   it('is marked in the reference, or has a reason not to be', () => {
-    const found = messages.filter(({ id, fix }) => affectsData.test(fix) && !marked.includes(id));
+    const found = allFixes.filter(({ id, fix }) => affectsData.test(fix) && !marked.includes(id));
     expect([...new Set(found.map(({ id }) => id))].sort()).toEqual(unmarkedIds.toSorted());
   });
 });

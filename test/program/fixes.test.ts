@@ -145,6 +145,21 @@ describe('an error that ends the container', () => {
     expect(stderr).toMatch(/fix: .*scale back to 3; .*#scale-a-static-ensemble-up/);
     expect(stderr).not.toContain('OnDelete');
   });
+
+  it.each([
+    ['names', 'in a pod', '127.0.0.1'],
+    ['omits', 'elsewhere', ''],
+  ])('%s the StatefulSet in JSON logs and reports %s', async (verb, _place, apiHost) => {
+    const args = ['--print', '--replicas=3', '--host-name=zk-3.zk-headless'];
+    const environment = { KUBERNETES_SERVICE_HOST: apiHost, ZK_LOG_FORMAT: 'json' };
+    const { stderr: log } = await run('zk-gen-config', args, environment);
+    const { stdout: report } = await run('zk-gen-config', [...args, '--json'], environment);
+    for (const text of [log, report]) {
+      expect(text).toContain('ordinal-outside-replicas');
+      expect(text.includes('StatefulSet')).toBe(verb === 'names');
+      expect(text).not.toContain('inPod');
+    }
+  });
 });
 
 // Only root can mount a volume.

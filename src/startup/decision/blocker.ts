@@ -27,6 +27,7 @@ export type BlockCause =
   | 'may-have-data'
   | 'no-data'
   | 'too-few-members'
+  | 'too-few-volumes'
   | 'smaller-member-list'
   | 'different-member-list'
   | 'running-standalone'

@@ -12,7 +12,14 @@ import { hasQuorum, without } from '../../zookeeper/quorum.ts';
 import { type Blocker, describeBlocker } from './blocker.ts';
 import type { Decision } from './decision.ts';
 import { hasInheritedAllWrites, isSameEnsemble } from './lineage.ts';
-import { expectedPeerIds, idsWhere, type PeerState, type PeerStates, runsZooKeeper } from './peer-state.ts';
+import {
+  expectedPeerIds,
+  hasNoData,
+  idsWhere,
+  type PeerState,
+  type PeerStates,
+  runsZooKeeper,
+} from './peer-state.ts';
 import {
   hasAcceptedRecovery,
   hasWrites,
@@ -37,7 +44,7 @@ export function waitForOwnQuorum(self: LocalState, peers: PeerStates): Decision 
   if (self.pendingList && hasQuorum(self.pendingList, presentIds)) return undefined;
 
   const missingIds = without(expectedPeerIds(self, peers), presentIds);
-  return { kind: 'wait', waitingFor: missingIds.map((id) => describeMissingMember(self, id, peers.get(id))) };
+  return { kind: 'wait', waitingFor: describeMissingMembers(self, peers, missingIds) };
 }
 
 /** True if a peer runs ZooKeeper, or is a member with data that has announced its start. */
@@ -59,10 +66,27 @@ function hasDataOfEnsemble(self: LocalState, peer: WaitingPeer): boolean {
   return isSameEnsemble(self, peer) || hasInheritedAllWrites(self.identity, peer);
 }
 
-/** A hold and a DNS failure have their own fixes. Every other reason gets the advice that lists all ways to end this wait. */
-function describeMissingMember(self: LocalState, id: number, state: PeerState | undefined): Blocker {
-  const blocker = describeBlocker(self, id, state);
-  return blocker.cause === 'on-hold' || blocker.cause === 'dns-failure'
-    ? blocker
-    : { ...blocker, cause: 'too-few-members' };
+/**
+ * A hold and a DNS failure have their own fixes. Peers without data call for a recovery only if the other voters are too few
+ * for a quorum. Every other reason gets the advice that lists all ways to end this wait.
+ */
+function describeMissingMembers(
+  self: LocalState,
+  peers: PeerStates,
+  ids: readonly number[],
+): readonly Blocker[] {
+  const emptyIds = ids.filter((id) => hasNoData(peers.get(id)));
+  const mayRegainQuorum = [lastServedOrConfiguredList(self), self.pendingList].some(
+    (list) => list && hasQuorum(list, without(list.voters, emptyIds)),
+  );
+  return ids.map((id) => {
+    const blocker = describeBlocker(self, id, peers.get(id));
+    if (emptyIds.includes(id)) {
+      if (!mayRegainQuorum) return { ...blocker, cause: 'too-few-volumes' };
+      // The advice should name only the other missing members, because this peer has already been started.
+      if (emptyIds.length < ids.length) return blocker;
+    }
+    const hasOwnFix = blocker.cause === 'on-hold' || blocker.cause === 'dns-failure';
+    return hasOwnFix ? blocker : { ...blocker, cause: 'too-few-members' };
+  });
 }

@@ -1,8 +1,8 @@
 // Keeps this server and its peers informed of each other's state, while the server waits until it is safe to start ZooKeeper
 // (wait.ts). A `Poller` queries the peers, and a `Responder` answers their queries.
 
-import { problemEntry } from '../../base/log.ts';
-import { formatProblem, type Problem } from '../../base/problem.ts';
+import { problemEntry, problemText } from '../../base/log.ts';
+import type { Problem } from '../../base/problem.ts';
 import type { Member } from '../../zookeeper/member.ts';
 import type { PeerStates } from '../decision/peer-state.ts';
 import type { LocalState, WaitingPeer } from '../decision/state.ts';
@@ -135,7 +135,7 @@ export class Exchange {
     const server = this.#server;
     const listReasons = () => server.listReasons?.() ?? [];
     const format = (reasons: readonly Problem[]) =>
-      reasons.map((reason) => formatProblem(server.program, reason)).join('');
+      reasons.map((reason) => problemText(server.program, reason)).join('');
     return this.#io.listen(port, address, (line) => this.#responder.answer(line), {
       holdReason: () => format(listReasons().filter(({ severity }) => severity === 'error')),
       waitReason: () => format(listReasons()),

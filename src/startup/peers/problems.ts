@@ -1,7 +1,7 @@
 // Builds the notes and errors that a server reports while it waits for its peers.
 
 import { pauseSync } from '../../base/gitops.ts';
-import type { Problem } from '../../base/problem.ts';
+import { type Advice, editAdvice, type Problem } from '../../base/problem.ts';
 import { repairBeforeUpdate, restartTogether } from '../../base/rollout.ts';
 import { identityMismatchError } from '../../volume/checks/identity-mismatch.ts';
 import { descendsFrom } from '../../zookeeper/ensemble-id.ts';
@@ -19,9 +19,15 @@ export const dnsFix =
 /** In a healthy first startup, the peers' names are unknown until their pods have addresses and the DNS cache has expired. */
 const missingPodsAfterMs = 60_000;
 const parallelPodsFix = `if their pods do not exist, set podManagementPolicy: Parallel, which cannot be edited in place: ${pauseSync}, delete the StatefulSet with --cascade=orphan, and apply it again`;
+const unknownNameFix = 'start these servers, or correct their host names in the member list';
+const headlessServiceFix =
+  "check that the headless Service exists, is the StatefulSet's serviceName and has publishNotReadyAddresses: true";
+const extendListFix = `set the same member list on every server and ${restartTogether}`;
+const missingMembersFix =
+  "if they are running, correct their addresses in the member list or in DNS; if a majority of the volumes is lost, run zk-member recover on the server with the newest data, which discards the writes that it lacks; to start without waiting, set ZK_WAIT_FOR_QUORUM=false, which lets another ensemble's volume overwrite this ensemble's data";
 
 /** The fix for each cause of waiting, in order of priority. A note shows only the first fix that applies. */
-const fixes: Readonly<Record<BlockCause, string>> = {
+const fixes = {
   'source-standalone': 'move its data with zk-backup and zk-restore instead of attaching to it',
   'source-list-unusable':
     'run the source on ZooKeeper 3.5 or later, with conf in 4lw.commands.whitelist, one host name and no TLS port in every server line, and no groups or weights',
@@ -38,7 +44,13 @@ const fixes: Readonly<Record<BlockCause, string>> = {
     'check which server answers at that address: if it is unrelated, stop it or correct the address, and this server continues; if it is a member, give it its member list and its own volume; otherwise choose the data to keep, and run zk-member resync --force on the servers whose writes to discard',
   'running-standalone':
     "restart that server with this server's member list; its data is kept and copied to the others",
-  'smaller-member-list': `the ensemble has static membership: ${pauseSync}, restore the previous ZK_REPLICAS or member list, and scale back; or set the same member list on every server and ${restartTogether}`,
+  'smaller-member-list': {
+    fix: `the ensemble has static membership: restore the previous ZK_REPLICAS or member list, and stop the added servers; or ${extendListFix}`,
+    inPod: {
+      fix: `the ensemble has static membership: ${pauseSync}, restore the previous ZK_REPLICAS or member list, and scale back; or ${extendListFix}`,
+      hasRestartSteps: true,
+    },
+  },
   'different-member-list':
     'set the same member list on every server and restart them; remove only one voter at a time (docs/scaling.md)',
   'added-with-data':
@@ -69,17 +81,30 @@ const fixes: Readonly<Record<BlockCause, string>> = {
   'on-hold': 'run the fix that these servers print in their logs',
   'may-have-data':
     'wait for an election; if a majority of the volumes is lost, run zk-member recover on the server with the newest data and restart it, which discards the writes that it lacks',
-  'name-not-found':
-    "start these servers, or correct their host names in the member list; on Kubernetes, check that the headless Service exists, is the StatefulSet's serviceName and has publishNotReadyAddresses: true",
-  'unexpected-process': `check what listens on the client port at these addresses, and the hosts and ports in the member list; ${repairBeforeUpdate}`,
-  'tls-failed': `check that these servers use TLS, and that their certificates and this server's trust each other; ${repairBeforeUpdate}`,
-  'too-few-members': `start these servers, or ${pauseSync} and scale the StatefulSet up to its previous size, with podManagementPolicy: Parallel; if they are running, correct their addresses in the member list or in DNS; to start without waiting, set ZK_WAIT_FOR_QUORUM=false, which lets another ensemble's volume overwrite this ensemble's data; if a majority of the volumes is lost, run zk-member recover on the server with the newest data, which discards the writes that it lacks; ${repairBeforeUpdate}`,
+  'name-not-found': withPodSteps(unknownNameFix, headlessServiceFix),
+  'unexpected-process': withPodSteps(
+    'check what listens on the client port at these addresses, and the hosts and ports in the member list',
+    repairBeforeUpdate,
+  ),
+  'tls-failed': withPodSteps(
+    "check that these servers use TLS, and that their certificates and this server's trust each other",
+    repairBeforeUpdate,
+  ),
+  'too-few-members': {
+    fix: `start these servers; ${missingMembersFix}`,
+    inPod: {
+      fix: `start these servers, or ${pauseSync} and scale the StatefulSet up to its previous size, with podManagementPolicy: Parallel; ${missingMembersFix}; ${repairBeforeUpdate}`,
+    },
+  },
+  // Follows 'too-few-members', because a member that has not replied may have the newest data.
+  'too-few-volumes':
+    'unless you can reattach the original volumes of these servers, run zk-member recover on the server with the newest data, which discards the writes that it lacks (docs/recovery.md)',
   down: 'start these servers, with empty volumes if theirs are lost',
   serving: 'check that every server has the same member list; to change it, see docs/scaling.md',
   'also-waiting': 'check the logs of these servers to see what they are waiting for',
   'no-data':
     'if no server has data, restore a backup with zk-restore; otherwise check the logs of these servers to see what they are waiting for',
-};
+} as const satisfies Record<BlockCause, string | Advice>;
 
 const volumeDescriptions = {
   empty: 'is empty',
@@ -100,29 +125,37 @@ export function waitingForPeers(
     severity: 'note',
     subject: 'volume',
     message: `volume ${volumeDescriptions[self.content]}; waiting for ${reasons.join('; ')}`,
-    fix: chooseFix(blockers, self, members, waitedMs),
+    ...chooseAdvice(blockers, self, members, waitedMs),
   };
 }
 
-function chooseFix(
+function chooseAdvice(
   blockers: readonly Blocker[],
   self: WaitingPeer,
   members: readonly Member[],
   waitedMs: number,
-): string {
+): Advice {
   const [cause, fix = ''] =
     Object.entries(fixes).find(([key]) => blockers.some(({ cause }) => cause === key)) ?? [];
   const ids = blockers.filter((blocker) => blocker.cause === cause).map(({ id }) => id);
   if (cause === 'ensemble-still-running' && self.replacedEnsembleId !== undefined)
-    return restoreFix(
-      self,
-      ids.map((id) => serverName(id, members)),
-    );
+    return {
+      fix: restoreFix(
+        self,
+        ids.map((id) => serverName(id, members)),
+      ),
+    };
   // The message also lists peers that need no action, or another one.
   const subset = ids.length < blockers.length ? ` (${ids.map((id) => `server ${id}`).join(', ')})` : '';
-  const specificFix = fix.replace('these servers', `$&${subset}`);
   const mayLackPods = cause === 'name-not-found' && waitedMs >= missingPodsAfterMs;
-  return mayLackPods ? `${specificFix}; ${parallelPodsFix}` : specificFix;
+  const advice = mayLackPods ? withPodSteps(unknownNameFix, headlessServiceFix, parallelPodsFix) : fix;
+  return editAdvice(typeof advice === 'string' ? { fix: advice } : advice, (text) =>
+    text.replace('these servers', `$&${subset}`),
+  );
+}
+
+function withPodSteps(fix: string, ...steps: readonly string[]): Advice {
+  return { fix, inPod: { fix: [fix, ...steps].join('; ') } };
 }
 
 /** A member that is already waiting must not restart, because it could then miss this server and resume the old ensemble. */

@@ -78,7 +78,7 @@ describe.each([
         start,
       ],
       ['starts when a quorum of its ensemble is waiting', {}, [member, absent], start],
-      ['does not count empty volumes', {}, [waiting(), waiting()], waitsFor('too-few-members', 2, 3)],
+      ['does not count empty volumes', {}, [waiting(), waiting()], waitsFor('too-few-volumes', 2, 3)],
       ['counts a peer without an identity', {}, [waitingWithData(), absent], start],
       ['counts a running peer without an identity', {}, [runningMember(), absent], start],
       ['counts a peer whose TLS handshake fails', {}, [tlsFailed, absent], start],

@@ -12,6 +12,7 @@ import {
   standalone,
   unrelatedIdentity,
   unresolved,
+  waiting,
   waitingWithData,
 } from '../../../support/fixtures/peer-states.ts';
 import { testRule, waitsForIds } from '../../../support/fixtures/rule-cases.ts';
@@ -53,6 +54,30 @@ describe('waitForOwnQuorum', () => {
       { lastServedList: fiveVoters, pendingList: fourVoters },
       [member(), absent],
       waitsForIds(3),
+    ],
+    [
+      'advises a recovery if a majority reports no data',
+      {},
+      [waiting(), waiting({ content: 'lost' })],
+      { waitingFor: [{ cause: 'too-few-volumes' }, { cause: 'too-few-volumes' }] },
+    ],
+    [
+      'advises starting only the silent peer, which may complete a quorum',
+      {},
+      [waiting(), absent],
+      { waitingFor: [{ cause: 'also-waiting' }, { cause: 'too-few-members' }] },
+    ],
+    [
+      'advises no recovery while voters that it has not queried may complete a quorum',
+      { lastServedList: fiveVoters },
+      [waiting(), waiting()],
+      { waitingFor: [{ cause: 'too-few-members' }, { cause: 'too-few-members' }] },
+    ],
+    [
+      'advises no recovery while the list of an interrupted reconfiguration may have a quorum',
+      { pendingList: fiveVoters },
+      [waiting(), waiting()],
+      { waitingFor: [{ cause: 'too-few-members' }, { cause: 'too-few-members' }] },
     ],
     [
       'blames DNS for an unresolved peer',

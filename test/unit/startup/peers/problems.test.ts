@@ -1,5 +1,7 @@
 // Tests the fixes that a server prints while it waits for its peers.
-import { expect, it } from 'vitest';
+import { expect, it, vi } from 'vitest';
+import { runsInPod } from '../../../../src/base/pod.ts';
+import { selectFix } from '../../../../src/base/problem.ts';
 import { type BlockCause, describeBlocker } from '../../../../src/startup/decision/blocker.ts';
 import type { PeerState } from '../../../../src/startup/decision/peer-state.ts';
 import type { WaitingPeer } from '../../../../src/startup/decision/state.ts';
@@ -10,7 +12,10 @@ import { emptyVolume, list, originalIdentity, waiting } from '../../../support/f
 function fixFor(self: Partial<WaitingPeer>, ...causes: readonly BlockCause[]): string {
   const blockers = causes.map((cause, index) => ({ id: index + 2, reason: '', cause }));
   // The note reads no other field.
-  return waitingForPeers(blockers, { content: 'data', ...self } as WaitingPeer, []).fix;
+  return selectFix(
+    waitingForPeers(blockers, { content: 'data', ...self } as WaitingPeer, [], 60_000),
+    runsInPod(),
+  ).fix;
 }
 
 it('names only the members that a restore still needs restarted', () => {
@@ -27,12 +32,15 @@ it('advises waiting for the expiry only until the restore is accepted', () => {
 });
 
 it('names the pod management policy if too few members are present', () => {
+  vi.stubEnv('KUBERNETES_SERVICE_HOST', '127.0.0.1');
   expect(fixFor({}, 'too-few-members')).toContain('podManagementPolicy: Parallel');
 });
 
 it.each(['too-few-members', 'tls-failed', 'unexpected-process'] as const)(
-  'warns of a rolling update for %s',
+  'warns of a rolling update for %s only in a pod',
   (cause) => {
+    expect(fixFor({}, cause)).not.toContain('update');
+    vi.stubEnv('KUBERNETES_SERVICE_HOST', '127.0.0.1');
     expect(fixFor({}, cause)).toContain('#repair-a-pod-before-an-update');
   },
 );
@@ -58,4 +66,24 @@ it('shows the groups and weights in which two member lists differ', () => {
     message: expect.stringContaining('there: voters 1 2 3 with group.1=1:2:3 weight.1=2'),
     fix: expect.stringContaining('groups and weights'),
   });
+});
+
+it.each(['too-few-members', 'smaller-member-list', 'name-not-found'] as const)(
+  'names the StatefulSet or GitOps for %s only in a pod',
+  (cause) => {
+    expect(fixFor({}, cause)).not.toMatch(/StatefulSet|GitOps|pod/);
+    vi.stubEnv('KUBERNETES_SERVICE_HOST', '127.0.0.1');
+    expect(fixFor({}, cause)).toContain('GitOps');
+  },
+);
+
+it.each([
+  ['in a pod', '127.0.0.1'],
+  ['elsewhere', undefined],
+])('advises a recovery first only after every missing member has replied, %s', (_place, apiHost) => {
+  vi.stubEnv('KUBERNETES_SERVICE_HOST', apiHost);
+  expect(fixFor({}, 'too-few-volumes')).toMatch(/^[^;]*zk-member recover[^;]*discards[^;]*$/);
+  expect(fixFor({}, 'too-few-volumes', 'too-few-members')).toMatch(
+    /^start these servers \(server 3\).*recover.*discards.*ZK_WAIT_FOR_QUORUM.*overwrite/,
+  );
 });

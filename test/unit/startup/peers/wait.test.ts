@@ -7,7 +7,7 @@
 // A running ZooKeeper closes the connection on a hello. It is then sent srvr, envi, conf and mntr in that order, until
 // its state and voters are known. A server with data first queries each peer once (the survey), and waits only if needed.
 
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import type { LocalState } from '../../../../src/startup/decision/state.ts';
 import { chooseNextStep } from '../../../../src/startup/next-step.ts';
 import type { Hello } from '../../../../src/startup/peers/hello.ts';
@@ -384,7 +384,7 @@ describe('the startup of a volume with data', () => {
     await run.endPauses();
     expect(run.printed).toEqual([
       expect.stringMatching(
-        /fix: start these .*correct their addresses .*ZK_WAIT_FOR_QUORUM=false, which .*zk-member recover/,
+        /fix: start these .*correct their addresses .*zk-member recover.*ZK_WAIT_FOR_QUORUM=false, which/,
       ),
     ]);
   });
@@ -599,7 +599,7 @@ describe('waitToStart while it is waiting', () => {
 
   it.each([
     ['timeout', /name lookup timed out.*\n {2}fix: check DNS/],
-    ['ENOTFOUND', /name not found\n {2}fix: start these servers, .*host names.*headless Service/],
+    ['ENOTFOUND', /name not found\n {2}fix: start these servers, .*host names/],
     ['EAI_AGAIN', /EAI_AGAIN.*\n {2}fix: check DNS/],
   ])('suggests a specific fix for the DNS result %s', async (code, expected) => {
     const failed = code === 'timeout' ? { kind: 'timeout' as const } : { kind: 'failed' as const, code };
@@ -612,6 +612,7 @@ describe('waitToStart while it is waiting', () => {
   });
 
   it('advises recreating the StatefulSet only after a minute', async () => {
+    vi.stubEnv('KUBERNETES_SERVICE_HOST', '127.0.0.1');
     const lookup = async () => ({ kind: 'failed' as const, code: 'ENOTFOUND' });
     const run = await startWait(
       {},
