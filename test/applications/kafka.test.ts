@@ -1,5 +1,5 @@
 // Tests the Kafka recipe of docs/clients.md through a leader restart, an undelete and a restore.
-import { globSync, rmSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { afterAll, beforeAll, expect, it } from 'vitest';
 import { Ensemble } from '../support/applications/ensemble.ts';
 import { applicationFlags, javaSource } from '../support/applications/jars.ts';
@@ -9,6 +9,7 @@ import { freePort } from '../support/process/free-port.ts';
 import { until } from '../support/process/poll.ts';
 
 const resources = new AsyncDisposableStack();
+const restoreRecipe = readSectionCode('docs/clients.md', 'Kafka').join('');
 const messages: string[] = [];
 let zk: Ensemble;
 let brokers: readonly JavaServer[];
@@ -22,6 +23,9 @@ function configureBroker(id: number, address: string, flags: readonly string[]):
     `listeners=PLAINTEXT://${address}`,
     `log.dirs=${zk.directory}/${name}`,
     'log.cleaner.dedupe.buffer.size=2000000',
+    'offsets.topic.num.partitions=1',
+    'offsets.topic.replication.factor=2',
+    'group.initial.rebalance.delay.ms=0',
   ];
   const file = `${zk.directory}/${name}.properties`;
   writeFileSync(file, properties.join('\n'));
@@ -57,6 +61,8 @@ beforeAll(async () => {
   client = resources.use(startClient([...flags, javaSource('KafkaClient'), addresses.join()]));
   await start(brokers);
   await until('the topic to be created', async () => (await client.send('create')) === '2');
+  // This request creates the topic that stores the group's position, so that the backup includes it.
+  expect(await client.send('positions')).toBe('0');
   await untilInSync();
   // No producer has an ID yet, so a restore of this backup issues all of them again.
   await zk.backUp();
@@ -78,19 +84,40 @@ it('keeps a topic working after an undelete', async () => {
   await expectWorkingTopic();
 });
 
-it('keeps all messages, and stores new ones, after the documented restore', async () => {
+it('rejects the restore recipe while brokers are running', async () => {
+  await expect(zk.shell(restoreRecipe)).rejects.toThrow('failed: stop these brokers');
+});
+
+it('fails the restore recipe without partitions, or if it cannot read or write one', async () => {
+  const cli = (...commands: readonly string[]): Promise<string> =>
+    zk.shell(`zkCli.sh -server 127.0.0.1:2181 <<'END'\n${commands.join('\n')}\nEND`);
+  const recipe = restoreRecipe.replace('CHROOT=/kafka', 'CHROOT=');
+  const parents = ['/brokers', '/brokers/partitions', '/brokers/partitions/0'];
+  const state = `${parents.at(-1)}/state`;
+  await cli('create /latest_producer_id_block', ...parents.map((path) => `create ${path}`));
+  await expect(zk.shell(recipe)).rejects.toThrow('failed: no partitions');
+  await cli(`create ${state}`);
+  await expect(zk.shell(recipe)).rejects.toThrow('failed: cannot read every partition');
+  await cli(`set ${state} {"leader_epoch":1}`, `setAcl ${state} world:anyone:r`);
+  await expect(zk.shell(recipe)).rejects.toThrow('failed: not every value was stored');
+});
+
+it('keeps all messages and the position of a consumer group after the documented restore', async () => {
   // Each restart raises the leader epoch above the one in the backup.
   for (const broker of brokers) {
     await stop([broker]);
     await start([broker]);
     await expectWorkingTopic();
   }
+  expect(await client.send('consume')).toBe(messages.join(' '));
+  const readCount = messages.length;
+  await expectWorkingTopic();
   await stop(brokers);
   await zk.restore();
-  await zk.shell(readSectionCode('docs/clients.md', 'Kafka').join(''));
-  for (const file of globSync(`${zk.directory}/kafka-*/*/leader-epoch-checkpoint`)) rmSync(file);
+  await zk.shell(restoreRecipe);
   // If both brokers started together, the follower would count as in sync without having fetched.
   await brokers[1]?.start(async () => (await client.send('brokers')) === '1');
   await start(brokers.slice(0, 1));
   await expectWorkingTopic();
+  expect(await client.send('consume')).toBe(messages.slice(readCount).join(' '));
 });

@@ -6,6 +6,7 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.StringJoiner;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.ListTopicsOptions;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -16,6 +17,8 @@ import org.apache.kafka.common.serialization.StringSerializer;
 
 public class KafkaClient {
   static final String TOPIC = "events";
+  static final String GROUP = "application";
+  static final TopicPartition PARTITION = new TopicPartition(TOPIC, 0);
   static final Properties SETTINGS = new Properties();
 
   public static void main(String[] arguments) throws Exception {
@@ -34,10 +37,33 @@ public class KafkaClient {
     return switch (command[0]) {
       case "brokers" -> admin.describeCluster().nodes().get().size();
       case "create" -> admin.createTopics(Set.of(new NewTopic(TOPIC, 1, (short) 2))).replicationFactor(TOPIC).get();
-      case "in-sync" -> admin.describeTopics(Set.of(TOPIC)).topicNameValues().get(TOPIC).get().partitions().get(0).isr().size();
+      case "in-sync" -> countInSyncReplicas(admin);
       case "append" -> append(command[1]);
+      case "positions" -> admin.listConsumerGroupOffsets(GROUP).partitionsToOffsetAndMetadata().get().size();
+      case "consume" -> consume();
       default -> throw new IllegalArgumentException(command[0]);
     };
+  }
+
+  // Returns the lowest count among all topics, including the topic that stores the group's position.
+  static int countInSyncReplicas(Admin admin) throws Exception {
+    var names = admin.listTopics(new ListTopicsOptions().listInternal(true)).names().get();
+    var topics = admin.describeTopics(names).allTopicNames().get().values();
+    return topics.stream().mapToInt(topic -> topic.partitions().get(0).isr().size()).min().orElse(0);
+  }
+
+  // Returns the messages that the consumer group has not read yet, and commits its position with the leader epoch.
+  static String consume() {
+    Properties settings = new Properties();
+    settings.putAll(SETTINGS);
+    settings.put("group.id", GROUP);
+    settings.put("auto.offset.reset", "earliest");
+    try (var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
+      consumer.subscribe(Set.of(TOPIC));
+      String messages = readUntil(consumer, consumer.endOffsets(Set.of(PARTITION)).get(PARTITION));
+      consumer.commitSync();
+      return messages;
+    }
   }
 
   // Sends a message with a new producer ID, and returns all messages of the topic.
@@ -45,16 +71,19 @@ public class KafkaClient {
     try (var producer = new KafkaProducer<>(SETTINGS, new StringSerializer(), new StringSerializer());
         var consumer = new KafkaConsumer<>(SETTINGS, new StringDeserializer(), new StringDeserializer())) {
       long offset = producer.send(new ProducerRecord<>(TOPIC, message)).get().offset();
-      TopicPartition partition = new TopicPartition(TOPIC, 0);
-      consumer.assign(Set.of(partition));
-      consumer.seek(partition, 0);
-      StringJoiner messages = new StringJoiner(" ");
-      while (consumer.position(partition) <= offset) {
-        var records = consumer.poll(Duration.ofSeconds(30));
-        if (records.isEmpty()) throw new IllegalStateException("cannot read beyond: " + messages);
-        records.forEach(record -> messages.add(record.value()));
-      }
-      return messages.toString();
+      consumer.assign(Set.of(PARTITION));
+      consumer.seek(PARTITION, 0);
+      return readUntil(consumer, offset + 1);
     }
+  }
+
+  static String readUntil(KafkaConsumer<String, String> consumer, long endOffset) {
+    StringJoiner messages = new StringJoiner(" ");
+    do {
+      var records = consumer.poll(Duration.ofSeconds(60));
+      if (records.isEmpty()) throw new IllegalStateException("cannot read beyond: " + messages);
+      records.forEach(record -> messages.add(record.value()));
+    } while (consumer.position(PARTITION) < endOffset);
+    return messages.toString();
   }
 }

@@ -2,6 +2,7 @@
 import { execa } from 'execa';
 import { create, withSession } from '../client/clients.ts';
 import { deleteAll, listSubtree } from '../client/subtree.ts';
+import { quickJvmFlags } from '../process/quick-start.ts';
 import { launcherPath, run } from '../process/run.ts';
 import { untilPersisted } from '../server/persistence.ts';
 import { type Pod, Pods } from '../server/pods.ts';
@@ -39,7 +40,7 @@ export class Ensemble implements AsyncDisposable {
     const environment = this.#first.environment();
     const PATH = [launcherPath(''), `${environment.ZK_HOME}/bin`, environment.PATH].join(':');
     const script = this.localize(commands).replaceAll(/kubectl exec (-i )?zk-0 -- /g, '');
-    const env = { ...environment, PATH };
+    const env = { ...environment, PATH, CLIENT_JVMFLAGS: quickJvmFlags };
     return (await execa('bash', ['-ec', script], { cwd: this.directory, env, extendEnv: false })).stdout;
   }
 
