@@ -136,7 +136,10 @@ function isTimeRange(text: string, zoneName: string): boolean {
   // No zone is more than 12 hours behind UTC.
   if (end > '12:00' || /^[AP]M$/.test(zoneName)) return true;
   const offsets = zoneOffsets[zoneName];
-  return offsets ? !offsets.includes(`-${end}`) : zoneName !== '' && end > start;
+  if (offsets) return !offsets.includes(`-${end}`);
+  // An offset is often set apart from the time, as in `01:30 -03:00 BRT`, but these regions have no negative offsets.
+  const looksLikeOffset = text.includes(` -${end}`) && !/^(?:AFRICA|ASIA|AUSTRALIA|EUROPE)\//.test(zoneName);
+  return !looksLikeOffset && zoneName !== '' && end > start;
 }
 
 /** Extracts the date, the time of day and the offset, in that order. Whatever remains should be a zone name. */
