@@ -53,3 +53,15 @@ it.each([
   const { stdout } = await execa('bash', ['-c', script]);
   expect(stdout.split(/\s+/)).toEqual(expect.arrayContaining(offered.split(' ')));
 });
+
+it.each([
+  ['zk-member statu', 'use zk-member status'],
+  ['zk-member remove 3', 'zk-member --help'],
+  ['zk-member rsync', 'zk-member --help'],
+  ['zk-member recover --list', 'see zk-member recover --help'],
+  ['zk-local pipe', 'to run pipe'],
+  ['zk-restore --replay', 'see zk-restore --help'],
+])('suggests only a harmless command for "%s"', async (line, fix) => {
+  const [name = '', ...args] = line.split(' ');
+  expect(await run(name, args)).toMatchObject({ status: 64, stderr: expect.stringContaining(`fix: ${fix}`) });
+});

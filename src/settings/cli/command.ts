@@ -22,6 +22,8 @@ export interface CommandOption {
   readonly excludes?: readonly string[];
   /** The options of which at least one must accompany this option, without dashes. */
   readonly needs?: readonly string[];
+  /** True if using it can discard data or remove members. A similar spelling is then no reason to suggest it. */
+  readonly isDestructive?: boolean;
   /** Returns the values that shell completion offers. */
   readonly complete?: () => Promise<readonly string[]>;
 }
@@ -35,7 +37,7 @@ interface Example {
   readonly command: string;
 }
 
-export interface CommandSpec {
+export interface CommandSpec extends Pick<CommandOption, 'isDestructive'> {
   readonly name: string;
   readonly usage: string;
   readonly options: CommandOptions;

@@ -43,7 +43,7 @@ export async function dispatch(argv: readonly string[], command: Command): Promi
   if (subcommand) return execute(rest, subcommand);
   const fix = command.unknownSubcommandFix?.(name);
   if (fix === undefined) return execute(argv, command);
-  const problem = unknownSubcommand(command.name, name, Object.keys(subcommands), fix);
+  const problem = unknownSubcommand(command.name, name, subcommands, fix);
   throw new OperationalError(exitCodes.usage, problem);
 }
 

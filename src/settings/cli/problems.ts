@@ -55,7 +55,8 @@ function suggestArgument(command: CommandSpec, typed: string, names: readonly st
   const suggestion = closestMatch(name, names);
   const isOpposite = name.startsWith('no-') && suggestion?.startsWith('no-') === false;
   if (isOpposite) return 'remove it; to disable a switch, use the form --NAME=false';
-  return suggestion === undefined ? `see ${command.name} --help` : `use --${suggestion}`;
+  const isSafe = suggestion !== undefined && !command.options[suggestion]?.isDestructive;
+  return isSafe ? `use --${suggestion}` : `see ${command.name} --help`;
 }
 
 /** @param names the command's flags, without dashes */
@@ -115,20 +116,22 @@ export function renamedFlag(name: string, value: string, successor: string): Pro
   };
 }
 
-/** @param fallbackFix the fix to suggest if no subcommand has a similar name */
+/** @param fallbackFix the fix to suggest if no subcommand has a similar name, or if that subcommand is destructive */
 export function unknownSubcommand(
   command: string,
   name: string,
-  names: readonly string[],
+  subcommands: Readonly<Record<string, Pick<CommandSpec, 'isDestructive'>>>,
   fallbackFix: string,
 ): Problem {
+  const names = Object.keys(subcommands);
   const suggestion = closestMatch(name, names);
+  const isSafe = suggestion !== undefined && !subcommands[suggestion]?.isDestructive;
   return {
     id: 'unknown-subcommand',
     severity: 'error',
     subject: name,
     message: `${name} is not a subcommand of ${command}; expected one of ${names.join(', ')}`,
-    fix: suggestion === undefined ? fallbackFix : `use ${command} ${suggestion}`,
+    fix: isSafe ? `use ${command} ${suggestion}` : fallbackFix,
   };
 }
 

@@ -76,6 +76,7 @@ export const backupSpec = {
       value: 'N',
       parser: keywordOr(['all'], wholeNumber(1, 10_000)),
       needs: ['output'],
+      isDestructive: true,
     },
     pods: {
       about: 'Back up the first of these Kubernetes pods that is in the quorum, instead of the local volume',
@@ -191,16 +192,19 @@ export const restoreSpec = {
     replace: {
       about: "Replace this volume's data if its last zxid is at most ZXID; the old data is set aside",
       value: 'ZXID',
+      isDestructive: true,
     },
     'replace-ensemble': {
       about: 'Replace the data on every member of ensemble ID; requires restarting all members',
       value: 'ID',
       excludes: ['if-empty', 'cancel'],
+      isDestructive: true,
     },
     lost: {
       about: 'Do not wait for these servers: comma-separated IDs from myid, such as 2,3 for zk-1 and zk-2',
       value: 'IDS',
       excludes: ['cancel'],
+      isDestructive: true,
     },
     'expire-after': {
       about: 'Cancel a restore over data if the servers have not restarted within this time',
@@ -219,6 +223,7 @@ export const restoreSpec = {
     salvage: {
       about: "Restore this volume's own files up to the first missing transaction; the old data is set aside",
       excludes: ['to-zxid', 'to-time', 'replace', 'if-empty', 'for-startup', 'cancel'],
+      isDestructive: true,
     },
     cancel: {
       about: 'Discard a pending restore',

@@ -14,7 +14,7 @@ import type { Network } from '../../startup/peers/query.ts';
 import type { LocalMember } from './local-member.ts';
 
 export interface Subcommand<Options extends CommandOptions = CommandOptions>
-  extends Pick<CommandSpec, 'examples'> {
+  extends Pick<CommandSpec, 'examples' | 'isDestructive'> {
   /** One line for the overview in `zk-member --help`. */
   readonly about: string;
   /** The description in the subcommand's help. */

@@ -21,6 +21,7 @@ export const forget = defineSubcommand({
   about: 'Abort a scale-up from one server whose new volumes are lost',
   details:
     'Aborts a scale-up from a single server. Run it on the original server if it is waiting for new servers whose volumes are lost. The server resumes serving after its next restart. In a larger ensemble, start the other members instead.',
+  isDestructive: true,
   examples: [
     { about: 'Abort the change', command: 'zk-member forget' },
     {

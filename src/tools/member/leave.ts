@@ -31,6 +31,7 @@ export const leave = defineSubcommand({
   about: 'Remove this server from the ensemble (preStop hook)',
   details:
     'Removes this server from the ensemble. In a pod, the server leaves only if its ordinal is beyond the StatefulSet replicas. Otherwise it completes any scale-down in progress and stays a member. Outside Kubernetes, the server always leaves. It rejoins the next time it starts.',
+  isDestructive: true,
   examples: [
     { about: 'Remove this server before stopping it', command: 'zk-member leave' },
     { about: 'Wait up to two minutes for a quorum', command: 'zk-member leave --timeout=120' },

@@ -53,6 +53,7 @@ function toCommand(name: string, subcommand: Subcommand): Command {
     usage: `${commandName} ${name} [flags]\n\n${subcommand.details}`,
     options: subcommand.options,
     examples: subcommand.examples,
+    isDestructive: subcommand.isDestructive ?? false,
     takesSettings: true,
     usedSettings: [...volumeSettings, ...peerSettings, ...(subcommand.extraSettings ?? [])],
     checkFlags: ({ flags }) => checkTarget(flags, subcommand),

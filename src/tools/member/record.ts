@@ -37,6 +37,7 @@ export const record = defineSubcommand({
   options: {
     'start-over': {
       about: 'Let this empty server bootstrap, which gives up the data of the recorded ensemble',
+      isDestructive: true,
     },
   },
   supportsStaticMembership: true,

@@ -32,6 +32,7 @@ export const recover = defineSubcommand({
   about: 'Rebuild the ensemble from this volume if a majority is lost',
   details:
     'Shows the last write of each member that reports it, and records a request for the next startup. The writes that no surviving volume has are lost. The command fails if this volume has no data, if a member is serving or reports newer data, or if a running member must be restarted first. It cannot check unreachable members, so startup waits for them unless --lost names them. Startup drops the request if the ensemble can continue without it.',
+  isDestructive: true,
   examples: [
     { about: 'Rebuild the ensemble from this volume', command: 'zk-member recover' },
     {
@@ -43,9 +44,11 @@ export const recover = defineSubcommand({
     lost: {
       about: 'Do not wait for these servers: comma-separated IDs from myid, such as 2,3 for zk-1 and zk-2',
       value: 'IDS',
+      isDestructive: true,
     },
     'discard-newer': {
       about: 'Proceed even if another volume has or may have newer writes, which can then be lost',
+      isDestructive: true,
     },
     'expire-after': {
       about: 'Ignore --lost and --discard-newer if the server starts later than this',

@@ -25,6 +25,7 @@ export const resync = defineSubcommand({
   about: 'Set the data aside and copy it from the other members',
   details:
     'Records a request for the next startup, which renames the version-2 directories to version-2.aside-TIME and rejoins with an empty volume. Nothing is deleted. A quorum of the same ensemble must be serving without this server, both now and at startup.',
+  isDestructive: true,
   examples: [
     { about: 'Copy the data from the other members', command: 'zk-member resync' },
     {
@@ -33,10 +34,15 @@ export const resync = defineSubcommand({
     },
   ],
   options: {
-    ensemble: { about: 'Join this ensemble even though the volume belongs to another one', value: 'ID' },
+    ensemble: {
+      about: 'Join this ensemble even though the volume belongs to another one',
+      value: 'ID',
+      isDestructive: true,
+    },
     force: {
       about: 'Skip all checks; the ensemble loses the writes that only this volume has',
       excludes: ['ensemble'],
+      isDestructive: true,
     },
     'expire-after': {
       about: 'Cancel a forced request if the server has not restarted within this time',

@@ -17,7 +17,10 @@ import {
 } from './handlers.ts';
 
 interface LocalSubcommand
-  extends Pick<CommandSpec, 'usage' | 'positionals' | 'positionalChoices' | 'options' | 'examples'> {
+  extends Pick<
+    CommandSpec,
+    'usage' | 'positionals' | 'positionalChoices' | 'options' | 'examples' | 'isDestructive'
+  > {
   /** Returns the text to print. */
   run(call: SubcommandCall): Promise<string>;
 }
@@ -97,6 +100,7 @@ const subcommands: Readonly<Record<string, LocalSubcommand>> = {
       { about: 'Clean up after a killed test run', command: 'zk-local clean' },
       { about: 'Also remove the logs of failed runs', command: 'zk-local clean --kept' },
     ],
+    isDestructive: true,
     run: clean,
   },
 };
@@ -133,6 +137,7 @@ function defineFaultSubcommand(fault: Fault): LocalSubcommand {
   const canWait = ['start', 'restart', 'thaw'].includes(fault);
   return {
     usage: `${target} [flags]\n\n${faultDescriptions[fault]}\nMEMBER is a server name, an ID, or a role: leader, follower or observer.`,
+    isDestructive: ['kill', 'stop', 'wipe'].includes(fault),
     positionals: ['MEMBER'],
     positionalChoices: roles,
     options: canWait ? { dir, json, wait } : { dir, json },

@@ -30,7 +30,7 @@ export const cutOver = defineSubcommand({
     { about: 'Return the votes to the source', command: 'zk-member cut-over --reverse --apply' },
   ],
   options: {
-    apply: { about: 'Change the members' },
+    apply: { about: 'Change the members', isDestructive: true },
     reverse: { about: 'Restore the members from before the last cut-over on this server' },
     timeout: timeoutOption(60),
   },
