@@ -462,6 +462,12 @@ const invalidValues: readonly (readonly [label: string, values: object, messages
   ],
   ['a fractional heap size', { heap: '1.5Gi' }, ['fix: set heap: 1536m']],
   ['an observer among three servers', { observers: 1 }, ['fix: set observers: 0 or servers: 4']],
+  ['a numeric image tag', { image: { tag: 1742 } }, ['fix: put it in quotes, or pass it with --set-string']],
+  [
+    'a digest prefix in the repository without a digest',
+    { image: { repository: 'registry.example/zk:1@sha256', tag: 'latest' } },
+    ['fix: move it to image.tag'],
+  ],
   [
     'a tag in the repository',
     { image: { repository: 'registry.example/zk:1.2' } },
@@ -618,6 +624,16 @@ describe('the release notes', () => {
   ])('warn "%s" until the values are corrected', async (warning, values, correction) => {
     expect(await renderNotes(values)).toContain(warning);
     expect(await renderNotes({ ...values, ...correction })).not.toContain(warning);
+  });
+
+  it.each([
+    { extraEnv: [{ name: 'ZK_DATA_LOG_DIR', valueFrom: { configMapKeyRef: { name: 'zk', key: 'logs' } } }] },
+    { extraEnv: [{ name: 'ZK_DATA_LOG_DIR', value: '$(LOGS)' }] },
+    { extraEnvFrom: [{ configMapRef: { name: 'zk' } }] },
+  ])('assume no log directory if only the pod can resolve %j', async (values) => {
+    const notes = await renderNotes({ ...logVolume, ...values, diagnosticMode: true });
+    expect(notes).not.toContain('not on the log volume');
+    expect(notes).toMatch(/ls -l .*ZK_DATA_LOG_DIR/);
   });
 
   const balancer = { service: { type: 'LoadBalancer' } };
@@ -810,3 +826,11 @@ describe('the schema', () => {
     `);
   });
 });
+
+it.each(['registry.example:5000/zk@sha256', 'registry.example/zk:1@sha256'])(
+  'accepts a digest as the tag of %s',
+  async (repository) => {
+    const tag = 'a1'.repeat(32);
+    expect((await helmTemplate({ image: { repository, tag } })).stdout).toContain(`${repository}:${tag}`);
+  },
+);

@@ -21,9 +21,10 @@
 {{- $image := .Values.image -}}
 {{- $isOtherProduct := regexMatch "(^|/)((bitnami[a-z]*|signoz|soldevelo)/zookeeper|cp-zookeeper|k8szk|kubernetes-zookeeper)$" $image.repository -}}
 {{- $isOfficialImage := regexMatch "^(docker[.]io/)?(library/)?zookeeper$" $image.repository -}}
+{{- $isValidReference := regexMatch "^[^:@]+(:[^:@]+)?(@[^:@]+:[0-9a-f]{32,})?$" (include "zk.image" . | base) -}}
 {{- if or $isOtherProduct (and $isOfficialImage .Values.migrateFrom) }}
 {{- template "zk.problem" (list (printf "image.repository is %s, which is not a zk-bootstrap image" $image.repository) "set image.repository and image.tag to your zk-bootstrap image; see docs/images.md") }}
-{{- else if and (regexMatch ":[^/]*$" $image.repository) (or $image.tag (not $image.digest)) }}
+{{- else if and (regexMatch ":[^/]*$" $image.repository) (not $isValidReference) }}
 {{- template "zk.problem" (list (printf "image.repository includes a tag or digest, which results in the invalid image %s" (include "zk.image" .)) "move it to image.tag or image.digest") }}
 {{- else if regexMatch "-debian-[0-9]+-r[0-9]+$" $image.tag }}
 {{- template "zk.problem" (list (printf "image.tag is %s, a tag of Bitnami's image" $image.tag) "set image.repository and image.tag to your zk-bootstrap image; see docs/images.md") }}

@@ -44,6 +44,10 @@ translate another chart's values. Its errors also have no fix, and they hide the
 {{- $schema := last . -}}
 {{- if include "zk.violatesSchema" (list $value $schema) -}}
 {{- $fix := print "correct it, or remove it" (empty $schema.description | ternary "" (print ". " $schema.description)) -}}
+{{- $isNumber := has (include "zk.typeOf" $value) (list "integer" "number") -}}
+{{- if and $isNumber (not (include "zk.violatesSchema" (list (toJson $value) $schema))) -}}
+{{- $fix = print "put it in quotes, or pass it with --set-string; otherwise " $fix -}}
+{{- end -}}
 {{- template "zk.problem" (list (printf "%s: expected %s, got %s" $path (include "zk.describeSchema" $schema) (include "zk.describeValue" (list $path $value))) $fix) -}}
 {{- else if and (kindIs "slice" $value) $schema.items -}}
 {{- range $index, $item := $value -}}
