@@ -26,6 +26,8 @@ const native = {
   setupFiles: 'test/support/capture-output.ts',
   experimental: { viteModuleRunner: false, nodeLoader: false },
 };
+const cleanEnvironment = 'test/support/clean-environment.ts';
+const quick = { ...native, setupFiles: [cleanEnvironment, native.setupFiles] };
 const withServers = { maxWorkers: 2, testTimeout: 180_000, hookTimeout: 180_000 };
 const kubernetesTools = 'test/support/kubernetes/kubernetes-tools.ts';
 const serverTools = 'test/support/server/server-tools.ts';
@@ -34,14 +36,14 @@ const serverTools = 'test/support/server/server-tools.ts';
 const isQuickTier = process.env.npm_lifecycle_event === 'test';
 
 export const projects = [
-  project('unit', 1, native),
-  project('golden', 1, native),
-  project('property', 1, native),
+  project('unit', 1, quick),
+  project('golden', 1, quick),
+  project('property', 1, quick),
   project('kubernetes', 1, { globalSetup: kubernetesTools, env: quickGoEnvironment }),
   // These tests have deadlines, so they do not share the CPU with the property tests.
-  project('program', 2, { globalSetup: 'test/support/default-paths.ts' }),
+  project('program', 2, { setupFiles: cleanEnvironment, globalSetup: 'test/support/default-paths.ts' }),
   // The timeout includes the first download of ZooKeeper.
-  project('smoke', 2, { testTimeout: 600_000 }),
+  project('smoke', 2, { setupFiles: cleanEnvironment, testTimeout: 600_000 }),
   project('server', 3, { ...withServers, globalSetup: serverTools }),
   project('monitoring', 4, {
     ...withServers,

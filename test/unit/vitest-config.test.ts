@@ -2,6 +2,7 @@
 
 import { globSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
+import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import { projects } from '../../vitest.config.ts';
 import { filesOutside, rotation, selectPart } from '../support/rotation.ts';
@@ -46,6 +47,23 @@ describe('the Vitest projects', () => {
     const group = projects.find(({ test }) => test.name === name)?.test.sequence.groupOrder;
     const sameGroup = projects.filter(({ test }) => test.sequence.groupOrder === group);
     expect(sameGroup).toMatchObject([{ test: { name, maxWorkers } }]);
+  });
+});
+
+describe('the environment of the first two tiers', () => {
+  const setupFile = 'test/support/clean-environment.ts';
+
+  it.each(['unit', 'golden', 'smoke', 'property', 'program'])('is cleaned in %s', (name) => {
+    expect(JSON.stringify(projects.find(({ test }) => test.name === name))).toContain(setupFile);
+  });
+
+  it('keeps only the switches and what downloads need', async () => {
+    const kept = ['CI', 'ZK_TEST_RELEASES', 'https_proxy', 'NO_PROXY', 'SSL_CERT_DIR', 'ZK_LOCAL_MIRROR'];
+    const removed = ['SHELL', 'ZSH_NAME', 'ZK_REPLICAS', 'KUBERNETES_SERVICE_HOST'];
+    const env = Object.fromEntries([...kept, ...removed].map((name) => [name, '1']));
+    const args = ['--import', `./${setupFile}`, '--print', 'Object.keys(process.env).join()'];
+    const { stdout } = await execa(process.execPath, args, { cwd: root, env, extendEnv: false });
+    expect(stdout).toBe(kept.join());
   });
 });
 

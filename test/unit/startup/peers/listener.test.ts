@@ -9,6 +9,7 @@ import { loopback } from '../../../../src/tools/local/servers/ports.ts';
 import { sendCommand } from '../../../../src/zookeeper/four-letter.ts';
 import type { Reply } from '../../../../src/zookeeper/status.ts';
 import { freePort } from '../../../support/process/free-port.ts';
+import { hasIpv6Loopback } from '../../../support/process/ipv6.ts';
 
 /** Starts a listener on loopback, and returns its reply to a command. */
 async function sendToListener(
@@ -69,16 +70,19 @@ describe('listen', () => {
     expect((await sendToListener(`${helloPrefix}${'x'.repeat(70_000)}`)).kind).toBe('closed');
   });
 
-  it.each([undefined, '::'])('answers hellos over IPv4 and IPv6 when it listens on %s', async (address) => {
-    const replies = await sendToHosts(['127.0.0.1', '::1'], address, `${helloPrefix}1\n`, (line) => line);
-    expect(replies).toEqual([
-      { kind: 'answer', text: '1' },
-      { kind: 'answer', text: '1' },
-    ]);
-  });
+  it.runIf(hasIpv6Loopback).each([undefined, '::'])(
+    'answers hellos over IPv4 and IPv6 when it listens on %s',
+    async (address) => {
+      const replies = await sendToHosts(['127.0.0.1', '::1'], address, `${helloPrefix}1\n`, (line) => line);
+      expect(replies).toEqual([
+        { kind: 'answer', text: '1' },
+        { kind: 'answer', text: '1' },
+      ]);
+    },
+  );
 
   // The second column has the results of connecting to 127.0.0.1 and to ::1.
-  it.each([
+  it.runIf(hasIpv6Loopback).each([
     ['127.0.0.1', ['answer', 'refused']],
     ['0.0.0.0', ['answer', 'refused']],
     ['::1', ['refused', 'answer']],

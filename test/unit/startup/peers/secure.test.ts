@@ -6,6 +6,7 @@ import { helloPrefix, listen } from '../../../../src/startup/peers/listener.ts';
 import { withTls } from '../../../../src/startup/peers/secure.ts';
 import { connectionOptions } from '../../../../src/tls/connect.ts';
 import { freePort } from '../../../support/process/free-port.ts';
+import { hasIpv6Loopback } from '../../../support/process/ipv6.ts';
 import { temporaryDirectory } from '../../../support/process/run.ts';
 import { type CertifiedKey, createAuthority } from '../../../support/tls/authority.ts';
 import { issueWithOpenSsl } from '../../../support/tls/openssl.ts';
@@ -84,7 +85,8 @@ describe('a listener with TLS', () => {
     expect((await sendToListener(hello, service, service)).kind).toBe('answer');
   });
 
-  it.each(['127.0.0.1', '::1'])('is verified against the queried IP address %s', async (host) => {
+  it.for(['127.0.0.1', '::1'])('is verified against the queried IP address %s', async (host, { skip }) => {
+    skip(host === '::1' && !hasIpv6Loopback, 'this machine has no IPv6 loopback');
     expect(await sendToListener(hello, identity(), identity(), host)).toEqual({
       kind: 'answer',
       text: 'answer to hello\n',
