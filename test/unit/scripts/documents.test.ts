@@ -29,8 +29,9 @@ describe.each(documents)('$file', ({ file, text }) => {
   });
 
   it('defines the names in its commands, or links to their definition', () => {
-    const isDefined = /^ZK=|#names-in-the-examples/m.test(text);
-    expect(isDefined ? [] : matches(text, /(\$(?:ZK|PVC))\b/g)).toEqual([]);
+    const isDefined = (name: string): boolean =>
+      new RegExp(`^${name}=|#names-in-the-examples`, 'm').test(text);
+    expect(matches(text, /\$(ZK|PVC)\b/g).filter((name) => !isDefined(name))).toEqual([]);
   });
 
   it('mentions only repository paths that exist', () => {
