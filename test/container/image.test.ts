@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
-import { baseImages } from '../support/container/base-images.ts';
+import { baseImages, shippedRelease } from '../support/container/base-images.ts';
 import {
   type Container,
   type ContainerOptions,
@@ -104,6 +104,11 @@ describe('the default image', () => {
     );
     expect(await execOutput('id', '-u')).toBe('0');
   });
+});
+
+it('contains the ZooKeeper release that the Dockerfile names', async () => {
+  const jars = await docker(['run', '--rm', images.final, 'ls', '/opt/zookeeper/lib']);
+  expect(jars.split('\n')).toContain(`zookeeper-${shippedRelease}.jar`);
 });
 
 it('ships only /opt/zk-bootstrap in the toolkit image', async () => {

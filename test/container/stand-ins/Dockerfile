@@ -65,7 +65,7 @@ ENV ZOO_CONF_DIR=/conf \
 RUN groupadd --system --gid 1000 zookeeper \
  && useradd --system --gid 1000 --uid 1000 zookeeper \
  && install -d -o zookeeper -g zookeeper /conf /data /datalog /logs
-ARG RELEASE=3.9.5
+ARG RELEASE
 WORKDIR /apache-zookeeper-$RELEASE-bin
 COPY --from=scripts /source/bin bin
 COPY --from=scripts /source/LICENSE.txt /source/NOTICE.txt ./

@@ -9,10 +9,12 @@ import {
   readFileSync,
   renameSync,
   rmSync,
+  writeFileSync,
 } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
+import { readBuildArguments } from '../../../scripts/release/images.ts';
 import { debianMirror, installPackages, suite } from '../server/debian-packages.ts';
 import { installJavaTools } from '../server/zookeeper-jars.ts';
 import { cached, checkout, docker, tryDocker } from './docker.ts';
@@ -26,6 +28,11 @@ export interface BaseImage {
   readonly image: string;
   readonly isStandIn: boolean;
 }
+
+const buildArguments = readBuildArguments(readFileSync(join(checkout, 'Dockerfile'), 'utf8'));
+
+/** The ZooKeeper release in the Dockerfile, which the stand-ins contain too. */
+export const shippedRelease = buildArguments.ZOOKEEPER_VERSION ?? '';
 
 const standInDirectory = join(checkout, 'test/container/stand-ins');
 /** Maps each build argument to its stage in the stand-in Dockerfile. */
@@ -58,11 +65,9 @@ export async function ensureBaseImages(log: (message: string) => void): Promise<
 }
 
 function readImageArguments(): readonly { readonly argument: string; readonly name: string }[] {
-  const message = readFileSync(join(checkout, 'Dockerfile'), 'utf8');
-  return [...message.matchAll(/^ARG (\w+_IMAGE)=(\S+)$/gm)].map(([, argument = '', name = '']) => ({
-    argument,
-    name,
-  }));
+  return Object.entries(buildArguments)
+    .filter(([argument]) => argument.endsWith('_IMAGE'))
+    .map(([argument, name]) => ({ argument, name }));
 }
 
 async function imageExists(image: string): Promise<boolean> {
@@ -71,7 +76,7 @@ async function imageExists(image: string): Promise<boolean> {
 
 /** Returns the stand-in's image name. Its tag hashes the build inputs, so changing them triggers a rebuild. */
 function standInName(argument: string): string {
-  const hash = createHash('sha256').update(process.version);
+  const hash = createHash('sha256').update(process.version).update(shippedRelease);
   for (const name of readdirSync(standInDirectory).sort())
     hash.update(readFileSync(join(standInDirectory, name)));
   return `zk-bootstrap-stand-in/${stages[argument]}:${hash.digest('hex').slice(0, 12)}`;
@@ -82,12 +87,12 @@ async function buildStandIns(log: (message: string) => void): Promise<void> {
   mkdirSync(cached(), { recursive: true });
   const context = mkdtempSync(cached('stand-ins-'));
   try {
-    await Promise.all([addDebian(context), downloadJars(join(context, 'jars')), addNode(context)]);
+    await Promise.all([addDebian(context), addJars(context), addNode(context)]);
     for (const [argument, stage] of Object.entries(stages)) {
       const tag = standInName(argument);
       const file = join(standInDirectory, 'Dockerfile');
-      const args = ['build', '--file', file, '--target', stage, '--tag', tag, context];
-      await docker(args, { timeoutMs: 900_000 });
+      const args = ['build', '--file', file, '--target', stage, '--tag', tag];
+      await docker([...args, '--build-arg', `RELEASE=${shippedRelease}`, context], { timeoutMs: 900_000 });
       log(`built ${tag}`);
     }
   } finally {
@@ -113,11 +118,14 @@ async function addDebian(context: string): Promise<void> {
   await execa('ln', [archive, join(context, 'debian.tar')]);
 }
 
-/** Downloads the jars that a ZooKeeper release ships in lib/. */
-async function downloadJars(directory: string): Promise<void> {
+/** Adds the jars that a ZooKeeper release ships in lib/ to the build context. */
+async function addJars(context: string): Promise<void> {
   await installJavaTools();
+  // Maven does not expand properties in the version of a parent.
+  const pom = readFileSync(join(standInDirectory, 'pom.xml'), 'utf8').replace('@RELEASE@', shippedRelease);
+  writeFileSync(join(context, 'pom.xml'), pom);
   const options = ['-q', '-B', 'dependency:copy-dependencies', '-DincludeScope=runtime'];
-  await execa('mvn', [...options, `-DoutputDirectory=${directory}`], { cwd: standInDirectory, all: true });
+  await execa('mvn', [...options, `-DoutputDirectory=${context}/jars`], { cwd: context, all: true });
 }
 
 /** Adds the running Node binary and an npm tarball to the build context. */
