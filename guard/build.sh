@@ -8,8 +8,14 @@ trap 'rm -rf "$classes"' EXIT
 
 # The excluded warnings are not about this source: Java 8 is an old target, and ZooKeeper's JARs refer to absent JARs
 # and annotations.
-"${tools}javac" -J-XX:TieredStopAtLevel=1 --release 8 -Xlint:all,-options,-path,-classfile -Werror -proc:none \
-  -cp "$1" -d "$classes" "$source"/src/zkbootstrap/*.java "$source"/src/org/apache/zookeeper/server/*.java
+compile() {
+  "${tools}javac" -J-XX:TieredStopAtLevel=1 --release 8 -Xlint:all,-options,-path,-classfile -Werror -proc:none \
+    -d "$classes" "$@" "$source"/src/zkbootstrap/*.java "$source"/src/org/apache/zookeeper/server/*.java
+}
+compile -cp "$1" "$source"/optional/zkbootstrap/*.java || {
+  compile -cp "$1"
+  echo 'built the server guard without the quorum login hook, which does not fit this ZooKeeper build' >&2
+}
 mkdir -p "$2/bin"
 "${tools}jar" --create --no-manifest --file "$2/zk-bootstrap-guard.jar" -C "$classes" .
 install -m 755 "$source/bin/java" "$2/bin/java"

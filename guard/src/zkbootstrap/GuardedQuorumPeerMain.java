@@ -1,12 +1,10 @@
 package zkbootstrap;
 
-import java.io.File;
 import java.io.IOException;
 import java.util.Optional;
 import javax.security.sasl.SaslException;
 import org.apache.zookeeper.audit.ZKAuditProvider;
 import org.apache.zookeeper.server.ExitCode;
-import org.apache.zookeeper.server.ZKDatabase;
 import org.apache.zookeeper.server.admin.AdminServer.AdminServerException;
 import org.apache.zookeeper.server.persistence.FileTxnSnapLog.DatadirException;
 import org.apache.zookeeper.server.quorum.QuorumPeer;
@@ -17,7 +15,7 @@ import org.slf4j.LoggerFactory;
 
 /** Runs ZooKeeper's main class with a {@link GuardedDatabase}. See docs/guard.md. */
 public final class GuardedQuorumPeerMain extends QuorumPeerMain {
-  private File dataLogDir;
+  private QuorumPeerConfig config;
 
   private GuardedQuorumPeerMain() {}
 
@@ -94,21 +92,12 @@ public final class GuardedQuorumPeerMain extends QuorumPeerMain {
   @Override
   public void runFromConfig(QuorumPeerConfig config) throws IOException, AdminServerException {
     StandaloneHook.disable();
-    dataLogDir = config.getDataLogDir();
+    this.config = config;
     super.runFromConfig(config);
   }
 
   @Override
   protected QuorumPeer getQuorumPeer() throws SaslException {
-    return new GuardedPeer();
-  }
-
-  private final class GuardedPeer extends QuorumPeer {
-    GuardedPeer() throws SaslException {}
-
-    @Override
-    public void setZKDatabase(ZKDatabase replaced) {
-      super.setZKDatabase(new GuardedDatabase(getTxnFactory(), dataLogDir));
-    }
+    return QuorumLoginHook.createPeer(config);
   }
 }

@@ -145,7 +145,13 @@ async function explainNotServing(local: LocalMember): Promise<string> {
   const stored = readDynamicConfig(local.instance.settings.values.dataDir).storedList?.servers;
   const why =
     stored && ((await explainMissingSync(local, stored)) ?? (await findMissingQuorum(local, stored)));
-  return why === undefined ? notServingMessage : `waiting: ${why}`;
+  if (why !== undefined) return `waiting: ${why}`;
+  const { quorumPassword, extraConfig } = local.instance.settings.values;
+  const usesQuorumSasl =
+    quorumPassword !== undefined || new Map(extraConfig).get('quorum.auth.enableSasl') === 'true';
+  return usesQuorumSasl
+    ? `${notServingMessage}; if it logs "Failed to authenticate using SASL", see docs/troubleshooting.md#quorum-login-fails`
+    : notServingMessage;
 }
 
 /** Returns an explanation if a scale-down has left too few of the voters listed on this volume to form a quorum. */

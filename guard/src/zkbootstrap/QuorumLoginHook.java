@@ -1,0 +1,53 @@
+package zkbootstrap;
+
+import java.io.File;
+import java.lang.reflect.Field;
+import java.util.Optional;
+import javax.security.sasl.SaslException;
+import org.apache.zookeeper.server.quorum.QuorumPeerConfig;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Selects AuthenticatingPeer for a server that logs in to its peers with SASL.
+ *
+ * <p>Invariant: a ZooKeeper build that this hook does not fit still runs the data guard. The class is therefore loaded by name,
+ * and no other class links to it.
+ */
+final class QuorumLoginHook {
+  private QuorumLoginHook() {}
+
+  static GuardedPeer createPeer(QuorumPeerConfig config) throws SaslException {
+    try {
+      if ((Boolean) readField(config, "quorumLearnerRequireSasl")) {
+        Class<?> peer = Class.forName("zkbootstrap.AuthenticatingPeer");
+        requireOverrides(peer);
+        return (GuardedPeer) peer.getDeclaredConstructor(File.class).newInstance(config.getDataLogDir());
+      }
+    } catch (ReflectiveOperationException | LinkageError | RuntimeException error) {
+      warnDisabled(error);
+    }
+    return new GuardedPeer(config.getDataLogDir());
+  }
+
+  static void requireOverrides(Class<?> subclass) throws NoSuchMethodException {
+    Optional<String> missing = Overrides.findMissing(subclass);
+    if (missing.isPresent()) {
+      throw new NoSuchMethodException(missing.get());
+    }
+  }
+
+  /** A class in ZooKeeper's package could read some of these fields directly, but would not load with a sealed JAR. */
+  static Object readField(Object owner, String name) throws ReflectiveOperationException {
+    Field field = owner.getClass().getDeclaredField(name);
+    field.setAccessible(true);
+    return field.get(owner);
+  }
+
+  static void warnDisabled(Throwable cause) {
+    LoggerFactory.getLogger(QuorumLoginHook.class)
+        .warn(
+            "Starting without the quorum login hook, which does not fit this ZooKeeper build: {}."
+                + " With quorum SASL, a new member with a lower ID may be unable to join (docs/guard.md#quorum-login)",
+            cause.toString());
+  }
+}
