@@ -23,12 +23,25 @@ export function readHost(environment: NodeJS.ProcessEnv, hostsFile = '/etc/hosts
 /** Returns the first name in the hosts file that consists of the short hostname and a domain. */
 export function findFullName(hosts: string, name: string): string | undefined {
   const short = name.split('.')[0]?.toLowerCase();
-  for (const line of hosts.split('\n')) {
-    const [, ...names] = line.replace(/#.*/, '').trim().split(/\s+/);
-    const full = names.find((candidate) => candidate.toLowerCase().startsWith(`${short}.`));
-    if (full) return full;
-  }
-  return undefined;
+  return parseHosts(hosts)
+    .flatMap(({ names }) => names)
+    .find((candidate) => candidate.toLowerCase().startsWith(`${short}.`));
+}
+
+/** Returns the addresses that the hosts file lists for a name. It sends no DNS query. */
+export function readListedAddresses(name: string): readonly string[] {
+  return parseHosts(readSystemFile('/etc/hosts'))
+    .filter(({ names }) => names.some((candidate) => candidate.toLowerCase() === name.toLowerCase()))
+    .map(({ address }) => address);
+}
+
+function parseHosts(
+  hosts: string,
+): readonly { readonly address: string; readonly names: readonly string[] }[] {
+  return hosts.split('\n').map((line) => {
+    const [address = '', ...names] = line.replace(/#.*/, '').trim().split(/\s+/);
+    return { address, names };
+  });
 }
 
 /** Returns an empty string if the file cannot be read, as on systems without /proc. */

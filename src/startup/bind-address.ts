@@ -2,11 +2,15 @@
 //
 // ZooKeeper binds them to the host in its own server line, and exits with code 14 if it cannot. That host may be a
 // Service or NAT address, or a name that resolves only after the container has started. It may also resolve to
-// loopback, as a Debian or Ubuntu machine's own name does. ZooKeeper then starts, but its peers cannot connect.
+// loopback, as a Debian or Ubuntu machine's own name does. ZooKeeper then starts, but its peers cannot connect. The same
+// happens if it binds one address of a dual-stack pod, and DNS publishes only the other.
 
+import { isIPv4, isIPv6 } from 'node:net';
+import { readListedAddresses } from '../base/host.ts';
 import { logInfo, logProblems } from '../base/log.ts';
 import { deadlineAfter, poll } from '../base/poll.ts';
 import type { Problem } from '../base/problem.ts';
+import { findPropertyValue } from '../config/jvm/flags.ts';
 import type { MemberServer, Server } from '../server/server.ts';
 import { advertisedHost } from '../settings/members.ts';
 import { displayName } from '../settings/resolve.ts';
@@ -42,7 +46,7 @@ export async function chooseBindAddress(program: string, server: MemberServer): 
     const deadlineMs = deadlineAfter(restriction ? waitWithoutFallbackMs : waitWithFallbackMs);
     location = await poll(() => locateHost(host), { deadlineMs, intervalMs: 500 });
   }
-  if (location === 'local') return 'as-configured';
+  if (location === 'local' && !bindsSecondaryFamily(host, server)) return 'as-configured';
   if (location === 'loopback') {
     // A host such as localhost is deliberate, as behind a tunnel.
     if (isLoopback(host)) return 'as-configured';
@@ -50,9 +54,24 @@ export async function chooseBindAddress(program: string, server: MemberServer): 
     const locations = await Promise.all(ensemble.members.map((member) => locateHost(member.host)));
     if (!locations.includes('remote')) return 'as-configured';
   }
-  logProblems(program, [unbindableAddress(host, { location, restriction })]);
+  const problem =
+    location === 'local'
+      ? secondaryFamily(host, restriction)
+      : unbindableAddress(host, { location, restriction });
+  logProblems(program, [problem]);
   const mayFallBack = !restriction;
   return mayFallBack ? 'all-addresses' : 'as-configured';
+}
+
+/**
+ * True for a dual-stack pod on a cluster with IPv6 first. Java prefers the pod's IPv4 address, but by default a Service has only
+ * the cluster's first family, which the address of the API server's Service reveals.
+ */
+function bindsSecondaryFamily(host: string, { allJvmFlags }: Server): boolean {
+  if (!isIPv6(process.env.KUBERNETES_SERVICE_HOST ?? '')) return false;
+  if (findPropertyValue(allJvmFlags, 'java.net.preferIPv6Addresses') === 'true') return false;
+  const addresses = readListedAddresses(host).filter((address) => !isLoopback(address));
+  return addresses.some(isIPv4) && addresses.some(isIPv6);
 }
 
 /** Names the setting or file that forbids listening on all addresses, if there is one. */
@@ -62,6 +81,27 @@ function findListenRestriction({ settings, customConfig }: Server): string | und
   if (quorumListenOnAllIPs === false) return displayName(settings, 'quorumListenOnAllIPs');
   // An operator who binds the client port to one address presumably does not trust the other interfaces.
   return isWildcard(clientPortAddress) ? undefined : displayName(settings, 'clientPortAddress');
+}
+
+const listenOnAll = `set ${settingsTable.quorumListenOnAllIPs.env}=true (in a custom zoo.cfg: quorumListenOnAllIPs=true)`;
+
+function secondaryFamily(host: string, restriction: string | undefined): Problem {
+  const cause = `Java prefers the IPv4 address of ${host}, but this cluster's Services are IPv6 by default`;
+  return restriction === undefined
+    ? {
+        id: 'listening-on-all-addresses',
+        severity: 'note',
+        subject: host,
+        message: `${cause}, so the quorum and election ports listen on all addresses`,
+        fix: `none needed; if the headless Service publishes IPv4 addresses, ${settingsTable.quorumListenOnAllIPs.env}=false binds only that address`,
+      }
+    : {
+        id: 'own-address-not-local',
+        severity: 'warning',
+        subject: host,
+        message: `${cause}, and ${restriction} prevents listening on all addresses; peers can connect only if the headless Service publishes IPv4 addresses`,
+        fix: `unless it does, give it ipFamilyPolicy: PreferDualStack, or ${listenOnAll}, which opens the quorum and election ports on every interface`,
+      };
 }
 
 export function unbindableAddress(
@@ -83,20 +123,19 @@ export function unbindableAddress(
     location === 'loopback'
       ? 'its peers cannot connect to it'
       : 'ZooKeeper exits with code 14 if it cannot open its election port';
-  const setting = `${settingsTable.quorumListenOnAllIPs.env}=true`;
   return restriction === undefined
     ? {
         id: 'listening-on-all-addresses',
         severity: 'note',
         subject: host,
         message: `${cause}, so the quorum and election ports listen on all addresses`,
-        fix: `behind a Service or NAT, set ${setting} (in a custom zoo.cfg: quorumListenOnAllIPs=true) to skip this check; otherwise check the server ID and the member list`,
+        fix: `behind a Service or NAT, ${listenOnAll} to skip this check; otherwise check the server ID and the member list`,
       }
     : {
         id: 'own-address-not-local',
         severity: 'warning',
         subject: host,
         message: `${cause}, and ${restriction} prevents listening on all addresses; ${consequence}`,
-        fix: `correct the member list, or set ${setting} (in a custom zoo.cfg: quorumListenOnAllIPs=true), which opens the quorum and election ports on every interface`,
+        fix: `correct the member list, or ${listenOnAll}, which opens the quorum and election ports on every interface`,
       };
 }

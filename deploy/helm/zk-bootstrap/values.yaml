@@ -223,10 +223,10 @@ service:
   annotations: {}
   # CIDRs allowed by the load balancer and the NetworkPolicy.
   loadBalancerSourceRanges: []
-  # IP family policy for both Services. Empty uses the cluster default. One of SingleStack, PreferDualStack,
+  # IP family policy for all Services. Empty uses the cluster default. One of SingleStack, PreferDualStack,
   # RequireDualStack.
   ipFamilyPolicy: ""
-  # IP families for both Services, in order of preference.
+  # IP families for all but the metrics Service, in order of preference.
   ipFamilies: []
   # Local preserves client addresses, which source ranges and the NetworkPolicy need. One of Cluster, Local.
   externalTrafficPolicy: ""

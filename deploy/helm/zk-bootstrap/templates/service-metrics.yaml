@@ -11,6 +11,10 @@ metadata:
   {{- include "zk.metadata" (list $ dict (mergeOverwrite $annotations .service.annotations)) | nindent 2 }}
 spec:
   publishNotReadyAddresses: true # the metrics of a server without a quorum matter most
+  {{- /* ipFamilies is omitted, because an upgrade cannot change the first family of an existing Service. */}}
+  {{- with $.Values.service.ipFamilyPolicy }}
+  ipFamilyPolicy: {{ . }}
+  {{- end }}
   selector:
     {{- include "zk.selector" $ | nindent 4 }}
   ports:

@@ -118,7 +118,7 @@ spec:
             {{- if .Values.metrics.enabled }}
             - { name: ZK_METRICS_PORT, value: {{ int .Values.metrics.port | quote }} }
             {{- end }}
-            {{- if .Values.istio }}
+            {{- if or .Values.istio (include "zk.needsAllAddresses" .) }}
             - { name: ZK_QUORUM_LISTEN_ON_ALL_IPS, value: "true" }
             {{- end }}
             - { name: ZK_TICK_TIME, value: {{ int64 .Values.tickTimeMs | quote }} }

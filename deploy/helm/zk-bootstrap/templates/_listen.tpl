@@ -1,0 +1,13 @@
+{{/* Returns "true" if the quorum ports must listen on all addresses because the headless Service is IPv6. Java would bind a
+dual-stack pod's IPv4 address. The user's own choice takes precedence, so the result is also empty if that choice could be in
+a source that the chart cannot read. */}}
+{{- define "zk.needsAllAddresses" -}}
+{{- if eq (join "," .Values.service.ipFamilies) "IPv6" -}}
+{{- $variables := include "zk.variables" . | fromJson -}}
+{{- if has (get $variables "ZK_CLIENT_PORT_ADDRESS") (list "0.0.0.0" "::") }}{{ $variables = omit $variables "ZK_CLIENT_PORT_ADDRESS" }}{{ end -}}
+{{- $text := toJson (list $variables .Values.podSpecPatch .Values.extraVolumeMounts) -}}
+{{- $hasChosen := regexMatch `(?i)listen_?(on_?)?all_?ips|client_?port_?address|"hostNetwork":true` $text -}}
+{{- $mayHaveChosen := or .Values.extraEnvFrom (regexMatch `"envFrom"|ZK_EXTRA_CONFIG(_FILE|":""|","valueFrom")|zoo\.cfg` $text) -}}
+{{- if not (or $hasChosen $mayHaveChosen) }}true{{ end -}}
+{{- end -}}
+{{- end -}}
