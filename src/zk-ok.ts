@@ -27,8 +27,9 @@ import {
   usageError,
 } from './health/options.ts';
 import { isTlsRequested, type ProbeContext, queryTarget, type TargetResponse } from './health/query.ts';
-import { readTargets, type Target } from './health/targets.ts';
+import type { Target } from './health/targets.ts';
 import { parseOption } from './settings/cli/option-values.ts';
+import { resolveTargets } from './startup/probe-targets.ts';
 
 const name = 'zk-ok';
 
@@ -106,7 +107,7 @@ const help = {
     },
   ],
   epilogue: [
-    'Without PORT, zk-ok uses ZK_CLIENT_PORT, or tries 2181 and then the port in zoo.cfg. TLS files default to the stores in zoo.cfg.',
+    "Without PORT, zk-ok uses ZK_CLIENT_PORT, or tries 2181 and then the port in zoo.cfg. Until that file exists, it reads the server's settings. TLS files default to the stores in zoo.cfg.",
     'The result starts with ok or a failure reason: refused, timeout, unreachable, silent, unexpected, not-serving, read-only or not-synced. An ensemble is ok, degraded or down.',
     'Exit codes: 0 check passed, 1 check failed, 64 usage error, 70 internal error, 74 I/O error.',
   ].join('\n\n'),
@@ -132,7 +133,7 @@ async function main(argv: readonly string[]): Promise<number> {
   if ('output' in commandLine) return print(commandLine.output);
   const { values: flags, port } = commandLine;
   if (flags.certificates) return checkCertificates(flags);
-  const plan = planProbe(flags, port);
+  const plan = await planProbe(flags, port);
   const showsEnsemble = flags.all || flags.watch || plan.targets.length > 1;
   return showsEnsemble ? checkEnsemble(plan, flags) : checkServer(plan, flags);
 }
@@ -146,8 +147,8 @@ async function checkServer(plan: ProbePlan, flags: Flags): Promise<number> {
   return result.reason === 'ok' ? exitCodes.done : exitCodes.unhealthy;
 }
 
-function planProbe(flags: Flags, port: string | undefined): ProbePlan {
-  const targets = readTargets(flags.host, port, flags.tls ?? false, process.env);
+async function planProbe(flags: Flags, port: string | undefined): Promise<ProbePlan> {
+  const targets = await resolveTargets(flags, port, process.env);
   if (targets.length > 1 && flags.session) {
     const message = '--session cannot be combined with several hosts';
     throw usageError('conflicting-flags', '--session', message, `--host ${targets[0]?.host}`);
@@ -290,6 +291,7 @@ async function checkEnsemble(plan: ProbePlan, flags: Flags): Promise<number> {
     isWide: flags.wide ?? false,
     isWatching: flags.watch ?? false,
     desiredState: async () => local?.desiredState(),
+    configuredIds: deployment?.configuredIds ?? [],
     pendingRequest: () => local?.pendingRequest(),
     timeoutMs: plan.timeoutMs,
     start,

@@ -3,7 +3,7 @@
 import type { ConnectionOptions } from 'node:tls';
 import { type CommandRequest, sendCommand } from '../zookeeper/four-letter.ts';
 import type { Reply } from '../zookeeper/status.ts';
-import { type ClientPort, findClientPort, parsePort } from './client-port.ts';
+import { type ClientPort, findClientPort, parsePort, readBindAddress } from './client-port.ts';
 import { now } from './clock.ts';
 import type { TargetFlags } from './options.ts';
 import { readLocalHost, readLocalId, readServerConfiguration } from './server-config.ts';
@@ -93,7 +93,7 @@ function timeLeft(deadline: number): number {
 
 /**
  * The server's certificate is checked against the first name that is known: --server-name, the target's `certificateName`, the
- * host in the local server's `server.N` line, or the host that is connected to.
+ * host in the local server's `server.N` line, or the host that is connected to. A wildcard address is not a name.
  */
 function buildTlsOptions(
   { flags, environment }: ProbeContext,
@@ -103,7 +103,7 @@ function buildTlsOptions(
   // Without --host, the local server is queried on a loopback or bind address, which its certificate may not list.
   const isHostSpecified = flags.host !== undefined;
   const localHost = isHostSpecified ? undefined : readLocalHost(configuration);
-  const name = flags['server-name'] ?? certificateName ?? localHost;
+  const name = flags['server-name'] ?? readBindAddress(certificateName ?? localHost);
   return readTls({ ...flags, 'server-name': name }, host, configuration);
 }
 

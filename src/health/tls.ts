@@ -1,5 +1,5 @@
 // Builds a probe's TLS options from the files that the flags name, or else from the stores in the server's zoo.cfg.
-import { isIP } from 'node:net';
+import { isIP, Socket } from 'node:net';
 import type { ConnectionOptions, SecureContextOptions } from 'node:tls';
 import { findUnusedPath, ignoreErrors, readBytes } from '../base/files.ts';
 import { errorCode } from '../base/problem.ts';
@@ -35,11 +35,10 @@ export function readTls(
     ? readFlagFiles(flags)
     : readServerStores(configuration);
   const name = flags['server-name'];
-  // A standalone server has no `server.N` line that names it, so the certificate in its key store identifies it.
-  const isUnnamedLocal = name === undefined && flags.host === undefined && !hasCertificateFlag(flags);
-  const ownPem = isUnnamedLocal ? options.cert?.toString().replace(/\s/g, '') : undefined;
+  // No `server.N` line names a standalone server, or a member that lists itself as a wildcard. Its key store identifies it.
+  const isUnnamedLocal = name === undefined && flags.host === undefined;
   const checkName: typeof tls.checkServerIdentity = (hostname, certificate) =>
-    ownPem?.includes(certificate.raw.toString('base64'))
+    isUnnamedLocal && ignoreErrors(() => readServerCertificate(configuration)?.equals(certificate.raw))
       ? undefined
       : tls.checkServerIdentity(name ?? hostname, certificate);
   try {
@@ -58,6 +57,16 @@ export function readTls(
       'check the passphrase, and that the private key is present and matches the certificate',
     );
   }
+}
+
+/** Returns the certificate in the server's key store. Node extracts it from a PKCS12 store only for a socket. */
+function readServerCertificate(configuration: ReadonlyMap<string, string>): Buffer | undefined {
+  const { createSecureContext, TLSSocket } = process.getBuiltinModule('node:tls');
+  const secureContext = createSecureContext(readServerStores(configuration).options);
+  const socket = new TLSSocket(new Socket(), { secureContext });
+  const certificate = socket.getX509Certificate()?.raw;
+  socket.destroy();
+  return certificate;
 }
 
 export function hasCertificateFlag({ ca, cert, pkcs12 }: TargetFlags): boolean {

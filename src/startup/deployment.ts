@@ -1,16 +1,21 @@
-// Lists the servers for zk-ok --all to query. It reads the local server's settings and volume as startup does. A deployment is
+// Lists the servers for zk-ok to query. It reads the local server's settings and volume as startup does. A deployment is
 // the servers of one StatefulSet or configured list. During a move (docs/moving.md), an ensemble spans two deployments.
 //
-// This is a separate bundle, so that probes do not load it.
+// This is a separate bundle, so that the probes of a running server do not load it.
 
 import { ignoreErrors } from '../base/files.ts';
+import { restrictPlaintextPort } from '../config/security.ts';
+import { readBindAddress } from '../health/client-port.ts';
 import type { LocalDeployment } from '../health/ensemble/deployment.ts';
+import type { Target } from '../health/targets.ts';
 import { loadServer } from '../server/load.ts';
 import { checkProtections } from '../server/protections.ts';
 import { hasEnsemble, type MemberServer } from '../server/server.ts';
+import { readSavedFlags, readToolSettings } from '../server/target/settings.ts';
 import { resolveHostname } from '../settings/hostname.ts';
 import { memberForOrdinal } from '../settings/members.ts';
 import { hasOnlyForeignVoters } from '../settings/ownership.ts';
+import type { SettingValues } from '../settings/table.ts';
 import { findSourceServers } from '../volume/checks/rules/source.ts';
 import { isLoopback } from '../zookeeper/address.ts';
 import type { Member } from '../zookeeper/member.ts';
@@ -25,6 +30,26 @@ import {
 } from '../zookeeper/member-list.ts';
 import { parseZooCfg } from '../zookeeper/zoo-cfg.ts';
 import { createPeerIo, fetchDesiredMembers } from './survey.ts';
+
+/** Replaces the default address and port of the local server with the values in its settings. */
+export async function applyLocalSettings(
+  target: Target,
+  isTls: boolean,
+  environment: NodeJS.ProcessEnv,
+): Promise<Target> {
+  // Startup reports unreadable settings, and a probe must work without them.
+  const values = await readStartupValues({ ...environment }).catch(() => undefined);
+  if (values === undefined) return target;
+  const port = (isTls ? values.secureClientPort : values.clientPort) ?? target.port;
+  const { clientPortAddress } = isTls ? values : restrictPlaintextPort(values);
+  return { ...target, host: readBindAddress(clientPortAddress) ?? target.host, port };
+}
+
+async function readStartupValues(environment: NodeJS.ProcessEnv): Promise<SettingValues> {
+  const settings = readToolSettings(new Map(), environment);
+  const flags = await readSavedFlags(settings);
+  return (flags.size > 0 ? readToolSettings(flags, environment) : settings).values;
+}
 
 /** Returns undefined if the environment does not describe a server, as on a workstation. */
 export async function loadDeployment(environment: NodeJS.ProcessEnv): Promise<LocalDeployment | undefined> {
@@ -48,6 +73,7 @@ export async function loadDeployment(environment: NodeJS.ProcessEnv): Promise<Lo
     isLoopback(name) || listed.filter((member) => member.host === name).length > 1;
   return {
     myId: ensemble.myId,
+    configuredIds: server.mode === 'dynamic' ? ensemble.members.map(({ id }) => id) : [],
     async readConfiguration() {
       const list = currentList ?? (await predictList(server));
       const entries = toEntries(list).set('clientPort', String(clientPort));

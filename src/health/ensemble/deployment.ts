@@ -7,6 +7,8 @@ import type { TargetResponse } from '../query.ts';
 
 export interface LocalDeployment {
   readonly myId: number;
+  /** The servers in the settings of a dynamic ensemble, whose members can differ. Empty with static membership. */
+  readonly configuredIds: readonly number[];
   /**
    * Returns the zoo.cfg entries that locate the members. A server has no zoo.cfg until its startup has passed validation or,
    * with dynamic membership, has finished.

@@ -1,4 +1,4 @@
-// Compares the members of a dynamic ensemble with the members that the local pod's StatefulSet calls for.
+// Compares the members of a dynamic ensemble with the members that the local pod's StatefulSet, or else its settings, call for.
 
 import type { Role } from '../../zookeeper/server-line.ts';
 import type { Conclusion } from './conclusion.ts';
@@ -18,10 +18,9 @@ export interface DesiredState {
 export function compareWithDesired(
   { isHealthy, text }: Conclusion,
   members: readonly EnsembleMember[],
-  desired: DesiredState | undefined,
+  desired: DesiredState,
   isStrict: boolean,
 ): Conclusion {
-  if (desired === undefined) return { isHealthy, text };
   const hasOwnVoter = members.some((member) => member.role === 'participant' && desired.isOwn(member));
   if (!hasOwnVoter) return { isHealthy, text: `${text}; this deployment has no vote` };
   const difference = findDifference(members, desired);
@@ -29,12 +28,32 @@ export function compareWithDesired(
   return { isHealthy: isHealthy && !isStrict, text: `${text}; ${difference}: zk-member status` };
 }
 
+/** Adds a note if a configured server is not a member. That never fails the check, because it can have left on purpose. */
+export function compareWithConfigured(
+  { isHealthy, text }: Conclusion,
+  members: readonly EnsembleMember[],
+  configuredIds: readonly number[],
+): Conclusion {
+  const absent = describeAbsent(members, configuredIds);
+  return { isHealthy, text: absent ? `${text}; configured ${absent}: zk-member status` : text };
+}
+
+function describeAbsent(members: readonly EnsembleMember[], ids: readonly number[]): string | undefined {
+  const absent = ids.filter((id) => !members.some((member) => member.id === id));
+  if (absent.length === 0) return undefined;
+  return absent.length === 1
+    ? `server ${absent[0]} is not a member`
+    : `servers ${absent.join(', ')} are not members`;
+}
+
 function findDifference(
   members: readonly EnsembleMember[],
   { roles, isOwn }: DesiredState,
 ): string | undefined {
-  if (members.length !== roles.size)
-    return `there are ${members.length} members, but ${roles.size} are desired`;
+  if (members.length !== roles.size) {
+    const absent = describeAbsent(members, [...roles.keys()]);
+    return `there are ${members.length} members, but ${roles.size} are desired${absent ? ` (${absent})` : ''}`;
+  }
   for (const [id, role] of roles) {
     const member = members.find((candidate) => candidate.id === id && isOwn(candidate));
     if (member === undefined) return `server ${id} is desired, but is not a member`;

@@ -9,7 +9,7 @@ import type { TargetResponse } from '../query.ts';
 import type { Target } from '../targets.ts';
 import { compareReplicas } from './compare-replicas.ts';
 import { type Conclusion, evaluateAvailability, type Strictness } from './conclusion.ts';
-import { compareWithDesired, type DesiredState } from './desired.ts';
+import { compareWithConfigured, compareWithDesired, type DesiredState } from './desired.ts';
 import { type EnsembleHealth, evaluateEnsemble } from './health.ts';
 import { checkLeaderInitLimit } from './init-limit.ts';
 import type { Topology } from './members.ts';
@@ -32,6 +32,8 @@ export interface EnsembleCheck extends OutputOptions, Strictness {
   readonly query: (target: Target, command: string, deadline: number) => Promise<TargetResponse>;
   /** Returns the desired members with dynamic membership, or undefined if they are unknown. */
   readonly desiredState: () => Promise<DesiredState | undefined>;
+  /** The servers in the local settings, which stand in for unknown desired members. */
+  readonly configuredIds: readonly number[];
   /** Describes a pending request that would replace the local server's data, if there is one. */
   readonly pendingRequest: () => string | undefined;
   /** Returns a warning for each of the local server's protections that is off. */
@@ -96,12 +98,10 @@ async function pollEnsemble(check: EnsembleCheck, last?: PollResult): Promise<Po
   // The desired state comes from the Kubernetes API server, so only the first poll and every tenth after it refresh it.
   const isRefreshDue = attempts % 10 === 1;
   const desiredState = isRefreshDue ? await check.desiredState() : last?.desiredState;
-  const conclusion = compareWithDesired(
-    await conclude(check, health, states),
-    topology.members,
-    desiredState,
-    check.isStrict,
-  );
+  const availability = await conclude(check, health, states);
+  const conclusion = desiredState
+    ? compareWithDesired(availability, topology.members, desiredState, check.isStrict)
+    : compareWithConfigured(availability, topology.members, check.configuredIds);
   // Only --watch shows changes and rates since the previous poll.
   const poll = { states, previous: check.isWatching ? last?.poll.states : undefined, leader: health.leader };
   return { ...conclusion, poll, health, hasGroups: topology.hasGroups, attempts, desiredState };

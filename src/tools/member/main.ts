@@ -6,13 +6,11 @@ import { setLogFormat } from '../../base/log.ts';
 import { exitCodes, OperationalError, type Problem } from '../../base/problem.ts';
 import { loadServer } from '../../server/load.ts';
 import { membersAreStatic } from '../../server/membership-problems.ts';
-import { readStartupFlags } from '../../server/runtime-files.ts';
 import { hasEnsemble, type Server } from '../../server/server.ts';
 import { inheritStartupVariables } from '../../server/startup-variables.ts';
 import { rejectOtherHost } from '../../server/target/host.ts';
-import { readToolSettings } from '../../server/target/settings.ts';
+import { readSavedFlags, readToolSettings } from '../../server/target/settings.ts';
 import { listDirectoryFlags, rejectBlankDirectory, rejectMixedVolume } from '../../server/target/volume.ts';
-import { readCommandLine } from '../../settings/cli/command-line.ts';
 import { type Command, dispatch, type Invocation } from '../../settings/cli/dispatch.ts';
 import { parseOptionValues } from '../../settings/cli/option-values.ts';
 import { peerSettings, volumeSettings } from '../../settings/cli/used-settings.ts';
@@ -120,18 +118,12 @@ async function runSubcommand(
 async function loadLocalServer(flags: Flags, { skipsDataParsing }: Subcommand): Promise<Server> {
   const inspection = skipsDataParsing ? 'names' : 'contents';
   const server = loadServer(flags, process.env, { inspection });
-  const savedFlags = await readSavedFlags(server);
+  const savedFlags = await readSavedFlags(server.settings);
   const hasNewFlags = [...savedFlags.keys()].some((flag) => !flags.has(flag));
   // This adds the saved variables to `process.env`.
   const hasNewVariables = inheritStartupVariables(server.settings, process.env);
   if (!hasNewFlags && !hasNewVariables) return server;
   return loadServer(new Map([...savedFlags, ...flags]), process.env, { inspection });
-}
-
-async function readSavedFlags({ settings }: Server): Promise<Flags> {
-  const commandLine = await readCommandLine(readStartupFlags(settings), { ...zkMember, takesSettings: true });
-  // Only a flag such as --help produces `output`, and no server is started with one.
-  return 'output' in commandLine ? new Map() : commandLine.flags;
 }
 
 function staticMembershipError({ settings }: Server): OperationalError {

@@ -7,7 +7,7 @@ import { evaluateReply } from '../../health/check.ts';
 import { startTime } from '../../health/clock.ts';
 import { invalidValueError, parseTimeout, print, readOptions, targetOptions } from '../../health/options.ts';
 import { queryTarget } from '../../health/query.ts';
-import { readTargets } from '../../health/targets.ts';
+import { resolveTargets } from '../../startup/probe-targets.ts';
 import { parseMntr } from '../../zookeeper/status.ts';
 import { serverDownText, toPrometheusText } from './prometheus.ts';
 
@@ -37,7 +37,7 @@ async function main(argv: readonly string[]): Promise<number> {
   // Options such as --help only print text.
   if ('output' in commandLine) return print(commandLine.output);
   const { values, port } = commandLine;
-  const [target, extraTarget] = readTargets(values.host, port, values.tls ?? false, process.env);
+  const [target, extraTarget] = await resolveTargets(values, port, process.env);
   if (!target || extraTarget)
     throw invalidValueError('--host', 'one host', values.host ?? '', `--host ${target?.host ?? 'HOST'}`);
 

@@ -1,6 +1,10 @@
 // Tests the comparison of an ensemble's members with the desired members. The IDs below 10 are this deployment's.
 import { expect, it } from 'vitest';
-import { compareWithDesired, type DesiredState } from '../../../../src/health/ensemble/desired.ts';
+import {
+  compareWithConfigured,
+  compareWithDesired,
+  type DesiredState,
+} from '../../../../src/health/ensemble/desired.ts';
 import { isTopology, membersFromConfiguration } from '../../../../src/health/ensemble/members.ts';
 
 const ok = { isHealthy: true, text: 'ok' };
@@ -21,6 +25,7 @@ function members(text: string) {
 
 it.each([
   ['1 2 3 4 5', 'there are 5 members, but 3 are desired'],
+  ['1 3', 'there are 2 members, but 3 are desired (server 2 is not a member)'],
   ['1 2 11', 'server 3 is desired, but is not a member'],
   ['1 2 3:observer', 'server 3 has the role observer instead of participant'],
 ])('mentions the members %s, and fails them with --strict', (list, difference) => {
@@ -29,9 +34,15 @@ it.each([
   expect(compareWithDesired(ok, members(list), desired, true)).toEqual({ isHealthy: false, text });
 });
 
-it('passes the desired members, and any members if those are unknown', () => {
+it('passes the desired members', () => {
   expect(compareWithDesired(ok, members('1 2 3'), desired, true)).toEqual(ok);
-  expect(compareWithDesired(ok, members('1 2'), undefined, true)).toEqual(ok);
+});
+
+it.each([
+  ['1 2 3 4', 'ok'],
+  ['3', 'ok; configured servers 1, 2 are not members: zk-member status'],
+])('passes the members %s if the desired members are unknown', (list, text) => {
+  expect(compareWithConfigured(ok, members(list), [1, 2, 3])).toEqual({ isHealthy: true, text });
 });
 
 it.each(['11', '11 12 13 1:observer'])('accepts a deployment that is attached to %s', (list) => {
