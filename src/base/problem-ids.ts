@@ -126,6 +126,7 @@ export type ProblemId =
   | 'file-not-writable'
   | 'file-unreadable'
   | 'files-in-wrong-folder'
+  | 'fips-mode-checks-addresses'
   | 'fips-mode-checks-no-names'
   | 'fips-mode-refuses-passwords'
   | 'first-start-may-have-data'

@@ -1,5 +1,5 @@
-// Decides whether the toolkit turns off ZooKeeper's FIPS mode, which is on by default since 3.9. That mode skips TLS
-// hostname verification, and newer releases also reject passwords (DIGEST-MD5) in it. The toolkit turns it off only if the
+// Decides whether the toolkit turns off ZooKeeper's FIPS mode, which is on by default since 3.9. Depending on the release, that
+// mode skips quorum hostname verification or rejects passwords (DIGEST-MD5), or both. The toolkit turns it off only if the
 // server is configured to verify hostnames or use passwords, and never against the operator's own choice.
 
 import { isFipsByDefault, quorumNameCheck, rejectsPasswordsInFips } from '../zookeeper/version.ts';
@@ -28,7 +28,7 @@ function wantsQuorumHostnameCheck({ settings: { values }, version }: ConfigConte
 
 function wantsPasswords(context: ConfigContext): boolean {
   if (hasPasswordSettings(context.settings.values)) return true;
-  // Passwords in a user-supplied JAAS file count only without custom TLS. Turning off FIPS mode turns on hostname
+  // Passwords in a user-supplied JAAS file count only without custom TLS. Turning off FIPS mode changes hostname
   // verification, which could break that TLS configuration.
   return findPasswordModule(context) !== undefined && !hasCustomTls(context);
 }
@@ -40,7 +40,7 @@ export function findRejectedPasswordModule(context: ConfigContext): LoginModule 
     : undefined;
 }
 
-function isFipsOn(context: ConfigContext): boolean {
+export function isFipsOn(context: ConfigContext): boolean {
   if (findOperatorValue(context) !== undefined) return isFipsRequested(context);
   return isFipsByDefault(context.version) && !shouldDisableFips(context);
 }

@@ -32,6 +32,8 @@ export function requirePlan(
  * as its data grows and after an upgrade that adds a warning.
  */
 const strictExemptIds: readonly ProblemId[] = [
+  // Appears after a ZooKeeper upgrade, and may not apply to the certificates.
+  'fips-mode-checks-addresses',
   // Appears as the data grows.
   'init-limit-too-short',
   // Earlier builds started with these configurations, and reported nothing.

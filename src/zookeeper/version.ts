@@ -53,20 +53,33 @@ export type NameCheck = 'none' | 'dialling side' | 'both sides';
  * DNS, which often returns a name that is not in the certificate. In those versions, verification is off unless
  * requested.
  * @param requested the operator's choice, if any
- * @param isFips in FIPS mode, ZooKeeper uses a trust manager that does not verify names
+ * @param isFips the toolkit turns verification off in FIPS mode, where only some releases support it
  */
 export function quorumNameCheck(
   requested: 'check' | 'ignore' | undefined,
   version: string | undefined,
   isFips: boolean,
 ): NameCheck {
-  const canSkipReverseDns = hasFeature(version, ['3.9.4']);
+  const canSkipReverseDns = verifiesSidesSeparately(version);
   const isDisabled = requested === 'ignore' || (requested === undefined && !canSkipReverseDns);
   if (isFips || isDisabled) return 'none';
   return canSkipReverseDns ? 'dialling side' : 'both sides';
 }
 
-/** True if FIPS mode, which disables host name verification, is on unless zoo.cfg turns it off. */
+/** True if the server has the `clientHostnameVerification` settings, which apply only to the accepting side. */
+export function verifiesSidesSeparately(version: string | undefined): boolean {
+  return hasFeature(version, ['3.9.4']);
+}
+
+/**
+ * True if the server verifies its peers' names in FIPS mode, on both sides by default. The accepting side uses no reverse DNS, so
+ * it needs the peer's IP address in the certificate. Earlier versions verify no quorum names in that mode.
+ */
+export function verifiesQuorumNamesInFips(version: string | undefined): boolean {
+  return hasFeature(version, ['3.8.7', '3.9.6']);
+}
+
+/** True if FIPS mode is on unless zoo.cfg turns it off. */
 export function isFipsByDefault(version: string | undefined): boolean {
   return hasFeature(version, ['3.9.0']);
 }

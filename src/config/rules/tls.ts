@@ -3,7 +3,9 @@
 
 import { displayName, nativeName, type Settings } from '../../settings/resolve.ts';
 import { type SettingName, settingsTable } from '../../settings/table.ts';
-import { isFipsRequested } from '../fips.ts';
+import { verifiesQuorumNamesInFips, verifiesSidesSeparately } from '../../zookeeper/version.ts';
+import { isFipsOn, isFipsRequested } from '../fips.ts';
+import { findKeyOrFlag } from '../jvm/flags.ts';
 import { resolveNameCheck } from '../security.ts';
 import { fipsMode, formatAssignment, type Rules, unsetInstruction } from './rule.ts';
 
@@ -64,6 +66,31 @@ export const tlsRules = {
       };
     },
   },
+  'fips-mode-checks-addresses': {
+    severity: 'warning',
+    reads: ['quorumTlsDir', 'extraConfig', 'jvmFlags'],
+    withCustomConfig: 'unchanged',
+    find(context) {
+      const { settings, allJvmFlags, version, customConfig } = context;
+      const read = (key: string): string | undefined =>
+        findKeyOrFlag(settings, allJvmFlags, key)?.value.trim().toLowerCase();
+      const usesCustomStores = settings.values.quorumTlsDir === undefined && read('sslQuorum') === 'true';
+      if (!usesCustomStores || !isFipsOn(context) || !verifiesQuorumNamesInFips(version)) return undefined;
+      const bothSidesKey = 'ssl.quorum.hostnameVerification';
+      const key = verifiesSidesSeparately(version) ? 'ssl.quorum.clientHostnameVerification' : bothSidesKey;
+      // Either value of that key shows that the operator has decided.
+      if (read(bothSidesKey) === 'false' || read(key) !== undefined) return undefined;
+      const remainder =
+        key === bothSidesKey
+          ? 'which accepts any certificate from the CA'
+          : 'and check that each has its host from the member list';
+      return {
+        subject: 'sslQuorum',
+        message: `sslQuorum=true: since ZooKeeper 3.8.7 and 3.9.6, FIPS mode rejects a peer whose certificate lacks its IP address, so the ensemble can lose its quorum`,
+        fix: `if the certificates have only DNS names, add ${key}=false to ${customConfig?.path ?? settingsTable.extraConfig.env}, ${remainder}; if they have the addresses too, set that key to true`,
+      };
+    },
+  },
   'fips-mode-checks-no-names': {
     severity: 'error',
     reads: ['quorumTlsNames', 'extraConfig', 'jvmFlags'],
@@ -74,7 +101,7 @@ export const tlsRules = {
       if (settings.values.quorumTlsNames !== 'check' || !isFipsRequested(context)) return undefined;
       return {
         subject,
-        message: `${subject}=check has no effect with ${fipsMode}, which disables hostname verification`,
+        message: `${subject}=check has no effect with ${fipsMode}, because the toolkit disables hostname verification in FIPS mode`,
         fix: `remove ${fipsMode}, or set ${subject}=ignore, which accepts any certificate from the quorum CA`,
       };
     },
@@ -93,7 +120,7 @@ export const tlsRules = {
         subject,
         message: `${subject}: hostname verification between servers is disabled; any certificate from the quorum CA is accepted`,
         fix: isFipsRequested(context)
-          ? `use a dedicated quorum CA, or remove ${fipsMode}, which disables hostname verification`
+          ? `use a dedicated quorum CA, or remove ${fipsMode}, with which the toolkit disables hostname verification`
           : `upgrade to ZooKeeper 3.9.4 or newer, use a dedicated quorum CA, or set ${nativeName(settings, 'quorumTlsNames')}=check if reverse DNS returns the pod hostnames`,
       };
     },

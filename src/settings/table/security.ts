@@ -57,7 +57,7 @@ export const securitySettings = {
     description: 'Hostname verification between servers; when unset, enabled on ZooKeeper 3.9.4 and later',
     parser: oneOf('check', 'ignore'),
     example: 'check',
-    // ZooKeeper's FIPS mode skips hostname verification, so checking names can require turning that mode off.
+    // FIPS mode skips quorum hostname verification before ZooKeeper 3.9.6, so checking names turns that mode off.
     // config/security.ts lists all the keys.
     writtenTo: { file: 'zoo.cfg', location: 'fips-mode, ssl.quorum.hostnameVerification and others' },
     since: tlsSince,

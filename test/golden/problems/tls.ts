@@ -98,6 +98,7 @@ export const tlsProblems: readonly ProblemCase[] = [
     ZK_QUORUM_PASSWORD: 'secret',
     ZK_EXTRA_CONFIG: 'fips-mode=true',
   }),
+  planCase('fips-mode-checks-addresses', { ZK_VERSION: '3.9.7', ZK_EXTRA_CONFIG: 'sslQuorum=true' }),
   planCase('fips-mode-checks-no-names', {
     ZK_QUORUM_TLS_DIR: '/tls',
     ZK_QUORUM_TLS_NAMES: 'check',

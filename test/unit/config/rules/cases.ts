@@ -312,6 +312,12 @@ export const ruleCases: Readonly<Record<keyof typeof rules, RuleCase>> = {
     passing: { ZK_METRICS_PORT: '7000' },
     passingMachine: { version: '3.6.0' },
   },
+  'fips-mode-checks-addresses': {
+    failing: { ZK_EXTRA_CONFIG: 'sslQuorum=true' },
+    machine: { version: '3.9.7' },
+    subject: 'sslQuorum',
+    passing: { ZK_EXTRA_CONFIG: 'sslQuorum=true\nssl.quorum.clientHostnameVerification=false' },
+  },
   'fips-mode-checks-no-names': {
     failing: {
       ZK_QUORUM_TLS_DIR: '/tls',
