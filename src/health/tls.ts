@@ -35,10 +35,14 @@ export function readTls(
     ? readFlagFiles(flags)
     : readServerStores(configuration);
   const name = flags['server-name'];
-  // No `server.N` line names a standalone server, or a member that lists itself as a wildcard. Its key store identifies it.
-  const isUnnamedLocal = name === undefined && flags.host === undefined;
+  // No `server.N` line names a standalone server, or a member that lists itself as a wildcard, so its certificate identifies it.
+  // Certificate flags check a standalone server as a client would. For a member, they can replace a store that only Java reads.
+  const isMember = [...configuration.keys()].some((key) => key.startsWith('server.'));
+  const isUnnamedLocal = name === undefined && flags.host === undefined && (isMember || !hasCertificateFlag(flags));
+  const isLocalCertificate = (der: Buffer): boolean =>
+    presents(options, der) || ignoreErrors(() => presents(readServerStores(configuration).options, der)) === true;
   const checkName: typeof tls.checkServerIdentity = (hostname, certificate) =>
-    isUnnamedLocal && ignoreErrors(() => readServerCertificate(configuration)?.equals(certificate.raw))
+    isUnnamedLocal && isLocalCertificate(certificate.raw)
       ? undefined
       : tls.checkServerIdentity(name ?? hostname, certificate);
   try {
@@ -59,14 +63,13 @@ export function readTls(
   }
 }
 
-/** Returns the certificate in the server's key store. Node extracts it from a PKCS12 store only for a socket. */
-function readServerCertificate(configuration: ReadonlyMap<string, string>): Buffer | undefined {
+/** True if these files have the certificate and its key. Node extracts it from a PKCS12 store only for a socket. */
+function presents(files: SecureContextOptions, der: Buffer): boolean {
   const { createSecureContext, TLSSocket } = process.getBuiltinModule('node:tls');
-  const secureContext = createSecureContext(readServerStores(configuration).options);
-  const socket = new TLSSocket(new Socket(), { secureContext });
-  const certificate = socket.getX509Certificate()?.raw;
+  const socket = new TLSSocket(new Socket(), { secureContext: createSecureContext(files) });
+  const certificate = socket.getX509Certificate();
   socket.destroy();
-  return certificate;
+  return certificate?.raw.equals(der) ?? false;
 }
 
 export function hasCertificateFlag({ ca, cert, pkcs12 }: TargetFlags): boolean {
