@@ -8,11 +8,11 @@ const valueFrom = { configMapKeyRef: { name: 'zk', key: 'config' } };
 it.each([
   [{}, ['true']],
   [{ istio: true }, ['true']],
-  [{ settings: { ZK_CLIENT_PORT_ADDRESS: '::', ZK_EXTRA_CONFIG: 'snapCount=100' } }, ['true']],
+  [{ settings: { ZK_EXTRA_CONFIG: 'snapCount=100' } }, ['true']],
   [{ settings: { [name]: false } }, ['false']],
   [{ extraEnv: [{ name, value: 'false' }] }, ['false']],
   [{ settings: { ZK_EXTRA_CONFIG: 'quorumListenOnAllIPs=false' } }, []],
-  [{ extraEnv: [{ name: 'ZK_CLIENT_PORT_ADDRESS', valueFrom }] }, []],
+  [{ podSpecPatch: { containers: [{ name: 'zookeeper', env: [{ name: 'ZK_CLIENT_PORT_ADDRESS', valueFrom }] }] } }, []],
   [{ extraEnv: [{ name: 'ZK_EXTRA_CONFIG', valueFrom }] }, []],
   [{ extraEnvFrom: [{ configMapRef: { name: 'zk' } }] }, []],
   [{ podSpecPatch: { hostNetwork: true } }, []],

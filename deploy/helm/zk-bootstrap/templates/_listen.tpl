@@ -4,7 +4,6 @@ a source that the chart cannot read. */}}
 {{- define "zk.needsAllAddresses" -}}
 {{- if eq (join "," .Values.service.ipFamilies) "IPv6" -}}
 {{- $variables := include "zk.variables" . | fromJson -}}
-{{- if has (get $variables "ZK_CLIENT_PORT_ADDRESS") (list "0.0.0.0" "::") }}{{ $variables = omit $variables "ZK_CLIENT_PORT_ADDRESS" }}{{ end -}}
 {{- $text := toJson (list $variables .Values.podSpecPatch .Values.extraVolumeMounts) -}}
 {{- $hasChosen := regexMatch `(?i)listen_?(on_?)?all_?ips|client_?port_?address|"hostNetwork":true` $text -}}
 {{- $mayHaveChosen := or .Values.extraEnvFrom (regexMatch `"envFrom"|ZK_EXTRA_CONFIG(_FILE|":""|","valueFrom")|zoo\.cfg` $text) -}}
