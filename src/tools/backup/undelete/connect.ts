@@ -8,8 +8,9 @@ import { evaluateReply } from '../../../health/check.ts';
 import { now } from '../../../health/clock.ts';
 import { queryTarget } from '../../../health/query.ts';
 import { readTargets } from '../../../health/targets.ts';
+import { readSettingFiles } from '../../../server/read-setting-files.ts';
 import { passwordPath } from '../../../server/runtime-files.ts';
-import type { Settings } from '../../../settings/resolve.ts';
+import { resolveSettings, type Settings } from '../../../settings/resolve.ts';
 import type { SettingName } from '../../../settings/table.ts';
 import { historyPath } from '../../../volume/paths.ts';
 import { addressText } from '../../../zookeeper/address.ts';
@@ -134,13 +135,17 @@ function readDigests(path: string): readonly Login[] {
 
 /** Returns the login for --sasl-user. Without that flag or --host, defaults to ZK_SUPER_USER if it is a SASL user. */
 function findSaslUser(options: UndeleteOptions, settings: Settings): Login | undefined {
-  const { superUser, saslUsers } = settings.values;
+  const { superUser } = settings.values;
+  // A user-supplied zoo.cfg excludes ZK_SASL_USERS from the server's settings, but this command still needs the password.
+  const source = settings.origins.saslUsers
+    ? settings
+    : resolveSettings({ flags: new Map(), environment: process.env, files: readSettingFiles(process.env) });
   const requested = options['sasl-user'];
   const localSuperUser =
     options.host === undefined && superUser?.scheme === 'sasl' ? superUser.name : undefined;
-  const login = saslUsers?.find(({ name }) => name === (requested ?? localSuperUser));
+  const login = source.values.saslUsers?.find(({ name }) => name === (requested ?? localSuperUser));
   if (login || requested === undefined) return login;
-  assertValid(settings, 'saslUsers');
+  for (const candidate of [settings, source]) assertValid(candidate, 'saslUsers');
   throw new OperationalError(
     exitCodes.usage,
     credentialsInvalid(`--sasl-user=${requested}`, 'a user in ZK_SASL_USERS'),

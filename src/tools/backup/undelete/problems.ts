@@ -72,7 +72,7 @@ export function credentialsInvalid(flag: string, expected: string): Problem {
     severity: 'error',
     subject: flag,
     message: `${flag}: expected ${expected}`,
-    fix: 'put one NAME:PASSWORD per line in the file that --digest-file or ZK_SASL_USERS_FILE names',
+    fix: 'put one NAME:PASSWORD per line in the file that --digest-file or ZK_SASL_USERS_FILE names; with a user-supplied zoo.cfg, set that variable only for this command',
   };
 }
 

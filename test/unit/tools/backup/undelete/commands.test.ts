@@ -271,6 +271,16 @@ it('names an unreadable ZK_SASL_USERS_FILE only if --sasl-user needs it', async 
   expect((await zk.undo(incident)).outcome).toEqual([0]);
 });
 
+it.each(['ZK_SASL_USERS', 'ZK_SASL_USERS_FILE'])('reads %s alongside a user-supplied zoo.cfg', (variable) => {
+  using directory = temporaryDirectory();
+  writeFileSync(`${directory.path}/zoo.cfg`, `dataDir=${directory.path}\nclientPort=2181\n`);
+  writeFileSync(`${directory.path}/users`, 'app:secret\n');
+  vi.stubEnv(variable, variable.endsWith('_FILE') ? `${directory.path}/users` : 'app:secret');
+  const options = parseOptionValues(undeleteSpec.options, new Map([['sasl-user', 'app']]));
+  const { sasl } = readCredentials(options, readToolSettings(new Map([['conf-dir', [directory.path]]])));
+  expect(sasl).toEqual({ name: 'app', password: 'secret' });
+});
+
 describe('--digest-file', () => {
   function readDigests(content: string): readonly string[] {
     using directory = temporaryDirectory();
