@@ -253,6 +253,7 @@ export type ProblemId =
   | 'restore-already-applied'
   | 'restore-backup-superseded'
   | 'restore-ensemble-mismatch'
+  | 'restore-ensemble-unknown'
   | 'restore-epoch-exhausted'
   | 'restore-from-failed'
   | 'restore-from-needs-entrypoint'

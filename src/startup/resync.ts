@@ -105,7 +105,7 @@ async function checkPeersAfterElection(
 ): Promise<Problem | undefined> {
   const deadlineMs = deadlineAfter(electionTimeoutMs);
   let decision = await surveyAndDecide(server, request);
-  while (decision.kind === 'electing' && performance.now() < deadlineMs) {
+  while (['electing', 'unverifiable'].includes(decision.kind) && performance.now() < deadlineMs) {
     await pause(500);
     decision = await surveyAndDecide(server, request);
   }
@@ -131,6 +131,8 @@ export function toResyncProblem(server: Server, decision: ResyncDecision): Probl
     case 'electing':
     case 'no-quorum':
       return refuseWithoutQuorum(server, decision.reason);
+    case 'unverifiable':
+      return resyncRefused(server, decision.reason, fixes.force);
     case 'dns-failure':
       return resyncRefused(server, decision.reason, dnsFix);
     case 'other-data': {

@@ -49,6 +49,8 @@ interface StartedPeer {
   /** The identity that the peer had when it started. */
   readonly identity?: EnsembleIdentity | undefined;
   readonly membershipMode?: MembershipMode | undefined;
+  /** Set if the peer was found only on its quorum ports. Its identity is then unknown, and a follower seems to have no quorum. */
+  readonly isClientPortUnreachable?: true;
 }
 
 /** The voters in a running server's member list, or only their number if the server reports nothing more. */
@@ -98,6 +100,10 @@ export function runsZooKeeper(state: PeerState | undefined): state is RunningPee
 /** True if the peer is up, but nothing else is known about it. */
 export function isUnidentified(state: PeerState | undefined): boolean {
   return state?.kind === 'running-without-quorum' && state.queryFailure !== undefined;
+}
+
+export function hasUnreachableClientPort(state: PeerState): boolean {
+  return runsZooKeeper(state) && state.isClientPortUnreachable === true;
 }
 
 export function isWaitingWithData(state: PeerState | undefined): boolean {

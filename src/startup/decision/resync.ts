@@ -6,14 +6,14 @@
 import { zxidText } from '../../zookeeper/data/zxid.ts';
 import { idOf } from '../../zookeeper/ensemble-id.ts';
 import { listHosts, type MemberList } from '../../zookeeper/member-list.ts';
-import { hasQuorum, toQuorumConfig } from '../../zookeeper/quorum.ts';
+import { hasQuorum, toQuorumConfig, without } from '../../zookeeper/quorum.ts';
 import {
   findServingEnsemble,
   hasInheritedAllWrites,
   isSameEnsemble,
   type ServingEnsemble,
 } from './lineage.ts';
-import { idsWhere, type PeerStates, runsZooKeeper } from './peer-state.ts';
+import { hasUnreachableClientPort, idsWhere, type PeerStates, runsZooKeeper } from './peer-state.ts';
 import { type LocalState, lastServedOrConfiguredList, wasStandalone } from './state.ts';
 
 export interface ResyncRequest {
@@ -27,6 +27,8 @@ export type ResyncDecision =
   | { readonly kind: 'resync' }
   /** No quorum is serving. `electing` means that enough peers are running, so the result may change shortly. */
   | { readonly kind: 'electing' | 'no-quorum'; readonly reason: string }
+  /** Enough peers are running and may be serving, but too few of them can be queried. */
+  | { readonly kind: 'unverifiable'; readonly reason: string }
   /** DNS gave no answer for some peers, which may be serving. */
   | { readonly kind: 'dns-failure'; readonly reason: string }
   /** The serving ensemble, whose ID is `ensemble`, may lack writes that this volume has. */
@@ -57,7 +59,13 @@ function explainMissingQuorum(self: LocalState, peers: PeerStates): ResyncDecisi
   const list = lastServedOrConfiguredList(self);
   const runningIds = idsWhere(peers, runsZooKeeper);
   const reason = 'no quorum is serving without this server';
-  if (hasQuorum(list, runningIds)) return { kind: 'electing', reason };
+  const unreachableIds = idsWhere(peers, hasUnreachableClientPort);
+  if (hasQuorum(list, without(runningIds, unreachableIds))) return { kind: 'electing', reason };
+  if (hasQuorum(list, runningIds))
+    return {
+      kind: 'unverifiable',
+      reason: `it is unknown whether a quorum is serving, because running members (${unreachableIds.join(', ')}) cannot be queried on their client ports`,
+    };
   const unresolvedIds = idsWhere(peers, (state) => state.kind === 'absent' && state.cause === 'dns-failure');
   if (hasQuorum(list, [...runningIds, ...unresolvedIds]))
     return { kind: 'dns-failure', reason: 'no quorum is confirmed, because DNS lookups of its peers failed' };

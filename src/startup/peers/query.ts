@@ -165,9 +165,10 @@ function hasFoundPeer(result: PortResult): result is Exclude<PeerState, { kind: 
  */
 async function inferRoleFromQuorumPort({ isListening }: Query, { serverPort }: Fallback): Promise<PeerState> {
   const isLeader = await isListening(serverPort, quorumProbeMs);
+  const peer = { reportedVoters: undefined, isClientPortUnreachable: true } as const;
   return isLeader
-    ? { kind: 'serving', mode: 'leader', reportedVoters: undefined }
-    : { kind: 'running-without-quorum', reportedVoters: undefined };
+    ? { kind: 'serving', mode: 'leader', ...peer }
+    : { kind: 'running-without-quorum', ...peer };
 }
 
 /**

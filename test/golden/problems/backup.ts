@@ -33,6 +33,7 @@ import {
 import { chooseRestoreEpoch } from '../../../src/tools/backup/restore/epoch.ts';
 import {
   ensembleMismatch,
+  ensembleUnknown,
   peersHaveData,
   restoreApplied,
   restoreInProgress,
@@ -243,6 +244,7 @@ export const backupProblems: readonly ProblemCase[] = [
     problems: () => [volumeHasData({ dataDir, lastZxid: 0x2_0000_0009n, ensembleId })],
   },
   { id: 'restore-ensemble-mismatch', problems: () => [ensembleMismatch('none', [ensembleId])] },
+  { id: 'restore-ensemble-unknown', problems: () => [ensembleUnknown([2, 3])] },
   { id: 'restore-peers-have-data', problems: () => [peersHaveData(ensembleId)] },
   {
     id: 'salvage-while-running',

@@ -12,12 +12,26 @@ import { isPartlyApplied, isRestorePending } from '../../../volume/changes/stage
 import type { RecoveryRequest } from '../../../volume/records/marker.ts';
 import type { DataDirs } from '../../../volume/volume.ts';
 import { zxidText } from '../../../zookeeper/data/zxid.ts';
+import { noIdentity } from '../../../zookeeper/ensemble-id.ts';
 import { parseServerIds } from '../../../zookeeper/member.ts';
 import { invalidFlag, restoreSpec, zxidPattern } from '../options.ts';
 import { rejection } from '../problems.ts';
 import { type ExistingData, readExistingData } from './existing-data.ts';
-import { checkUnidentifiedPeers, peerEnsembleIds, servingEnsembleIds, withCurrentEnsemble } from './peers.ts';
-import { ensembleMismatch, peersHaveData, restorePending, volumeHasData } from './problems.ts';
+import {
+  checkUnidentifiedPeers,
+  peerEnsembleIds,
+  peersWithUnknownId,
+  servingEnsembleIds,
+  withCurrentEnsemble,
+} from './peers.ts';
+import {
+  emptyVolumesFix,
+  ensembleMismatch,
+  ensembleUnknown,
+  peersHaveData,
+  restorePending,
+  volumeHasData,
+} from './problems.ts';
 
 /** The result of the checks that allow a restore to proceed. */
 export interface Approval {
@@ -45,6 +59,8 @@ export async function approveRestore(
   if (isRestorePending(dirs)) throw rejection(restorePending(dirs.dataDir, isPartlyApplied(dirs)));
   const peers = await surveyPeers();
   logProblems(restoreSpec.name, checkUnidentifiedPeers(peers));
+  const unknownIds = peersWithUnknownId(peers);
+  if (unknownIds.length > 0) logProblems(restoreSpec.name, [ensembleUnknown(unknownIds)]);
   const request = confirmRestore(options, existing && withCurrentEnsemble(existing, peers), peers);
   // Without --replace-ensemble the peers keep their data, so warn about each ensemble that they belong to.
   if (!request?.replaces) logProblems(restoreSpec.name, peerEnsembleIds(peers).map(peersHaveData));
@@ -70,10 +86,14 @@ export function confirmRestore(
   const lostIds = parseLostIds(options.get('lost'), [...peers.keys()]);
   const ensembleId = options.get('replace-ensemble');
   const validIds = listValidEnsembleIds(existing, peers);
-  if (ensembleId !== undefined) checkEnsembleId(ensembleId, validIds);
+  const hasUnknownIds = peersWithUnknownId(peers).length > 0;
+  const mayNameUnknownId = hasUnknownIds && ensembleId === noIdentity;
+  if (ensembleId !== undefined && !mayNameUnknownId) checkEnsembleId(ensembleId, validIds);
   if (existing && !confirmsLossOf(existing, options)) {
     const suggestedId = ensembleId ?? validIds[0];
-    const problem = volumeHasData(existing, suggestedId);
+    const { fix, ...finding } = volumeHasData(existing, suggestedId);
+    const condition = `${emptyVolumesFix}; or, only if zk-member status shows the same ID on every member, `;
+    const problem = { ...finding, fix: hasUnknownIds ? condition + fix : fix };
     const zxid = options.get('replace');
     if (zxid === undefined) throw rejection(problem);
     const reason = zxidPattern.test(zxid)

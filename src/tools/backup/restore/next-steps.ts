@@ -1,5 +1,6 @@
 // Tells the operator how to complete a restore: what to do with the clients and the other members.
 
+import type { Ensemble } from '../../../settings/members.ts';
 import type { PeerStates } from '../../../startup/decision/peer-state.ts';
 import type { RecoveryRequest } from '../../../volume/records/marker.ts';
 import { without } from '../../../zookeeper/quorum.ts';
@@ -15,6 +16,7 @@ export const clientAdviceAtStartup =
 export function formatNextSteps(
   { replaces, lost: lostIds = [] }: RecoveryRequest,
   peers: PeerStates,
+  ensemble?: Pick<Ensemble, 'myId' | 'members'>,
 ): string {
   const replacesEnsemble = replaces !== undefined;
   const heldIds = without(peersOnHold(peers), lostIds);
@@ -28,7 +30,12 @@ export function formatNextSteps(
   // A member that was on hold needs no restart: it starts automatically after its resync. Restarting it could also take away a
   // vote that is needed for a quorum.
   const toRestart = heldIds.length > 0 ? 'any other member that was not on hold' : 'all other members';
+  // A static restore does not wait for an observer that is down, and the restored ensemble then rejects its volume.
+  const hasObservers = ensemble?.members.some(({ id, role }) => role === 'observer' && id !== ensemble.myId);
+  const observersFirst = hasObservers ? 'do the same for the observers, ' : '';
   if (replacesEnsemble)
-    steps.push(`restart this server, wait until zk-ok succeeds on it, then restart ${toRestart}`);
+    steps.push(
+      `restart this server, wait until zk-ok succeeds on it, ${observersFirst}then restart ${toRestart}`,
+    );
   return `next: ${steps.join('; ')}`;
 }

@@ -3,6 +3,7 @@
 
 import type { Problem } from '../../../base/problem.ts';
 import {
+  hasUnreachableClientPort,
   identityOf,
   idsWhere,
   isUnidentified,
@@ -13,9 +14,9 @@ import { epochOf } from '../../../zookeeper/data/zxid.ts';
 import { noIdentity } from '../../../zookeeper/ensemble-id.ts';
 import type { ExistingData } from './existing-data.ts';
 
-/** Returns the IDs of the ensembles whose data the reachable peers may have. An unidentified peer reports none. */
+/** Returns the IDs of the ensembles whose data the reachable peers may have. */
 export function peerEnsembleIds(peers: PeerStates): readonly string[] {
-  return listEnsembleIds([...peers.values()].filter((state) => mayHaveData(state) && !isUnidentified(state)));
+  return listEnsembleIds([...peers.values()].filter(mayHaveData));
 }
 
 /** Returns the IDs of the ensembles in which a peer is serving clients. */
@@ -23,8 +24,10 @@ export function servingEnsembleIds(peers: PeerStates): readonly string[] {
   return listEnsembleIds([...peers.values()].filter(({ kind }) => kind === 'serving'));
 }
 
+/** A peer that cannot be queried contributes nothing: its ID is unknown, whereas `none` means that it has no ID. */
 function listEnsembleIds(states: readonly PeerState[]): readonly string[] {
-  return [...new Set(states.map((state) => identityOf(state)?.id ?? noIdentity))];
+  const queried = states.filter((state) => !isUnidentified(state) && !hasUnreachableClientPort(state));
+  return [...new Set(queried.map((state) => identityOf(state)?.id ?? noIdentity))];
 }
 
 function mayHaveData(state: PeerState): boolean {
@@ -56,6 +59,11 @@ export function checkUnidentifiedPeers(peers: PeerStates): readonly Problem[] {
     message: `server ${id} is running but cannot be queried, and may have data; this server will not serve the backup while it runs`,
     fix: `check that server ${id} is below ZK_MAX_CLIENT_CNXNS and accepts this server's certificate, or restart it`,
   }));
+}
+
+/** Returns the server IDs of the running peers whose ensemble ID cannot be read in this configuration. */
+export function peersWithUnknownId(peers: PeerStates): readonly number[] {
+  return idsWhere(peers, hasUnreachableClientPort);
 }
 
 /** Returns the server IDs of the peers whose startup has paused at a volume error (ZK_HOLD_ON_VOLUME_ERROR). */

@@ -3,6 +3,9 @@ import type { Problem } from '../../../base/problem.ts';
 import { zxidText } from '../../../zookeeper/data/zxid.ts';
 import type { ExistingData } from './existing-data.ts';
 
+export const emptyVolumesFix =
+  'stop all members, and restore onto empty volumes (docs/restore.md#if-the-members-cannot-be-queried)';
+
 /**
  * The volume has data, and the operator has not confirmed its replacement.
  * @param targetEnsembleId the ensemble to replace. It differs from this volume's ensemble if the peers belong to another one.
@@ -130,5 +133,16 @@ export function peersHaveData(ensembleId: string): Problem {
     subject: ensembleId,
     message: `other members have the data of ensemble ${ensembleId}; this server will not serve the backup while they do`,
     fix: `to replace their data too, which discards every write that is not in the backup, run zk-restore --cancel and restore with --replace-ensemble=${ensembleId}; to rebuild only this volume from its peers, cancel and run zk-member resync`,
+  };
+}
+
+/** Such members cannot read each other's ID either, so a member whose volume was replaced has no ID. */
+export function ensembleUnknown(serverIds: readonly number[]): Problem {
+  return {
+    id: 'restore-ensemble-unknown',
+    severity: 'warning',
+    subject: '--replace-ensemble',
+    message: `running members (${serverIds.join(', ')}) cannot be queried on their client ports, so their ensemble IDs are unknown; if those differ, --replace-ensemble stops the ensemble without restoring it`,
+    fix: emptyVolumesFix,
   };
 }

@@ -104,7 +104,8 @@ async function restore(
   // Even if this backup was skipped, an earlier run's restore may still be pending.
   if (isRestorePending(dirs) && !options.has('for-startup')) await applyPendingRestore(dirs, heldLock);
   // There is a request only with --replace-ensemble or --lost, which require steps on the other members.
-  if (approval?.request) logInfo(name, formatNextSteps(approval.request, approval.peers));
+  if (approval?.request)
+    logInfo(name, formatNextSteps(approval.request, approval.peers, destination.ensemble));
 }
 
 /** Without a file, the command applies the restore that an earlier run has staged. */

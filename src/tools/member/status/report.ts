@@ -6,6 +6,8 @@ import { hasOnlyForeignVoters } from '../../../settings/ownership.ts';
 import { readDynamicConfig } from '../../../volume/membership/files.ts';
 import { listMembers, type MemberIdAndRole, toDynamicServer } from '../../../volume/membership/format.ts';
 import { indexById, listVoters, type MemberList, type Servers } from '../../../zookeeper/member-list.ts';
+import { electionProbeMs, probePeerPort } from '../../../zookeeper/peer-ports.ts';
+import type { ServerLine } from '../../../zookeeper/server-line.ts';
 import { isDnsFailure } from '../../../zookeeper/status.ts';
 import { resolveDesiredMembers } from '../desired.ts';
 import { explainMissingSync } from '../foreign-voters.ts';
@@ -57,6 +59,8 @@ export interface MemberReport extends QueriedMember {
   readonly isDesired: boolean;
   /** True if the member's state is unknown, because DNS gave no answer. */
   readonly isUnresolved: boolean;
+  /** True if the member's state is unknown, because it is running but its client port gave no answer. */
+  readonly isUnqueried?: boolean;
 }
 
 /** The IDs of the servers that one reconfiguration adds and removes. */
@@ -119,16 +123,25 @@ function reportMembers(
     members.map(async ({ id, role }) => {
       const target = { id, role, endpoints: current.get(id)?.endpoints };
       const reply = await queryMember(local, target, 'srvr');
+      const isUnresolved = reply !== undefined && isDnsFailure(reply);
+      const isSilentPeer = id !== local.myId && reply?.kind !== 'answer' && !isUnresolved;
       return {
         ...target,
         line: current.get(id)?.text,
         isMember: current.has(id),
         isDesired: desired.some((member) => member.id === id),
-        isUnresolved: reply !== undefined && isDnsFailure(reply),
+        isUnresolved,
+        isUnqueried: isSilentPeer && (await isRunning(local, target.endpoints)),
         serving: reply && parseSrvrReply(reply),
       };
     }),
   );
+}
+
+async function isRunning({ sendCommand }: LocalMember, line: ServerLine | undefined): Promise<boolean> {
+  if (line === undefined) return false;
+  const port = { host: line.host, port: line.electionPort, timeoutMs: electionProbeMs };
+  return (await probePeerPort(port, sendCommand)) === 'listening';
 }
 
 function isSettled(current: Servers, desired: readonly MemberIdAndRole[]): boolean {

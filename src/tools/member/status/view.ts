@@ -18,6 +18,10 @@ export function formatStatus(report: StatusReport): string {
   if (report.obstacle) lines.push(report.obstacle);
   if (report.members.some(({ isUnresolved }) => isUnresolved))
     lines.push('the DNS lookup failed for the unknown members: check DNS before you restart anything');
+  else if (report.members.some(({ isUnqueried }) => isUnqueried))
+    lines.push(
+      'the unknown members are running and may be serving, but cannot be queried on their client ports: run zk-ok --all, or zk-ok --ready on each',
+    );
   else if (!hasQuorum)
     lines.push('there is no quorum: no member is serving; zk-ok --all shows the reason for each');
   return `${lines.join('\n')}\n`;
@@ -34,7 +38,7 @@ function formatMembers(members: readonly MemberReport[]): string {
     String(member.id),
     describeMembership(member),
     member.role,
-    member.serving?.mode ?? (member.isUnresolved ? 'unknown' : 'not serving'),
+    member.serving?.mode ?? (member.isUnresolved || member.isUnqueried ? 'unknown' : 'not serving'),
     member.line ?? '-',
   ]);
   return formatColumns([['id', 'state', 'role', 'mode', 'line'], ...rows]).trimEnd();
@@ -51,7 +55,7 @@ function compareWithDesired(report: StatusReport): string {
   if (report.hasOnlyForeignVoters)
     return 'another deployment has all votes; zk-member cut-over moves them to this one';
   if (isSettled) return 'the members match the desired members';
-  if (nextChange) return `the next change is to ${describeChange(nextChange)}: zk-member settle`;
+  if (nextChange) return `the next change is to ${describeChange(nextChange, members)}: zk-member settle`;
   const blocked = 'the members differ from the desired members, and no change is possible now';
   const current = members.filter(({ isMember }) => isMember);
   const desired = members.filter(({ isDesired }) => isDesired);
@@ -59,9 +63,14 @@ function compareWithDesired(report: StatusReport): string {
   return reason === undefined ? blocked : `${blocked}: ${reason}`;
 }
 
-function describeChange({ join, leave }: MembershipChange): string {
-  const parts: string[] = [];
-  if (join.length > 0) parts.push(`add ${join.join(', ')}`);
+/** A current member joins again in order to change its role. */
+function describeChange({ join, leave }: MembershipChange, members: readonly MemberReport[]): string {
+  const rejoining = members.filter(({ id, isMember }) => isMember && join.includes(id));
+  const addedIds = join.filter((id) => !rejoining.some((member) => member.id === id));
+  const parts = rejoining.map(
+    ({ id, role }) => `make ${id} ${role === 'observer' ? 'a voter' : 'an observer'}`,
+  );
+  if (addedIds.length > 0) parts.push(`add ${addedIds.join(', ')}`);
   if (leave.length > 0) parts.push(`remove ${leave.join(', ')}`);
   return parts.join(' and ');
 }

@@ -51,6 +51,16 @@ describe('decideResync', () => {
       'other-data',
     ],
     [
+      'cannot verify a quorum that needs a peer whose client port is unreachable',
+      {},
+      [
+        leader(originalIdentity),
+        { kind: 'running-without-quorum', reportedVoters: undefined, isClientPortUnreachable: true },
+      ],
+      {},
+      'unverifiable',
+    ],
+    [
       'rejects a resync if the quorum needs this server',
       {},
       [leader(originalIdentity), absent],

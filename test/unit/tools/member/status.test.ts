@@ -70,6 +70,19 @@ describe('formatStatus', () => {
     expect(text).not.toMatch(/no quorum|not serving/);
   });
 
+  it('does not report a missing quorum if running members cannot be queried', () => {
+    const members = report.members.map((member) => ({ ...member, serving: undefined, isUnqueried: true }));
+    const text = formatStatus({ ...report, members, hasQuorum: false });
+    expect(text).toContain('cannot be queried');
+    expect(text).not.toMatch(/no quorum|not serving/);
+  });
+
+  it('names the new roles of current members', () => {
+    const members = report.members.map((member) => ({ ...member, isMember: true }));
+    const text = formatStatus({ ...report, members, nextChange: { join: [1, 2, 3], leave: [] } });
+    expect(text).toContain('is to make 1 an observer and make 2 a voter and add 3: zk-member settle');
+  });
+
   it('does not call a server that rejects conf "not serving"', () => {
     expect(formatStatus({ ...report, source: 'volume' })).not.toContain('this server is not serving');
   });

@@ -63,3 +63,28 @@ it('rejects --lost for a server that is not a peer, and proposes no other server
 it('takes the epoch of a serving peer from its zxid', () => {
   expect(Math.max(...peerEpochs(peers))).toBe(9);
 });
+
+it('does not take an unreadable ID for none, but still accepts none', () => {
+  const unqueried = new Map<number, PeerState>([
+    [2, { kind: 'serving', mode: 'leader', reportedVoters: undefined, isClientPortUnreachable: true }],
+  ]);
+  const confirm = (values: Record<string, string>) =>
+    confirmRestore(flags(values), { ...otherData, ensembleId: identity.id }, unqueried);
+  const fix = expect.stringMatching(`^stop all members.*only if.*--replace-ensemble=${identity.id} to`);
+  expect(() => confirm({})).toThrow(
+    expect.objectContaining({ problems: [expect.objectContaining({ fix })] }),
+  );
+  expect(confirm({ 'replace-ensemble': identity.id })?.replaces).toBe(identity.id);
+  expect(confirm({ 'replace-ensemble': 'none', replace: '0x7' })?.replaces).toBe('none');
+  expect(() => confirm({ 'replace-ensemble': '0123456789abcdef', replace: '0x7' })).toThrow('does not match');
+});
+
+it.each([
+  [1, true],
+  [4, false],
+])('names the observers before the other members, unless server %i is the only one', (myId, isNamed) => {
+  const members = [{ id: 4, host: 'zk-3', serverPort: 2888, electionPort: 3888, role: 'observer' }] as const;
+  expect(
+    /observers, then restart all/.test(formatNextSteps({ replaces: identity.id }, peers, { myId, members })),
+  ).toBe(isNamed);
+});
