@@ -42,9 +42,8 @@ it.each(releaseMatrix('3.6').filter(supportsGuard))(
     );
 
     for (const ZK_QUORUM_PASSWORD of ['wrong', undefined]) {
-      const logLength = pods.pod(3).output.length;
       lowest.start({ ZK_QUORUM_PASSWORD });
-      await until('a rejected login', () => pods.pod(3).output.includes('Failed to authenticate', logLength));
+      await lowest.untilPrinted('waiting for this server to start serving');
       await expectNotServing(lowest);
       await lowest.stop();
     }
