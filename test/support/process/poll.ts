@@ -6,6 +6,7 @@ export async function until<T>(
   expectation: string | (() => string),
   check: () => T | Promise<T>,
   timeoutMs = 60_000,
+  minIntervalMs = 25,
 ): Promise<NonNullable<Exclude<T, false>>> {
   const deadline = Date.now() + timeoutMs;
   for (;;) {
@@ -18,7 +19,7 @@ export async function until<T>(
       throw new Error(`expected within ${timeoutMs} ms ${description}`);
     }
     // A check that spawns a process would otherwise take a whole core from the servers that it waits for.
-    await pause(Math.min(Math.max(25, 2 * (Date.now() - start)), 300));
+    await pause(Math.max(minIntervalMs, Math.min(2 * (Date.now() - start), 300)));
   }
 }
 

@@ -16,6 +16,7 @@ import { type Environment, ServerProcess } from './server-process.ts';
 const domain = 'zk-headless.test.svc.cluster.local';
 /** A subnet derived from the PID, so that concurrent test processes do not collide. */
 const network = `10.${100 + (process.pid % 100)}.${Math.floor(process.pid / 100) % 256}`;
+const ipv6Network = `fd7a:6b00:${(process.pid % 0x10000).toString(16)}:`;
 const prefix = `zk${process.pid.toString(36)}`;
 
 const probeIntervalMs = 200;
@@ -47,6 +48,8 @@ export class NamespacedServer extends ServerProcess {
   readonly id: number;
   readonly host: string;
   readonly address: string;
+  /** Assigned by `enableIpv6`. */
+  readonly ipv6Address: string;
   readonly directory: string;
   readonly #namespace: string;
   readonly #ensemble: NamespacedServers;
@@ -57,6 +60,7 @@ export class NamespacedServer extends ServerProcess {
     this.id = id;
     this.host = this.name;
     this.address = `${network}.${10 + id}`;
+    this.ipv6Address = `${ipv6Network}:a${id}`;
     this.directory = directory;
     this.#namespace = `${ensemble.name}${id}`;
     this.#ensemble = ensemble;
@@ -236,6 +240,12 @@ export class NamespacedServers {
   /** The address at which the servers can reach the test process. */
   get gateway(): string {
     return `${network}.1`;
+  }
+
+  enableIpv6(): void {
+    ip('addr', 'add', `${ipv6Network}:1/64`, 'dev', `${this.name}h`, 'nodad');
+    for (const { id, ipv6Address } of this.servers)
+      ip('-n', `${this.name}${id}`, 'addr', 'add', `${ipv6Address}/64`, 'dev', 'eth0', 'nodad');
   }
 
   /** Writes the shared hosts file. An alias precedes the host name, so reverse lookups return the alias. */
