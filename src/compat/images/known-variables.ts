@@ -136,9 +136,27 @@ function suggestForImageVariable(
 /** Shortens the prefixes, because a long shared prefix would make unrelated names look alike. The whole name breaks a tie. */
 function findClosestImageVariable(name: string): string | undefined {
   const shorten = (variable: string): string => variable.replace(/^(?:ZOO|ZOOKEEPER|KAFKA)_/, 'Z_');
-  const closest = closestMatch(shorten(name), imageVariables.map(shorten));
+  const related = imageVariables.map(shorten).filter((other) => hasSimilarWords(shorten(name), other));
+  const closest = closestMatch(shorten(name), related);
   const candidates = imageVariables.filter((variable) => shorten(variable) === closest);
   return closestMatch(name, candidates) ?? candidates[0];
+}
+
+/** Compares only the words that differ, so that SASL_ENABLED is not taken for a misspelled SYNC_ENABLED. */
+function hasSimilarWords(name: string, other: string): boolean {
+  const subtract = (a: string, b: string): string =>
+    a
+      .split('_')
+      .filter((word) => !b.split('_').includes(word))
+      .join('');
+  const [typed, known] = [subtract(name, other), subtract(other, name)];
+  const isTransposed = [...typed].sort().join() === [...known].sort().join();
+  return (
+    isTransposed ||
+    typed.includes(known) ||
+    known.includes(typed) ||
+    closestMatch(typed, [known]) !== undefined
+  );
 }
 
 /** The variable for the config file's name configures nothing, because its only valid value is the generated file. */

@@ -7,6 +7,7 @@ describe('unknownVariables: misspelled names', () => {
     ['ZK_REPLICA', '3', 'ZK_REPLICAS'],
     ['ZK_CLINT_PORT', '2190', 'ZK_CLIENT_PORT'],
     ['ZK_HEAP_SIZE_FIEL', '/run/heap', 'ZK_HEAP_SIZE_FILE'],
+    ['ZOO_PROT', '2181', 'ZK_CLIENT_PORT'],
     ['ZOO_MYID', '1', 'ZK_MY_ID'],
     ['ZOOKEEPER_SERVERID', '1', 'ZK_MY_ID'],
     ['ZOO_MY_ID_FILE', '/run/id', 'ZK_MY_ID_FILE'],
@@ -81,7 +82,7 @@ it.each([
 
 it.each([
   ['ZOOKEEPER_HEAP_OPTS', 'use KAFKA_HEAP_OPTS instead'],
-  ['ZOOKEEPER_HOST_NAME', 'remove it, or check its spelling'],
-])('does not match %s by its long prefix', (name, fix) => {
+  ['ZOOKEEPER_SASL_ENABLED', 'remove it, or check its spelling'],
+])('does not match %s by its shared words', (name, fix) => {
   expect(unknownVariables({ [name]: '1' }, 'confluent')).toMatchObject([{ fix }]);
 });
