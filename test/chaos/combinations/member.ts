@@ -7,7 +7,6 @@ import type { SessionServer } from '../../../src/zookeeper/client.ts';
 import { sendCommand } from '../../../src/zookeeper/four-letter.ts';
 import type { NamespacedServer } from '../../support/server/namespaced-servers.ts';
 import { type Environment, queryTimeouts } from '../../support/server/server-process.ts';
-import type { StatefulSet } from '../../support/server/stateful-set.ts';
 import { writeFiles } from '../../support/tls/secrets.ts';
 import {
   buildEnvironment,
@@ -19,7 +18,6 @@ import {
 
 /** What a member reads from its deployment. */
 interface Context extends Omit<Placement, 'self'> {
-  readonly set: StatefulSet;
   readonly directory: string;
   readonly bin: string;
   readonly clientTls: SessionServer['tls'];
@@ -83,7 +81,8 @@ export class Member implements Identity {
 
   async loseVolume(): Promise<void> {
     await this.stop('SIGKILL');
-    this.#deployment.set.loseVolume(this.server);
+    for (const directory of [this.dataDir, this.dataLogDir])
+      rmSync(directory, { recursive: true, force: true });
   }
 
   /** Runs a command of the toolkit, checks its exit code, and returns its output. */

@@ -27,7 +27,7 @@ export const steps: readonly Step[] = [
   {
     name: 'lose',
     procedure: underLoad(replaceVolume),
-    alternatives: [{ limit: noPeer, procedure: restoreOntoEmptyVolumes }],
+    alternatives: [{ limit: noPeer, procedure: restoreLostServer }],
   },
   {
     name: 'corrupt',
@@ -210,8 +210,14 @@ async function restoreAfterWarning(deployment: Deployment, client: Client): Prom
   });
 }
 
-function restoreOntoEmptyVolumes(deployment: Deployment, client: Client): Promise<void> {
-  return withBackup(deployment, client, (backup) => replaceAllVolumes(deployment, backup));
+/** docs/restore.md#restore-a-single-server */
+function restoreLostServer(deployment: Deployment, client: Client): Promise<void> {
+  const { target } = deployment;
+  return withBackup(deployment, client, async (backup) => {
+    await target.loseVolume();
+    await target.run(['zk-restore', backup]);
+    target.start();
+  });
 }
 
 /** docs/restore.md#restore-onto-empty-volumes */
@@ -219,8 +225,7 @@ async function replaceAllVolumes({ members, target }: Deployment, backup: string
   const existing = { ZK_ENSEMBLE_STATE: 'existing' };
   await Promise.all(members.map((member) => member.loseVolume()));
   for (const member of members) member.start(existing);
-  if (members.length > 1) await Promise.all(members.map(untilWaiting));
-  else await target.server.untilPrinted('zk-restore');
+  await Promise.all(members.map(untilWaiting));
   await target.run(['zk-restore', backup]);
   await target.server.untilExited();
   target.start(existing);
