@@ -11,7 +11,7 @@ for path; do
     # bin/zk-gen-config has this rule too, but cannot see the name of an alias.
     case $path in *zkGenConfig.sh) echo '[ $# -gt 0 ] || set -- --wait' ;; esac
     case $command in
-      */dispatch) echo "exec $command $path \"\$@\"" ;;
+      */dispatch) echo "exec env START_SCRIPT_ALIAS=\"\$0\" $command $path \"\$@\"" ;;
       *) echo "exec $command \"\$@\"" ;;
     esac
   } >"$path"
