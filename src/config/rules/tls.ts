@@ -7,7 +7,7 @@ import { verifiesQuorumNamesInFips, verifiesSidesSeparately } from '../../zookee
 import { isFipsOn, isFipsRequested } from '../fips.ts';
 import { findKeyOrFlag } from '../jvm/flags.ts';
 import { resolveNameCheck } from '../security.ts';
-import { fipsMode, formatAssignment, type Rules, unsetInstruction } from './rule.ts';
+import { describeExtraConfig, fipsMode, formatAssignment, type Rules, unsetInstruction } from './rule.ts';
 
 /** The zoo.cfg keys that give the server a certificate, through a key store or a provider class. */
 const certificateKeys = ['ssl.keyStore.location', 'ssl.context.supplier.class', 'ssl.authProvider'];
@@ -71,7 +71,7 @@ export const tlsRules = {
     reads: ['quorumTlsDir', 'extraConfig', 'jvmFlags'],
     withCustomConfig: 'unchanged',
     find(context) {
-      const { settings, allJvmFlags, version, customConfig } = context;
+      const { settings, allJvmFlags, version } = context;
       const read = (key: string): string | undefined =>
         findKeyOrFlag(settings, allJvmFlags, key)?.value.trim().toLowerCase();
       const usesCustomStores = settings.values.quorumTlsDir === undefined && read('sslQuorum') === 'true';
@@ -87,7 +87,7 @@ export const tlsRules = {
       return {
         subject: 'sslQuorum',
         message: `sslQuorum=true: since ZooKeeper 3.8.7 and 3.9.6, FIPS mode rejects a peer whose certificate lacks its IP address, so the ensemble can lose its quorum`,
-        fix: `if the certificates have only DNS names, add ${key}=false to ${customConfig?.path ?? settingsTable.extraConfig.env}, ${remainder}; if they have the addresses too, set that key to true`,
+        fix: `if the certificates have only DNS names, add ${key}=false to ${describeExtraConfig(context)}, ${remainder}; if they have the addresses too, set that key to true`,
       };
     },
   },
