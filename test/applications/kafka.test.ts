@@ -103,12 +103,10 @@ it('fails the restore recipe without partitions, or if it cannot read or write o
 });
 
 it('keeps all messages and the position of a consumer group after the documented restore', async () => {
-  // Each restart raises the leader epoch above the one in the backup.
-  for (const broker of brokers) {
-    await stop([broker]);
-    await start([broker]);
-    await expectWorkingTopic();
-  }
+  // The leader epoch must rise further than the elections after the restore raise it again.
+  for (const id of ['0', '1', '0', '1', '0', '1'])
+    await until(`broker ${id} to lead`, async () => (await client.send(`elect ${id}`)) === id);
+  await expectWorkingTopic();
   expect(await client.send('consume')).toBe(messages.join(' '));
   const readCount = messages.length;
   await expectWorkingTopic();

@@ -2,15 +2,20 @@
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.StringJoiner;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
@@ -40,9 +45,18 @@ public class KafkaClient {
       case "in-sync" -> countInSyncReplicas(admin);
       case "append" -> append(command[1]);
       case "positions" -> admin.listConsumerGroupOffsets(GROUP).partitionsToOffsetAndMetadata().get().size();
+      case "elect" -> elect(admin, Integer.parseInt(command[1]));
       case "consume" -> consume();
       default -> throw new IllegalArgumentException(command[0]);
     };
+  }
+
+  // Requests a leader change without a restart, and returns the leader that the brokers currently report.
+  static int elect(Admin admin, int broker) throws Exception {
+    var order = new NewPartitionReassignment(List.of(broker, 1 - broker));
+    admin.alterPartitionReassignments(Map.of(PARTITION, Optional.of(order))).all().get();
+    admin.electLeaders(ElectionType.PREFERRED, Set.of(PARTITION)).partitions().get();
+    return admin.describeTopics(Set.of(TOPIC)).topicNameValues().get(TOPIC).get().partitions().get(0).leader().id();
   }
 
   // Returns the lowest count among all topics, including the topic that stores the group's position.
