@@ -24,6 +24,7 @@ export const scenarios = {
   refused: 'Roll out an invalid setting, then `kubectl rollout undo`',
   'lost-claim': 'Replace one PVC',
   'lost-majority': 'Lose two of three PVCs: no server serves',
+  'recover-last-pod': 'Lose two volumes with a quorum password, and recover on the last pod',
   'restore-young': 'Lose all PVCs, restore a current backup',
   'restore-old': 'Lose all PVCs, restore an older backup',
   readme: "Apply the README's StatefulSet without its pod management policy, then follow the fix",
