@@ -128,9 +128,13 @@ export function findMissingMembers(
 export function explainMissingQuorum(
   current: readonly Pick<Member, 'id' | 'role'>[],
   desired: readonly MemberIdAndRole[],
+  isPod: boolean,
 ): string | undefined {
   const voterIds = current.filter(({ role }) => role === 'participant').map(({ id }) => id);
   const desiredIds = desired.map(({ id }) => id);
   if (voterIds.length === 0 || isMajority(voterIds, desiredIds)) return undefined;
-  return `a majority of the members ${voterIds.join(', ')} must be running before the membership can change: ${pauseSync}, scale up to the previous size, and scale down when all are serving`;
+  const fix = isPod
+    ? `${pauseSync}, scale up to the previous size, and scale down when all are serving`
+    : 'start the removed servers again, and run zk-member leave on each before you stop it';
+  return `a majority of the members ${voterIds.join(', ')} must be running before the membership can change: ${fix}`;
 }

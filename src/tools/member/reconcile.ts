@@ -157,7 +157,9 @@ async function explainNotServing(local: LocalMember): Promise<string> {
 /** Returns an explanation if a scale-down has left too few of the voters listed on this volume to form a quorum. */
 async function findMissingQuorum(local: LocalMember, stored: Servers): Promise<string | undefined> {
   const desired = await resolveDesiredMembers(local, stored);
-  return desired.kind === 'known' ? explainMissingQuorum(listMembers(stored), desired.members) : undefined;
+  return desired.kind === 'known'
+    ? explainMissingQuorum(listMembers(stored), desired.members, local.instance.host.isPod)
+    : undefined;
 }
 
 function describeChange({ join, leave }: Change): string {

@@ -26,6 +26,7 @@ import { type QueriedMember, reportVolume, type VolumeReport } from './volume.ts
 
 export interface StatusReport extends VolumeReport {
   readonly myId: number;
+  readonly isPod: boolean;
   readonly membershipMode: 'static' | 'dynamic';
   /** Whether the local server is serving. */
   readonly isServing: boolean;
@@ -87,6 +88,7 @@ export async function buildReport(local: LocalMember, server: MemberServer): Pro
   const isConfigured = server.settings.origins.replicas?.source !== 'default';
   return {
     myId: local.myId,
+    isPod: server.host.isPod,
     membershipMode: server.mode === 'dynamic' ? 'dynamic' : 'static',
     isServing: serving !== undefined,
     source: liveList || serving?.mode === 'standalone' ? 'server' : 'volume',

@@ -59,7 +59,7 @@ function compareWithDesired(report: StatusReport): string {
   const blocked = 'the members differ from the desired members, and no change is possible now';
   const current = members.filter(({ isMember }) => isMember);
   const desired = members.filter(({ isDesired }) => isDesired);
-  const reason = isServing ? undefined : explainMissingQuorum(current, desired);
+  const reason = isServing ? undefined : explainMissingQuorum(current, desired, report.isPod);
   return reason === undefined ? blocked : `${blocked}: ${reason}`;
 }
 

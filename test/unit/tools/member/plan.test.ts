@@ -156,7 +156,10 @@ describe('explainMissingQuorum', () => {
       lacksQuorum: false,
     },
   ])('$title', ({ members, desired, lacksQuorum }) => {
-    expect(explainMissingQuorum(members, desired) !== undefined).toBe(lacksQuorum);
+    for (const isPod of [true, false])
+      expect(explainMissingQuorum(members, desired, isPod)?.includes('GitOps')).toBe(
+        lacksQuorum ? isPod : undefined,
+      );
   });
 });
 

@@ -7,6 +7,7 @@ import { encodeStatus, formatStatus } from '../../../../src/tools/member/status/
 /** Server 1 is about to be replaced by server 2. */
 const report: StatusReport = {
   myId: 1,
+  isPod: true,
   membershipMode: 'dynamic',
   isServing: true,
   hasOnlyForeignVoters: false,
