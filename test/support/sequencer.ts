@@ -7,6 +7,7 @@ export const longFiles: readonly string[] = [
   'test/program/verify-memory.test.ts',
   'test/kubernetes/rendered.test.ts',
   'test/server/earlier-volumes.test.ts',
+  'test/chaos/combinations.test.ts',
   'test/chaos/differential.test.ts',
 ];
 

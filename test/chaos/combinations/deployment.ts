@@ -31,7 +31,7 @@ export class Deployment implements AsyncDisposable {
   readonly pod: Environment | undefined;
   /** The voter that the procedures operate on. */
   readonly target: Member;
-  /** The commands of the toolkit release that the next startup uses. */
+  /** The directory with the commands of the toolkit release in use. */
   bin: string;
   readonly #all: readonly Member[];
 
