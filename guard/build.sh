@@ -14,7 +14,7 @@ compile() {
 }
 compile -cp "$1" "$source"/optional/zkbootstrap/*.java || {
   compile -cp "$1"
-  echo 'built the server guard without the quorum login hook, which does not fit this ZooKeeper build' >&2
+  echo 'built the server guard without the quorum authentication hook, which does not fit this ZooKeeper build' >&2
 }
 mkdir -p "$2/bin"
 "${tools}jar" --create --no-manifest --file "$2/zk-bootstrap-guard.jar" -C "$classes" .

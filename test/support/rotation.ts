@@ -17,7 +17,7 @@ export const rotation: readonly (readonly string[])[] = [
     ...files('container', 'third-party-compose'),
   ],
   [
-    ...files('server', 'zk-local-command probe-real-servers authentication quorum-login secrets'),
+    ...files('server', 'zk-local-command probe-real-servers authentication quorum-authentication secrets'),
     ...files('container', 'kubernetes processes'),
   ],
   [

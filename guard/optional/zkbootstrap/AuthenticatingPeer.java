@@ -1,6 +1,6 @@
 package zkbootstrap;
 
-import static zkbootstrap.QuorumLoginHook.readField;
+import static zkbootstrap.QuorumAuthenticationHook.readField;
 
 import java.io.File;
 import java.net.InetSocketAddress;
@@ -14,9 +14,9 @@ import org.apache.zookeeper.server.quorum.auth.QuorumAuthServer;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs in with SASL on every election connection that this server opens.
+ * Authenticates with SASL on every election connection that this server opens.
  *
- * <p>Of two servers, the one with the higher ID opens that connection, but ZooKeeper logs in only to a peer in its view. A joining
+ * <p>Of two servers, the one with the higher ID opens that connection, but ZooKeeper authenticates only to a peer in its view. A joining
  * server with a lower ID is not in the view yet, so it would reject every connection and never find the leader.
  *
  * <p>Invariant: only the connecting thread sees the peer in the view, so no election or quorum counts it. Incoming connections
@@ -34,14 +34,14 @@ final class AuthenticatingPeer extends GuardedPeer {
     // A manager has no thread or socket until the caller starts it, so the original can be discarded.
     QuorumCnxManager original = super.createCnxnManager();
     try {
-      QuorumLoginHook.requireOverrides(AuthenticatingManager.class);
+      QuorumAuthenticationHook.requireOverrides(AuthenticatingManager.class);
       // The JVM links a call when it first runs. A failure must occur here, and not during an election.
       viewWith(-1L, getElectionAddress());
       QuorumCnxManager manager = new AuthenticatingManager(original);
-      LoggerFactory.getLogger(QuorumLoginHook.class).info("The quorum login hook is active");
+      LoggerFactory.getLogger(QuorumAuthenticationHook.class).info("The quorum authentication hook is active");
       return manager;
     } catch (ReflectiveOperationException | LinkageError | RuntimeException error) {
-      QuorumLoginHook.warnDisabled(error);
+      QuorumAuthenticationHook.warnDisabled(error);
       return original;
     }
   }

@@ -98,6 +98,6 @@ public final class GuardedQuorumPeerMain extends QuorumPeerMain {
 
   @Override
   protected QuorumPeer getQuorumPeer() throws SaslException {
-    return QuorumLoginHook.createPeer(config);
+    return QuorumAuthenticationHook.createPeer(config);
   }
 }

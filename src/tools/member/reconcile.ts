@@ -150,7 +150,7 @@ async function explainNotServing(local: LocalMember): Promise<string> {
   const usesQuorumSasl =
     quorumPassword !== undefined || new Map(extraConfig).get('quorum.auth.enableSasl') === 'true';
   return usesQuorumSasl
-    ? `${notServingMessage}; if it logs "Failed to authenticate using SASL", see docs/troubleshooting.md#quorum-login-fails`
+    ? `${notServingMessage}; if it logs "Failed to authenticate using SASL", see docs/troubleshooting.md#quorum-authentication-fails`
     : notServingMessage;
 }
 

@@ -8,13 +8,13 @@ import org.apache.zookeeper.server.quorum.QuorumPeerConfig;
 import org.slf4j.LoggerFactory;
 
 /**
- * Selects AuthenticatingPeer for a server that logs in to its peers with SASL.
+ * Selects AuthenticatingPeer for a server that authenticates to its peers with SASL.
  *
  * <p>Invariant: a ZooKeeper build that this hook does not fit still runs the data guard. The class is therefore loaded by name,
  * and no other class links to it.
  */
-final class QuorumLoginHook {
-  private QuorumLoginHook() {}
+final class QuorumAuthenticationHook {
+  private QuorumAuthenticationHook() {}
 
   static GuardedPeer createPeer(QuorumPeerConfig config) throws SaslException {
     try {
@@ -44,10 +44,10 @@ final class QuorumLoginHook {
   }
 
   static void warnDisabled(Throwable cause) {
-    LoggerFactory.getLogger(QuorumLoginHook.class)
+    LoggerFactory.getLogger(QuorumAuthenticationHook.class)
         .warn(
-            "Starting without the quorum login hook, which does not fit this ZooKeeper build: {}."
-                + " With quorum SASL, a new member with a lower ID may be unable to join (docs/guard.md#quorum-login)",
+            "Starting without the quorum authentication hook, which does not fit this ZooKeeper build: {}."
+                + " With quorum SASL, a new member with a lower ID may be unable to join (docs/guard.md#quorum-authentication)",
             cause.toString());
   }
 }

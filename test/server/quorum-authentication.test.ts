@@ -1,4 +1,4 @@
-// Tests that a server with any ID can join a dynamic ensemble that has a quorum password (docs/guard.md#quorum-login).
+// Tests that a server with any ID can join a dynamic ensemble that has a quorum password (docs/guard.md#quorum-authentication).
 import { globSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
@@ -65,7 +65,7 @@ it('returns to three voters without the guard by the steps that a waiting server
   await runOn(pods.pod(3), 'zk-member', 'recover');
   pods.pod(3).start();
   await pods.pod(3).untilServing();
-  await pods.pod(1).untilPrinted('docs/troubleshooting.md#quorum-login-fails');
+  await pods.pod(1).untilPrinted('docs/troubleshooting.md#quorum-authentication-fails');
 
   const backup = join(pods.directory, 'zookeeper.tar');
   await runOn(pods.pod(3), 'zk-backup', `--output=${backup}`);
@@ -97,7 +97,7 @@ it.each(['getVotingView', 'initiateConnection', 'authLearner', 'hostname'])(
     });
     await server.untilServing();
     await create(server.address, '/guarded');
-    expect(server.output).toMatch(new RegExp(`Starting without the quorum login hook.*${name}`));
+    expect(server.output).toMatch(new RegExp(`Starting without the quorum authentication hook.*${name}`));
     expect(server.output).toContain('The server guard is active');
   },
 );
