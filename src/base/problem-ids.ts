@@ -292,6 +292,7 @@ export type ProblemId =
   | 'setting-needs-newer-zookeeper'
   | 'setting-without-effect'
   | 'shared-device'
+  | 'single-member-address-assumed'
   | 'single-server-assumed'
   | 'size-is-fixed'
   | 'smoke-test-failed'

@@ -92,6 +92,7 @@ const compatibilityNoteIds: readonly ProblemId[] = [
   'zoo-cfg-adopted',
   'user-files-found',
   'foreign-variables-ignored',
+  'single-member-address-assumed',
 ];
 
 const startupNoteIds: readonly ProblemId[] = [

@@ -135,6 +135,21 @@ export const dynamicRules = {
       };
     },
   },
+  'single-member-address-assumed': {
+    severity: 'note',
+    reads: ['membership', 'members'],
+    find({ settings }) {
+      const [member, ...others] = settings.values.members ?? [];
+      // The translation discards a single member's address, which may be wrong because the other image never used it.
+      if (!member || others.length > 0 || settings.origins.members?.image === undefined) return undefined;
+      const subject = displayName(settings, 'members');
+      return {
+        subject,
+        message: `${subject} does not set the address of a single server, so a new ensemble lists it as ${member.host}:${member.serverPort}:${member.electionPort}`,
+        fix: `none needed if added servers can reach that address, and its certificates have that name; otherwise, bootstrap with the address in ${settingsTable.members.env}, and ${settingsTable.dialect.env}=${settings.values.dialect} to keep the other variables`,
+      };
+    },
+  },
   'dynamic-managed-key': {
     severity: 'error',
     reads: ['membership', 'extraConfig'],

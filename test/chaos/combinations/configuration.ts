@@ -2,7 +2,7 @@
 import { quickJvmFlags } from '../../support/process/quick-start.ts';
 import type { Environment } from '../../support/server/server-process.ts';
 import { shortTicks } from '../../support/server/ticks.ts';
-import type { Row } from './options.ts';
+import { type Row, stepLimits } from './options.ts';
 
 export interface Identity {
   readonly id: number;
@@ -57,6 +57,10 @@ export function buildEnvironment(placement: Placement): Environment {
     ZK_AUTO_RESYNC: String(row.repair === 'auto'),
     ...variablesBySource[row.source](placement),
     ...(row.source !== 'zoo-cfg' && buildSharedSettings(placement)),
+    ...(stepLimits.singleAddressIgnored.appliesTo(row) && {
+      ZK_DIALECT: row.source,
+      ZK_SERVERS: listServerLines(placement).join(' '),
+    }),
   };
 }
 

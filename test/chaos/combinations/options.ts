@@ -61,6 +61,12 @@ export const exclusions: readonly Limit[] = [
 
 /** The limits that skip a step, or select another procedure for it. */
 export const stepLimits = {
+  singleAddressIgnored: {
+    page: 'docs/compatibility.md',
+    quote: 'The address in a list of one member is ignored',
+    appliesTo: ({ shape, membership, source }) =>
+      shape === 'one' && membership === 'dynamic' && source !== 'native',
+  },
   noPeer: {
     page: 'docs/recovery.md',
     quote: 'A single server has no other copy',

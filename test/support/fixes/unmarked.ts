@@ -43,6 +43,7 @@ const startsHarmless: readonly ProblemId[] = [
   'member-address-differs',
   'ordinal-missing',
   'restore-from-failed',
+  'single-member-address-assumed',
   'transactions-may-be-lost',
   'volume-full',
   'waiting-for-members',

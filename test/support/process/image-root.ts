@@ -33,7 +33,9 @@ export class ImageRoot implements Disposable {
     this.#write(`${bin}/internal/launch.sh`, nodeStub);
     this.#write('@/bin/zkServer.sh', `#!/bin/bash\n${serverStub}`);
     for (const path of [...startAliases, `${bitnami}/setup.sh`, `${confluent}/configure`]) {
-      const command = startAliases.includes(path) ? `env START_SCRIPT_ALIAS="$0" ${dispatch} ${path}` : 'zk-gen-config';
+      const command = startAliases.includes(path)
+        ? `env START_SCRIPT_ALIAS="$0" ${dispatch} ${path}`
+        : 'zk-gen-config';
       for (const copy of [path, path.replace('@', '@/usr/share/zk-bootstrap/originals')])
         this.#write(copy, `#!/bin/bash\nexec ${command} "$@"\n`);
     }

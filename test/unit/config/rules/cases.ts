@@ -1,5 +1,7 @@
 // Lists a failing case and a minimally different passing case for each rule. The golden tests record the messages.
+
 import type { rules } from '../../../../src/config/rules/index.ts';
+import { resolveSettings } from '../../../../src/settings/resolve.ts';
 import type { RuleOverrides } from '../../../support/fixtures/rules.ts';
 
 export interface RuleCase {
@@ -80,6 +82,29 @@ export const ruleCases: Readonly<Record<keyof typeof rules, RuleCase>> = {
     },
     subject: 'ZK_PUBLISH_CLIENT_ADDRESSES',
     passing: { ZK_MEMBERSHIP: 'dynamic', ZK_PUBLISH_CLIENT_ADDRESSES: 'true' },
+  },
+  'single-member-address-assumed': {
+    failing: {},
+    machine: {
+      settings: resolveSettings({
+        flags: new Map(),
+        files: new Map(),
+        environment: { ZK_MEMBERSHIP: 'dynamic', ZK_DIALECT: 'official' },
+        translated: {
+          settings: new Map([
+            [
+              'members',
+              { source: 'variable', displayName: 'ZOO_SERVERS', text: 'zk-0:2888:3888', image: 'official' },
+            ],
+          ]),
+          errors: new Map(),
+          variables: {},
+        },
+      }),
+    },
+    subject: 'ZOO_SERVERS',
+    passing: { ZK_MEMBERSHIP: 'dynamic', ZK_SERVERS: 'zk-0:2888:3888' },
+    passingMachine: {},
   },
   'dynamic-managed-key': dynamicWith({ ZK_EXTRA_CONFIG: 'reconfigEnabled=true' }),
   'dynamic-with-escapes': dynamicWith({ ZK_EXTRA_CONFIG: 'metricsProvider.note=a\\\\b' }),
