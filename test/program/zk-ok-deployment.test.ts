@@ -92,3 +92,18 @@ describe.concurrent('zk-ok --all', () => {
     expect(printedIds((await run('zk-member', ['status'], env)).stderr)).toEqual(['join-servers-left-over']);
   });
 });
+
+it.each([
+  [1, 'there is no quorum'],
+  [2, 'may be serving, but cannot be queried'],
+])(
+  'reports in zk-member status that %i of 3 members answer only on their election ports',
+  async (count, conclusion) => {
+    using directory = temporaryDirectory();
+    const env = await configure(directory.path, {});
+    await using peers = new AsyncDisposableStack();
+    for (const port of env.ZK_SERVERS.match(/\d+(?=;)/g)?.slice(-count) ?? [])
+      peers.use(await fakeServer(() => {}, { port: Number(port) }));
+    expect((await run('zk-member', ['status'], env)).stdout).toContain(conclusion);
+  },
+);

@@ -7,6 +7,7 @@ import { readDynamicConfig } from '../../../volume/membership/files.ts';
 import { listMembers, type MemberIdAndRole, toDynamicServer } from '../../../volume/membership/format.ts';
 import { indexById, listVoters, type MemberList, type Servers } from '../../../zookeeper/member-list.ts';
 import { electionProbeMs, probePeerPort } from '../../../zookeeper/peer-ports.ts';
+import { configuredQuorum, hasQuorum, toQuorumConfig } from '../../../zookeeper/quorum.ts';
 import type { ServerLine } from '../../../zookeeper/server-line.ts';
 import { isDnsFailure } from '../../../zookeeper/status.ts';
 import { resolveDesiredMembers } from '../desired.ts';
@@ -41,6 +42,8 @@ export interface StatusReport extends VolumeReport {
   readonly members: readonly MemberReport[];
   /** True if any member is serving, which a member does only as part of a quorum. */
   readonly hasQuorum: boolean;
+  /** True if the members that cannot be queried are enough for a quorum. */
+  readonly mayHaveQuorum: boolean;
   /** Why the desired members could not be determined. Undefined if they are known. */
   readonly desiredMembersError: string | undefined;
   /** Whether the current members are the desired members. Undefined if the desired members are unknown. */
@@ -86,6 +89,8 @@ export async function buildReport(local: LocalMember, server: MemberServer): Pro
   const changeObstacle = change && explainStaticVoter(await queryReports(local, listVoters(current)));
   // Without settings, as in a shell next to zk-local, there is no deployment that the voters could be foreign to.
   const isConfigured = server.settings.origins.replicas?.source !== 'default';
+  const quorum = list ? toQuorumConfig(list, local.myId) : configuredQuorum(server.ensemble);
+  const unqueriedIds = members.filter(({ isUnqueried }) => isUnqueried).map(({ id }) => id);
   return {
     myId: local.myId,
     isPod: server.host.isPod,
@@ -95,6 +100,7 @@ export async function buildReport(local: LocalMember, server: MemberServer): Pro
     version: list?.version,
     members,
     hasQuorum: serving !== undefined || members.some((member) => member.serving),
+    mayHaveQuorum: hasQuorum(quorum, unqueriedIds),
     desiredMembersError: resolved.kind === 'unknown' ? resolved.why : undefined,
     isSettled: desired ? isSettled(current, desired) : undefined,
     hasOnlyForeignVoters: isConfigured && hasOnlyForeignVoters(local.instance, current),

@@ -18,12 +18,12 @@ export function formatStatus(report: StatusReport): string {
   if (report.obstacle) lines.push(report.obstacle);
   if (report.members.some(({ isUnresolved }) => isUnresolved))
     lines.push('the DNS lookup failed for the unknown members: check DNS before you restart anything');
+  else if (!hasQuorum && !report.mayHaveQuorum)
+    lines.push('there is no quorum: no member is serving; zk-ok --all shows the reason for each');
   else if (report.members.some(({ isUnqueried }) => isUnqueried))
     lines.push(
       'the unknown members are running and may be serving, but cannot be queried on their client ports: run zk-ok --all, or zk-ok --ready on each',
     );
-  else if (!hasQuorum)
-    lines.push('there is no quorum: no member is serving; zk-ok --all shows the reason for each');
   return `${lines.join('\n')}\n`;
 }
 

@@ -35,6 +35,7 @@ const report: StatusReport = {
     },
   ],
   hasQuorum: true,
+  mayHaveQuorum: false,
   desiredMembersError: undefined,
   isSettled: false,
   nextChange: { join: [2], leave: [1] },
@@ -73,7 +74,7 @@ describe('formatStatus', () => {
 
   it('does not report a missing quorum if running members cannot be queried', () => {
     const members = report.members.map((member) => ({ ...member, serving: undefined, isUnqueried: true }));
-    const text = formatStatus({ ...report, members, hasQuorum: false });
+    const text = formatStatus({ ...report, members, hasQuorum: false, mayHaveQuorum: true });
     expect(text).toContain('cannot be queried');
     expect(text).not.toMatch(/no quorum|not serving/);
   });
