@@ -117,10 +117,10 @@ function suggestForImageVariable(
   const baseName = name.replace(/_FILE$/, '');
   const fileSuffix = name.slice(baseName.length);
   const closest = findClosestImageVariable(baseName);
-  if (closest === undefined) return undefined;
+  const securityFix = `remove it, and configure TLS or authentication with ${securitySettings}`;
+  if (closest === undefined) return /_(?:SSL|TLS|SASL|AUTH)/.test(name) ? securityFix : undefined;
   const matches = findInAllDialects(closest).filter(({ definition }) => configuresSomething(definition));
-  if (matches.some(({ definition }) => definition.treatedAs === 'security switch'))
-    return `remove it, and configure TLS or authentication with ${securitySettings}`;
+  if (matches.some(({ definition }) => definition.treatedAs === 'security switch')) return securityFix;
 
   const active = dialects.find((dialect) => dialect.name === activeName);
   const isSuffixSupported = fileSuffix === '' || active?.supportsFileVariables;
@@ -139,7 +139,19 @@ function findClosestImageVariable(name: string): string | undefined {
   const related = imageVariables.map(shorten).filter((other) => hasSimilarWords(shorten(name), other));
   const closest = closestMatch(shorten(name), related);
   const candidates = imageVariables.filter((variable) => shorten(variable) === closest);
-  return closestMatch(name, candidates) ?? candidates[0];
+  return (
+    closestMatch(name, candidates) ??
+    candidates[0] ??
+    closestMatch(
+      name,
+      imageVariables.filter((other) => sharesMostWords(name, other)),
+    )
+  );
+}
+
+function sharesMostWords(name: string, other: string): boolean {
+  const [, ...words] = name.split('_');
+  return words.filter((word) => other.split('_').includes(word)).length > words.length / 2;
 }
 
 /** Compares only the words that differ, so that SASL_ENABLED is not taken for a misspelled SYNC_ENABLED. */

@@ -82,7 +82,9 @@ it.each([
 
 it.each([
   ['ZOOKEEPER_HEAP_OPTS', 'use KAFKA_HEAP_OPTS instead'],
-  ['ZOOKEEPER_SASL_ENABLED', 'remove it, or check its spelling'],
-])('does not match %s by its shared words', (name, fix) => {
+  ['ZOOKEEPER_SASL_ENABLED', expect.stringContaining('configure TLS or authentication')],
+  ['ZOO_SSL_QUORUM_ENABLE', expect.stringContaining('configure TLS or authentication')],
+  ['ZOOKEEPER_MAX_CLIENT_CONNECTIONS', 'use ZOOKEEPER_MAX_CLIENT_CNXNS instead'],
+])('suggests only a related replacement for %s', (name, fix) => {
   expect(unknownVariables({ [name]: '1' }, 'confluent')).toMatchObject([{ fix }]);
 });
