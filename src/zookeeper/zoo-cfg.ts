@@ -86,9 +86,11 @@ export function hasK8szkHeader(text: string): boolean {
 
 /** k8szk's header has no checksum, so only a key that its scripts do not write reveals an edit. */
 export function isEditedK8szkFile(text: string): boolean {
-  // k8szk misspells purgeInterval.
+  // k8szk writes no whitelist, and misspells purgeInterval.
   const isUsualKey = ([key]: ConfigEntry): boolean =>
-    alwaysWritten.includes(key) || key === 'autopurge.purgeInteval' || key.startsWith('server.');
+    (alwaysWritten.includes(key) && key !== '4lw.commands.whitelist') ||
+    key === 'autopurge.purgeInteval' ||
+    key.startsWith('server.');
   return hasK8szkHeader(text) && !parseProperties(text).every(isUsualKey);
 }
 
