@@ -87,7 +87,8 @@ function findZooCfgTarget(environment: Environment): Target | undefined {
     /^(?:ZK_DIALECT$|ZOO_|ZOOKEEPER_)/.test(name),
   );
   const isGenerated = isGeneratedFile(findZooCfg(environment));
-  if (!usesOtherImageVariables && isGenerated) return undefined;
+  const hasExtraPort = environment.ZK_EXTRA_CONFIG?.includes('clientPort=');
+  if (!usesOtherImageVariables && !hasExtraPort && isGenerated) return undefined;
   const configuration = readServerConfiguration(environment);
   const localId = readLocalId(configuration);
   const clientPort = findClientPort(configuration, localId);

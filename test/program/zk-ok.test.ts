@@ -102,6 +102,11 @@ describe('the bash script', () => {
       delegates: true,
     },
     {
+      name: 'a port in ZK_EXTRA_CONFIG',
+      environment: { ZK_EXTRA_CONFIG: 'clientPort=2190' },
+      delegates: true,
+    },
+    {
       name: 'members with the default port',
       environment: { ZOO_SERVERS: 'server.1=a:2888:3888;2181\nserver.2=b:1:2;2181' },
       delegates: false,
