@@ -80,6 +80,12 @@ const cases: Readonly<Record<string, Case>> = {
     output: [run, guarded],
     skipped: [run],
   },
+  'runs an entrypoint once if the alias is the default of a variable': {
+    scripts: { [run]: `exec \${NEXT-@/run.sh}` },
+    command: [run],
+    output: [run, guarded],
+    skipped: [run],
+  },
   'runs a script whose paths only contain the path of the calling alias': {
     scripts: { [run]: `: @/run.sh.orig @/run.sh-old "$HOME"@/run.sh $(pwd)@/run.sh; ${wrap}` },
     command: ['sh', '-c', 'exec @/entrypoint.sh @/run.sh'],

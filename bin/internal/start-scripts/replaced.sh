@@ -32,7 +32,7 @@ names_path() {
   local word
   while read -r word; do
     [[ $word == */* && ($word -ef $2 || $word == *"../${2##*/}") ]] && return
-  done < <(sed "/^\s*#/d; s/[\"']//g; s/:-/ /g" "$1" 2>/dev/null | grep -aoE '[$})]?[[:alnum:]_./+~@-]+')
+  done < <(sed "/^\s*#/d; s/[\"']//g; s/{[[:alnum:]_]*:\{0,1\}[-+]/ /g" "$1" 2>/dev/null | grep -aoE '[$})]?[[:alnum:]_./+~@-]+')
   return 1
 }
 
