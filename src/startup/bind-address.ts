@@ -100,7 +100,7 @@ function secondaryFamily(host: string, restriction: string | undefined): Problem
         severity: 'warning',
         subject: host,
         message: `${cause}, and ${restriction} prevents listening on all addresses; peers can connect only if the headless Service publishes IPv4 addresses`,
-        fix: `unless it does, give it ipFamilyPolicy: PreferDualStack, or ${listenOnAll}, which opens the quorum and election ports on every interface`,
+        fix: `if that Service has no IPv4 addresses, set its ipFamilyPolicy to PreferDualStack, or ${listenOnAll}, which opens the quorum and election ports on every interface`,
       };
 }
 

@@ -12,9 +12,17 @@ it.each([
   [{ settings: { [name]: false } }, ['false']],
   [{ extraEnv: [{ name, value: 'false' }] }, ['false']],
   [{ settings: { ZK_EXTRA_CONFIG: 'quorumListenOnAllIPs=false' } }, []],
-  [{ podSpecPatch: { containers: [{ name: 'zookeeper', env: [{ name: 'ZK_CLIENT_PORT_ADDRESS', valueFrom }] }] } }, []],
+  [
+    {
+      podSpecPatch: {
+        containers: [{ name: 'zookeeper', env: [{ name: 'ZK_CLIENT_PORT_ADDRESS', valueFrom }] }],
+      },
+    },
+    [],
+  ],
   [{ extraEnv: [{ name: 'ZK_EXTRA_CONFIG', valueFrom }] }, []],
   [{ extraEnvFrom: [{ configMapRef: { name: 'zk' } }] }, []],
+  [{ service: { ipFamilies: ['IPv6'], ipFamilyPolicy: 'PreferDualStack' } }, []],
   [{ podSpecPatch: { hostNetwork: true } }, []],
   [{ service: { ipFamilies: ['IPv6', 'IPv4'], ipFamilyPolicy: 'RequireDualStack' } }, []],
 ])('decides whether the quorum ports listen on all addresses, with IPv6 and %j', async (values, expected) => {

@@ -1,8 +1,8 @@
-{{/* Returns "true" if the quorum ports must listen on all addresses because the headless Service is IPv6. Java would bind a
+{{/* Returns "true" if the quorum ports must listen on all addresses because the headless Service has only IPv6. Java would bind a
 dual-stack pod's IPv4 address. The user's own choice takes precedence, so the result is also empty if that choice could be in
 a source that the chart cannot read. */}}
 {{- define "zk.needsAllAddresses" -}}
-{{- if eq (join "," .Values.service.ipFamilies) "IPv6" -}}
+{{- if and (eq (join "," .Values.service.ipFamilies) "IPv6") (not (toString .Values.service.ipFamilyPolicy | hasSuffix "DualStack")) -}}
 {{- $variables := include "zk.variables" . | fromJson -}}
 {{- $text := toJson (list $variables .Values.podSpecPatch .Values.extraVolumeMounts) -}}
 {{- $hasChosen := regexMatch `(?i)listen_?(on_?)?all_?ips|client_?port_?address|"hostNetwork":true` $text -}}
