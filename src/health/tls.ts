@@ -38,9 +38,11 @@ export function readTls(
   // No `server.N` line names a standalone server, or a member that lists itself as a wildcard, so its certificate identifies it.
   // Certificate flags check a standalone server as a client would. For a member, they can replace a store that only Java reads.
   const isMember = [...configuration.keys()].some((key) => key.startsWith('server.'));
-  const isUnnamedLocal = name === undefined && flags.host === undefined && (isMember || !hasCertificateFlag(flags));
+  const isUnnamedLocal =
+    name === undefined && flags.host === undefined && (isMember || !hasCertificateFlag(flags));
   const isLocalCertificate = (der: Buffer): boolean =>
-    presents(options, der) || ignoreErrors(() => presents(readServerStores(configuration).options, der)) === true;
+    presents(options, der) ||
+    ignoreErrors(() => presents(readServerStores(configuration).options, der)) === true;
   const checkName: typeof tls.checkServerIdentity = (hostname, certificate) =>
     isUnnamedLocal && isLocalCertificate(certificate.raw)
       ? undefined
