@@ -146,7 +146,7 @@ export const dynamicRules = {
       return {
         subject,
         message: `${subject} does not set the address of a single server, so a new ensemble lists it as ${member.host}:${member.serverPort}:${member.electionPort}`,
-        fix: `none needed if added servers can reach that address, and its certificates have that name; otherwise, bootstrap with the address in ${settingsTable.members.env}, and ${settingsTable.dialect.env}=${settings.values.dialect} to keep the other variables`,
+        fix: `use that address in the member list of any added server, and that name in any certificate; or bootstrap with another address in ${settingsTable.members.env}, and ${settingsTable.dialect.env}=${settings.values.dialect} to keep the other variables`,
       };
     },
   },
