@@ -19,7 +19,7 @@ function useOfficialStatefulSet(server: Deployment, ...claims: readonly string[]
 }
 
 async function setReplicas(fix: string, server: Deployment): Promise<void> {
-  await server.follow(alternative(fix).replace(/ to the number of servers \(.*?\)/, '=3'));
+  await server.follow(alternative(fix).replace(/ to the StatefulSet's replica count \(.*?\)/, '=3'));
 }
 
 async function chooseOfficialDirectories(fix: string, server: Deployment): Promise<void> {

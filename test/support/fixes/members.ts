@@ -107,7 +107,8 @@ export const memberCases: readonly FixCase[] = [
     id: 'ordinal-outside-replicas',
     title: 'of the last pod',
     arrange: (server) => useStatefulSet(server, 'zk-4', 5),
-    follow: (fix, server) => server.follow(`${extract(fix, /; or set (\w+) to the number of servers/)}=5`),
+    follow: (fix, server) =>
+      server.follow(`${extract(fix, /; or set (\w+) to the StatefulSet's spec.replicas/)}=5`),
   },
   {
     id: 'replicas-differ-from-list',
