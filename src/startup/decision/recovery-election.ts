@@ -15,7 +15,13 @@ import { hasQuorum, isSameList, without } from '../../zookeeper/quorum.ts';
 import { findConflicts } from './conflicts.ts';
 import { type Decision, waitFor } from './decision.ts';
 import { hasInheritedAllWrites } from './lineage.ts';
-import { expectedPeerIds, type PeerState, type PeerStates } from './peer-state.ts';
+import {
+  expectedPeerIds,
+  hasNoData,
+  hasUnreachableClientPort,
+  type PeerState,
+  type PeerStates,
+} from './peer-state.ts';
 import { type LocalState, otherVoterIds } from './state.ts';
 
 export function decideRecoveryElection(self: LocalState, peers: PeerStates): Decision {
@@ -33,6 +39,25 @@ export function decideRecoveryElection(self: LocalState, peers: PeerStates): Dec
   const unreadyIds = without(configuredList.voters, readyIds);
   const awaitedIds = peerIds.filter((id) => unreadyIds.includes(id));
   return waitFor(self, peers, awaitedIds);
+}
+
+/**
+ * Returns the current peer states, but keeps an authorized voter's announcement that it is starting once it runs and cannot be
+ * queried. It cannot report that it is in the new ensemble, so the source would wait for it as for a server with other data.
+ * @param lastHellos each peer's last reply while it was waiting
+ */
+export function rememberStartedVoters(
+  self: LocalState,
+  lastHellos: PeerStates,
+  current: PeerStates,
+): PeerStates {
+  const announcements = [...lastHellos].filter(([id, hello]) => {
+    const state = current.get(id);
+    const runsUnqueried = state?.kind === 'running-without-quorum' && hasUnreachableClientPort(state);
+    const startedEmpty = hello.kind === 'waiting' && hello.peer.isStarting && hasNoData(hello);
+    return runsUnqueried && startedEmpty && self.authorizedVoters?.includes(id);
+  });
+  return new Map([...current, ...announcements]);
 }
 
 /** No peer is serving at this point, because a serving peer blocks the recovery earlier (recovery-blockers.ts). */

@@ -9,6 +9,7 @@ import type { Blocker } from '../decision/blocker.ts';
 import { decide } from '../decision/decide.ts';
 import { rememberStandalone } from '../decision/incompatible-peers.ts';
 import { noReply, type PeerState, type PeerStates } from '../decision/peer-state.ts';
+import { rememberStartedVoters } from '../decision/recovery-election.ts';
 import { rememberRestore, silentSourceTimeoutMs, yieldToRestore } from '../decision/restore.ts';
 import { rememberLaterEnsemble } from '../decision/sole-voter.ts';
 import { Exchange } from './exchange.ts';
@@ -103,6 +104,7 @@ function findPeersMissedBySurvey(
  */
 function createPeerReader(exchange: Exchange, { nowMs }: PeerIo, survey: PeerStates = new Map()) {
   let previous = survey;
+  const lastHellos = new Map<number, PeerState>();
   let restoreSourceSeenMs = nowMs();
   let standaloneSeenMs = nowMs();
   return (): PeerStates => {
@@ -115,7 +117,8 @@ function createPeerReader(exchange: Exchange, { nowMs }: PeerIo, survey: PeerSta
     if (isRecent(standaloneSeenMs)) current = rememberStandalone(self, previous, current);
     current = rememberLaterEnsemble(self, previous, current);
     previous = current;
-    return current;
+    for (const [id, state] of replies) if (state.kind === 'waiting') lastHellos.set(id, state);
+    return rememberStartedVoters(self, lastHellos, current);
   };
 }
 

@@ -531,6 +531,61 @@ describe('the startup of a volume with data', () => {
       );
     expect(run.result).toBe('recovered');
   });
+
+  const open: Reply = { kind: 'timeout', isConnected: true, text: '' };
+
+  it.each([
+    [
+      'counts an authorized voter that announced its start',
+      hello(2, 'waiting', { isStarting: true }),
+      2,
+      refused,
+      'recovered',
+    ],
+    ['waits for a voter that did not announce its start', hello(2), 2, refused, undefined],
+    [
+      'waits for a voter that started with data',
+      hello(2, 'waiting', { isStarting: true, volume: 'data' }),
+      2,
+      refused,
+      undefined,
+    ],
+    [
+      'waits for a voter that it did not authorize',
+      hello(2, 'waiting', { isStarting: true }),
+      3,
+      refused,
+      undefined,
+    ],
+    [
+      'waits for a voter that has become a leader',
+      hello(2, 'waiting', { isStarting: true }),
+      2,
+      open,
+      undefined,
+    ],
+  ])(
+    'as a restore source whose running peer cannot be queried, %s',
+    async (_title, lastHello, authorized, quorumPort, result) => {
+      const run = await startWait({
+        content: 'data',
+        lastMembers: parseMemberList([]),
+        isRecoverySource: true,
+        proposedIdentity: originalIdentity,
+        authorizedVoters: [authorized],
+        quorumPortFallback: {
+          localEntry: { id: 1, host: 'zk-0', serverPort: 2888, electionPort: 3888, role: 'participant' },
+        },
+      });
+      await run.requestTo(2).answer(lastHello);
+      await run.endPauses();
+      // The steps in query.ts, in which only the election port is open.
+      for (const reply of [refused, refused, open, refused, open, quorumPort])
+        await run.requestTo(2).answer(reply);
+      await run.requestTo(3).answer(hello(3));
+      expect(run.result).toBe(result);
+    },
+  );
 });
 
 describe('waitToStart with a serving ensemble', () => {
