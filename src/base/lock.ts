@@ -11,8 +11,8 @@ import { errorCode } from './problem.ts';
 import { isTerminationSignal } from './signals.ts';
 
 export type Lock =
-  /** This process holds the lock until it exits or calls execve. */
-  | { readonly kind: 'acquired' }
+  /** This process holds the lock until it calls `release`, exits or calls execve. */
+  | { readonly kind: 'acquired'; release(): void }
   /** Another process holds the lock. `holder` names its host, PID and start time. */
   | { readonly kind: 'busy'; readonly holder: string }
   /** Locking is unavailable, for example because flock(1) is missing or the file system has no locks. */
@@ -44,7 +44,7 @@ function lockOpenFile(path: string, descriptor: number): Lock {
   const { status, error, stderr } = flock(descriptor, 'exclusive');
   if (status === 0) {
     writeHolder(descriptor);
-    return { kind: 'acquired' };
+    return { kind: 'acquired', release: () => closeSync(descriptor) };
   }
   closeSync(descriptor);
   if (status === busyExitCode) return { kind: 'busy', holder: readHolder(path) };

@@ -63,6 +63,15 @@ export function reloadServer(server: Server, peerMode?: MembershipMode): Server 
 }
 
 /**
+ * Like `reloadServer`, after a backup has replaced the data. The restored data starts another ensemble, so it must not get an
+ * ID that this process has already proposed. `loadServer` cannot be used once the process has dropped its root privileges.
+ */
+export function reloadRestoredServer(server: Server): Server {
+  const saslUsersInAcls = readSaslUsers(server.settings.values.dataDir);
+  return reloadServer({ ...server, saslUsersInAcls, newVolumeId: randomId() });
+}
+
+/**
  * Reads the volume again, but keeps the mode and the members. Startup calls this before each volume write and before it
  * reports its state to peers, because an operator can change the volume while the server is waiting.
  */

@@ -7,6 +7,7 @@ import { errorCode, OperationalError } from '../base/problem.ts';
 import { adviseOnRollout, formatWithAdvice } from '../base/rollout.ts';
 import { hasEnsemble, type MemberServer, type Server } from '../server/server.ts';
 import { hasConfigurationErrors } from '../server/validate.ts';
+import { isRestorePending } from '../volume/changes/staged-restore.ts';
 import { justifyHold } from '../volume/problems.ts';
 import { readResyncRequest } from '../volume/records/resync-request.ts';
 import type { Listener } from './peers/listener.ts';
@@ -76,9 +77,9 @@ export class VolumeErrorHold {
   }
 }
 
-/** A new request from `zk-member resync` ends the pause early. */
-async function pauseUntilRetry({ settings }: Server): Promise<void> {
-  const readRequest = () => JSON.stringify(readResyncRequest(settings.values));
+/** A new request from `zk-member resync` or zk-restore ends the pause early. */
+async function pauseUntilRetry({ settings: { values } }: Server): Promise<void> {
+  const readRequest = () => JSON.stringify([readResyncRequest(values), isRestorePending(values)]);
   const initialRequest = readRequest();
   const deadlineMs = deadlineAfter(retryIntervalMs);
   await poll(() => readRequest() !== initialRequest, { deadlineMs, intervalMs: 250 });

@@ -13,7 +13,7 @@ import { checkReadable } from '../volume/checks/rules/files.ts';
 import { distinctDirs } from '../volume/volume.ts';
 import { type Acquired, acquireVolume } from './acquire-volume.ts';
 import { applyChange } from './apply-change.ts';
-import { applyPendingRestore } from './apply-pending-restore.ts';
+import { applyPendingRestore, isInterruptedByRestore } from './apply-pending-restore.ts';
 import { type Configured, configure } from './configure.ts';
 import { decideStartup, isOutcome, type StartupDecision } from './decide-startup.ts';
 import { VolumeErrorHold } from './hold.ts';
@@ -57,7 +57,8 @@ export async function prepareServer(
   for (;;) {
     await beginResumableWork(() => 'startup is incomplete, and continues when the command runs again');
     const result = await runPass(pipeline, server).catch(async (error: unknown) => {
-      await hold.waitOrRethrow(nameUnreadableFile(error, server), server);
+      if (!isInterruptedByRestore(error, server))
+        await hold.waitOrRethrow(nameUnreadableFile(error, server), server);
       return startOver(reloadServer(server));
     });
     if (result.kind === 'ready') {
@@ -70,7 +71,8 @@ export async function prepareServer(
 
 async function runPass(pipeline: Pipeline, server: Server): Promise<PassResult> {
   const { startup } = pipeline;
-  if (applyPendingRestore(startup, server)) return startOver(pipeline.load());
+  const restored = await applyPendingRestore(pipeline, server);
+  if (restored) return startOver(restored);
   const withoutOldCopies = await ignoreOldCopies(startup.program, server);
   if (withoutOldCopies) return startOver(withoutOldCopies);
   if (await repairVolume(startup, server)) return startOver(reloadServer(server));

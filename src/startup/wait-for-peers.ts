@@ -1,8 +1,8 @@
 // Runs the wait in which a starting server exchanges states with its peers until it can decide how to start. peers/wait.ts
 // has the loop, and this file gives it access to the volume and the Kubernetes API.
 //
-// The wait has no deadline, so its input can become outdated: an operator may request a resync or a recovery, or scale the
-// StatefulSet. The wait then ends early, and the startup pipeline starts over.
+// The wait has no deadline, so its input can become outdated: an operator may request a resync, a recovery or a restore, or
+// scale the StatefulSet. The wait then ends early, and the startup pipeline starts over.
 
 import { poll } from '../base/poll.ts';
 import type { DesiredMembers } from '../server/desired-members.ts';

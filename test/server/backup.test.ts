@@ -42,13 +42,7 @@ describe('an ensemble that has lost every volume', () => {
       const waiting: Environment = { ZK_ENSEMBLE_STATE: 'existing' };
       for (const pod of pods.all) pod.start(waiting);
       await first.untilPrinted('note[waiting-for-peers]');
-      expect(await run(first, 'zk-restore', backup)).toMatchObject({
-        exitCode: 0,
-        stderr: expect.stringContaining('pending until this server restarts'),
-      });
-      expect(await first.untilExited()).toBe(78);
-      expect(first.output).toContain('error[restore-not-finished]');
-      first.start(waiting);
+      expect(await run(first, 'zk-restore', backup)).toMatchObject({ exitCode: 0 });
       await pods.untilAllServe();
       for (const pod of pods.all)
         for (let node = 0; node < 20; node += 1) await untilRead(pod.address, `/node-${node}`, String(node));

@@ -80,7 +80,7 @@ it.for([
     await pod.untilPrinted(/error\[transactions-missing\].*zk-restore --salvage.*on hold/s);
     await pod.untilAlive();
     expect(await restore('--salvage')).toMatchObject({ status: 0 });
-    await pod.untilExited();
+    await pod.untilServing();
     expect(await restart(pod)).toEqual(['kept', 'zookeeper']);
 
     await create(pod.address, '/after-salvage');
@@ -154,8 +154,6 @@ it.for([
     });
     for (const pod of others)
       expect(await run('zk-member', ['resync', '--force'], pod.environment())).toMatchObject({ status: 0 });
-    await source.untilExited();
-    source.start();
     await pods.untilAllServe();
     for (const pod of pods.all)
       expect((await children(pod.address, '/')).toSorted()).toEqual(['kept', 'zookeeper']);

@@ -180,7 +180,7 @@ export const logSpec = {
 export const restoreSpec = {
   name: 'zk-restore',
   usage:
-    "zk-restore [flags] FILE\nzk-restore --salvage\nzk-restore --cancel\n\nRestores a backup onto a server's volume. FILE is a tar archive or a snapshot (optionally gzip or zstd), a directory, an s3:// URL, or - for standard input. An ensemble's prefix selects its backup with the highest zxid, and a destination selects its latest ensemble. If the server is running, the restore stays pending until it restarts.",
+    "zk-restore [flags] FILE\nzk-restore --salvage\nzk-restore --cancel\n\nRestores a backup onto a server's volume. FILE is a tar archive or a snapshot (optionally gzip or zstd), a directory, an s3:// URL, or - for standard input. An ensemble's prefix selects its backup with the highest zxid, and a destination selects its latest ensemble. If ZooKeeper is running, the restore stays pending until the server restarts. A server that is waiting in startup or on hold applies it without a restart.",
   options: {
     'to-zxid': {
       about: 'Restore up to and including this transaction',

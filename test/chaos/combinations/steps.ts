@@ -227,8 +227,6 @@ async function replaceAllVolumes({ members, target }: Deployment, backup: string
   for (const member of members) member.start(existing);
   await Promise.all(members.map(untilWaiting));
   await target.run(['zk-restore', backup]);
-  await target.server.untilExited();
-  target.start(existing);
 }
 
 /** docs/recovery.md#recover-from-a-lost-majority */

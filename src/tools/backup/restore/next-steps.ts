@@ -35,7 +35,7 @@ export function formatNextSteps(
   const observersFirst = hasObservers ? 'do the same for the observers, ' : '';
   if (replacesEnsemble)
     steps.push(
-      `restart this server, wait until zk-ok succeeds on it, ${observersFirst}then restart ${toRestart}`,
+      `restart this server unless it was waiting in startup or on hold, wait until zk-ok succeeds on it, ${observersFirst}then restart ${toRestart}`,
     );
   return `next: ${steps.join('; ')}`;
 }

@@ -1,6 +1,7 @@
 // Runs zk-restore. It checks the volume, extracts the backup into a staging directory, and marks the restore as pending.
-// If no server is running, it then moves the staged data into place. Otherwise the next startup does. With --for-startup,
-// the caller is a starting server, which holds the volume's lock and moves the data itself.
+// If no server is running, it then moves the staged data into place. Otherwise startup does: immediately if the server is
+// waiting or on hold, and otherwise after its restart. With --for-startup, the caller is a starting server, which holds the
+// volume's lock and moves the data itself.
 
 import { type Lock, lockFile, tryLockDirectory } from '../../../base/lock.ts';
 import { logInfo, logProblems } from '../../../base/log.ts';
@@ -185,7 +186,7 @@ async function applyPendingRestore(dirs: DataDirs, heldLock?: Lock): Promise<voi
   } else if (lock.kind === 'busy') {
     logInfo(
       name,
-      `${dataDir}: in use by ${lock.holder}; the restore is pending until this server restarts (to discard it, run zk-restore --cancel)`,
+      `${dataDir}: in use by ${lock.holder}; a server that is waiting in startup or on hold applies the restore now; otherwise, the restore is pending until this server restarts (to discard it, run zk-restore --cancel)`,
     );
   } else {
     // A server may have started while the backup was staged.

@@ -34,8 +34,8 @@ export function checkReadable(
 
 /**
  * A pending restore must be applied before the server starts. Otherwise the server would run on half-moved data, or
- * accept writes that the restore later discards. This happens if a restore was interrupted, or requested while startup
- * waited.
+ * accept writes that the restore later discards. This happens if a restore was interrupted, or requested during the
+ * current pass of the startup pipeline, which then starts over.
  */
 export function checkPendingRestore({ volume, settings }: VolumeRuleInput): VolumeProblem | undefined {
   if (!volume.hasPendingRestore) return undefined;
