@@ -1,5 +1,5 @@
 # Scans the images of the latest release. For each fixable vulnerability, the run's summary says whether a patch release
-# fixes it, or what must be updated first. Publishes nothing.
+# fixes it, or what must be updated first. An accepted finding is listed, but does not fail the run. Publishes nothing.
 name: images
 on:
   workflow_dispatch:
@@ -31,6 +31,14 @@ jobs:
         with:
           persist-credentials: false
           ref: ${{ needs.latest.outputs.tag }}
+      # A finding is accepted after the release, so the tag's list is out of date.
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+          ref: ${{ github.event.repository.default_branch }}
+          path: default-branch
+          sparse-checkout: scripts/release
+      - run: cp default-branch/scripts/release/accepted-findings.json scripts/release/
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
           node-version-file: .node-version

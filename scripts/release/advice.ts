@@ -1,4 +1,5 @@
 // Turns two vulnerability scans of an image, as published and as rebuilt today, into what the maintainer must do.
+import type { AcceptedFinding } from './accepted-findings.ts';
 
 /** The fields of a match in grype's JSON report. */
 export interface Match {
@@ -27,22 +28,37 @@ function isInOfficialGosu(target: string, { artifact }: Match): boolean {
   return target === 'official' && paths.length > 0 && paths.every((path) => path === '/usr/sbin/gosu');
 }
 
-/** Returns a Markdown list item for each severe vulnerability of the published image. */
+export interface Advice {
+  /** A Markdown list item. */
+  readonly text: string;
+  /** If true, the maintainer has nothing to do. */
+  readonly isAccepted: boolean;
+}
+
+/** Returns the advice for each severe vulnerability of the published image. A finding that a rebuild fixes is never accepted. */
 export function advise(
   target: string,
   published: readonly Match[],
   rebuilt: readonly Match[],
-): readonly string[] {
+  accepted: readonly AcceptedFinding[] = [],
+): readonly Advice[] {
   const remaining = new Set(rebuilt.map(keyOf));
   const findings = published.filter((match) => isSevere(match) && !isInOfficialGosu(target, match));
-  const lines = findings.map((match) => {
+  const advice = findings.map((match): Advice => {
     const { vulnerability, artifact } = match;
-    const action = remaining.has(keyOf(match))
-      ? `a rebuild is not enough; update ${findOrigin(target, match)}`
-      : 'a rebuild fixes it; tag a patch release';
-    return `- ${vulnerability.id} in ${artifact.name} ${artifact.version} (fixed in ${vulnerability.fix.versions.join(', ')}): ${action}`;
+    const item = `- ${vulnerability.id} in ${artifact.name} ${artifact.version} (fixed in ${vulnerability.fix.versions.join(', ')})`;
+    if (!remaining.has(keyOf(match)))
+      return { text: `${item}: a rebuild fixes it; tag a patch release`, isAccepted: false };
+    const entry = accepted.find(
+      ({ ids, package: name }) => name === artifact.name && ids.includes(vulnerability.id),
+    );
+    if (entry) return { text: `${item}: accepted. ${entry.reason}`, isAccepted: true };
+    return {
+      text: `${item}: a rebuild is not enough; update ${findOrigin(target, match)}`,
+      isAccepted: false,
+    };
   });
-  return [...new Set(lines)];
+  return [...new Map(advice.map((item) => [item.text, item])).values()];
 }
 
 function findOrigin(target: string, { artifact }: Match): string {

@@ -1,6 +1,7 @@
 // Scans the images of a published release for fixable vulnerabilities, and reports what to rebuild. Publishes nothing.
 import { appendFileSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { acceptedFindingsFile, parseAcceptedFindings } from './accepted-findings.ts';
 import { advise, type Match } from './advice.ts';
 import { buildImage } from './build-images.ts';
 import { ReleaseError } from './error.ts';
@@ -11,8 +12,9 @@ import { writeSbom } from './sbom.ts';
 import { readSettings } from './settings.ts';
 import { log, read, resetOutput } from './workspace.ts';
 
-/** The checkout must be at the release's tag. */
+/** The checkout must be at the release's tag, with the default branch's list of accepted findings. */
 export async function scan(): Promise<void> {
+  const accepted = parseAcceptedFindings(readFileSync(acceptedFindingsFile, 'utf8'));
   const tag = await read('git', ['describe', '--tags', '--exact-match', '--match=v*']);
   const plan: Plan = {
     ...readSettings({ ...process.env, GITHUB_REF_TYPE: 'tag', GITHUB_REF_NAME: tag }, ''),
@@ -24,21 +26,25 @@ export async function scan(): Promise<void> {
   };
   await logIn(plan);
   const report: string[] = [];
+  let needsAction = false;
   for (const image of listImages(plan)) {
     const reference = `${plan.image}:${image.tags[0]}`;
     const published = await findVulnerabilities(`registry:${reference}`);
     if (advise(image.target, published, []).length === 0) continue;
     await buildImage(plan, image, `${reference}-rebuilt`, '.');
     const rebuilt = await findVulnerabilities(`docker:${reference}-rebuilt`);
-    report.push(`### ${reference}`, ...advise(image.target, published, rebuilt), '');
+    const advice = advise(image.target, published, rebuilt, accepted);
+    report.push(`### ${reference}`, ...advice.map(({ text }) => text), '');
+    needsAction ||= advice.some(({ isAccepted }) => !isAccepted);
   }
   if (report.length === 0)
     return log(`${tagOf(plan)} has no fixable vulnerability of high or critical severity`);
   console.log(report.join('\n'));
   if (process.env.GITHUB_STEP_SUMMARY) appendFileSync(process.env.GITHUB_STEP_SUMMARY, report.join('\n'));
+  if (!needsAction) return log(`${tagOf(plan)} has only accepted findings`);
   throw new ReleaseError({
     message: `${tagOf(plan)} has fixable vulnerabilities`,
-    fix: 'follow the report above',
+    fix: `follow the report above. If no update exists yet, add the finding to ${acceptedFindingsFile} on the default branch`,
   });
 }
 

@@ -79,7 +79,7 @@ describe("the weekly scan's advice", () => {
   it('recommends a patch release if the rebuilt image is clean, and omits minor findings', () => {
     const published = [match('libc6', 'deb', 'Critical'), match('zlib', 'deb', 'Medium')];
     expect(advise('final', published, [match('zlib', 'deb')])).toEqual([
-      '- CVE-1 in libc6 1 (fixed in 2): a rebuild fixes it; tag a patch release',
+      { text: '- CVE-1 in libc6 1 (fixed in 2): a rebuild fixes it; tag a patch release', isAccepted: false },
     ]);
   });
 
@@ -102,7 +102,7 @@ describe("the weekly scan's advice", () => {
     ['final', 'netty-handler', 'java-archive', 'ZooKeeper'],
   ])('names what to update if the rebuilt %s image still has %s', (target, name, type, origin) => {
     expect(advise(target, [match(name, type)], [match(name, type)])).toEqual([
-      expect.stringContaining(`update ${origin}`),
+      { text: expect.stringContaining(`update ${origin}`), isAccepted: false },
     ]);
   });
 });
