@@ -1,5 +1,5 @@
 // Tests how the site maps the manual's links, and its check for broken ones. Building the site needs its own packages.
-import { writeFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
 import { findBrokenLinks } from '../../../site/links.ts';
@@ -26,6 +26,21 @@ it('lists the pages of the table of contents in the sidebar', () => {
 
 it("omits the sidebar's sections from the home page", () => {
   expect(readHomePage().match(/^#+ .*/gm)).toEqual(['# zk-bootstrap manual', '## Names in the examples']);
+});
+
+// The search ranks headings first. Common words in a section's text alone do not bring it into the results.
+it.each(['docs/troubleshooting.md', 'docs/recovery.md'])(
+  'has headings in %s for the usual search terms',
+  (page) => {
+    const text = readFileSync(page, 'utf8');
+    expect(text).toMatch(/^## .*CrashLoopBackOff/m);
+    expect(text).toMatch(/^## .*lost quorum/im);
+  },
+);
+
+it("removes the page's side padding without matching the outline's content element", () => {
+  const selectors = readFileSync('site/.vitepress/theme/style.css', 'utf8').match(/^.*\.content(?= \{)/gm);
+  expect(selectors).toEqual([expect.stringMatching(/\.VPDoc > \.container > \.content$/)]);
 });
 
 it('reports missing pages and anchors, and links outside the base path', () => {
