@@ -1,5 +1,7 @@
 # An example of alerting before the secure client port's certificate expires. ZooKeeper does not export expiry dates,
 # so the blackbox exporter opens a TLS connection to each server and reports on the certificate that it presents.
+# The alert includes the CA in the exporter's ca_file. Only zk-ok --certificates checks the quorum certificates and the
+# servers' own copies of the CAs.
 # Copy each of the three parts into the matching configuration. Only the syntax of this file is tested.
 
 # 1. The blackbox exporter's configuration. It needs a client certificate, unless ssl.clientAuth=none is set.
@@ -43,12 +45,13 @@ rules:
     - name: zookeeper-certificates
       rules:
         - alert: ZooKeeperCertificateExpires
-          expr: probe_ssl_earliest_cert_expiry{job="zookeeper-tls"} - time() < 14 * 24 * 3600
+          # Unlike probe_ssl_earliest_cert_expiry, this metric includes the trusted CA.
+          expr: probe_ssl_last_chain_expiry_timestamp_seconds{job="zookeeper-tls"} - time() < 14 * 24 * 3600
           for: 1h
           labels:
             severity: warning
           annotations:
-            summary: The certificate of {{ $labels.instance }} expires soon
+            summary: The certificate of {{ $labels.instance }} or its CA expires soon
             description: It expires in {{ $value | humanizeDuration }}. After that, clients cannot connect.
             runbook_url: docs/troubleshooting.md#certificate-expires
         - alert: ZooKeeperCertificateNotAccepted

@@ -1,13 +1,18 @@
 // Implements zk-ok --certificates, which checks the expiry of the local server's client and quorum certificates. Each is
 // checked in three places, which can differ after a renewal: the operator mounts it in a directory, the toolkit copies it
-// into a key store, and ZooKeeper serves it on a port. This file is bundled separately, so that other checks do not load it.
+// into a key store, and ZooKeeper serves it on a port. The CAs that it depends on are checked too, because they can expire
+// first. This file is bundled separately, so that other checks do not load it.
 import { X509Certificate } from 'node:crypto';
 import { connect, type SecureContext } from 'node:tls';
-import { ignoreErrors, readBytes } from '../base/files.ts';
+import { ignoreErrors, readBytes, readText } from '../base/files.ts';
 import { formatColumns } from '../base/format.ts';
 import { errorCode, exitCodes } from '../base/problem.ts';
 import type { Environment } from '../settings/sources.ts';
+import { type Purpose, storePaths } from '../tls/certificate.ts';
+import { listNeededCas } from '../tls/chain.ts';
+import { describeCertificate, type ParsedCertificate, parseCertificates } from '../tls/x509.ts';
 import { parseServerLine } from '../zookeeper/server-line.ts';
+import { readTrustStore } from '../zookeeper/trust-store.ts';
 import { now } from './clock.ts';
 import { print } from './options.ts';
 import { readLocalId, readServerConfiguration } from './server-config.ts';
@@ -89,21 +94,23 @@ export function formatCertificateTable(certificates: readonly CertificateStatus[
   return formatColumns([['where', 'subject', 'until', 'days', ''], ...lines]);
 }
 
-async function findCertificates(
+export async function findCertificates(
   environment: Environment,
   deadline: number,
 ): Promise<readonly CertificateStatus[]> {
   const configuration = readServerConfiguration(environment);
   const localLine = parseServerLine(configuration.get(`server.${readLocalId(configuration)}`)?.trim() ?? '');
-  const client = {
+  const client: TlsListener = {
+    purpose: 'client',
     prefix: 'ssl',
-    directory: environment.ZK_TLS_DIR,
+    directory: environment.ZK_TLS_DIR?.trim(),
     host: configuration.get('secureClientPortAddress') ?? '127.0.0.1',
     port: Number(configuration.get('secureClientPort') ?? 0),
   };
-  const quorum = {
+  const quorum: TlsListener = {
+    purpose: 'quorum',
     prefix: 'ssl.quorum',
-    directory: environment.ZK_QUORUM_TLS_DIR,
+    directory: environment.ZK_QUORUM_TLS_DIR?.trim(),
     host: localLine?.host ?? '127.0.0.1',
     port:
       configuration.get('sslQuorum')?.trim().toLowerCase() === 'true' ? (localLine?.electionPort ?? 0) : 0,
@@ -112,11 +119,13 @@ async function findCertificates(
     inspectListener(client, configuration, deadline),
     inspectListener(quorum, configuration, deadline),
   ]);
-  return [...clientStatuses, ...quorumStatuses];
+  const caStatuses = [client, quorum].flatMap((listener) => inspectCas(listener, configuration));
+  return [...clientStatuses, ...quorumStatuses, ...caStatuses];
 }
 
 /** The TLS listener for clients or for the quorum. */
 interface TlsListener {
+  readonly purpose: Purpose;
   /** The prefix of the listener's keys in zoo.cfg. */
   readonly prefix: string;
   /** The directory in which the certificate is mounted. */
@@ -132,7 +141,7 @@ async function inspectListener(
   deadline: number,
 ): Promise<readonly CertificateStatus[]> {
   const keyStorePath = configuration.get(`${prefix}.keyStore.location`);
-  const mounted = directory?.trim() ? readCertificateFile(findMountedFile(directory.trim())) : undefined;
+  const mounted = directory ? readCertificateFile(findMountedFile(directory)) : undefined;
   const served =
     port > 0 && (keyStorePath || directory)
       ? await fetchCertificate(host, port, loadKeyStore(prefix, configuration), deadline)
@@ -141,7 +150,60 @@ async function inspectListener(
   const stored =
     keyStorePath && !(served && isBinaryStore(keyStorePath)) ? readCertificateFile(keyStorePath) : undefined;
   const readings = [served, stored, mounted].filter((reading) => reading !== undefined);
-  return readings.map((reading) => describeCertificate(reading, mounted?.certificate));
+  return readings.map((reading) => describeReading(reading, mounted?.certificate));
+}
+
+/** Returns the CAs that the mounted chain needs, followed by any others that the installed chain needs. */
+function inspectCas(
+  { purpose, prefix, directory }: TlsListener,
+  configuration: ReadonlyMap<string, string>,
+): readonly CertificateStatus[] {
+  const mounted = directory
+    ? readNeededCas(findMountedFile(directory), `${directory}/ca.crt`, readPemFile)
+    : [];
+  const keyStore = configuration.get(`${prefix}.keyStore.location`);
+  const trustStore = configuration.get(`${prefix}.trustStore.location`);
+  const isGenerated = trustStore?.endsWith(storePaths('', purpose).trustStore);
+  const installed =
+    keyStore && trustStore
+      ? readNeededCas(keyStore, trustStore, isGenerated ? readJksFile : readPemFile)
+      : [];
+  const isMounted = ({ certificate }: CertificateReading) =>
+    mounted.some((ca) => ca.certificate?.fingerprint256 === certificate?.fingerprint256);
+  return [
+    ...mounted.map((ca) => describeReading(ca, undefined)),
+    ...installed.filter((ca) => !isMounted(ca)).map((ca) => describeReading(ca, mounted[0]?.certificate)),
+  ];
+}
+
+function readNeededCas(
+  chainPath: string,
+  trustPath: string,
+  readTrusted: (path: string) => readonly ParsedCertificate[],
+): readonly CertificateReading[] {
+  const certificates = readPemFile(chainPath);
+  // The file may list its certificates in any order.
+  const leaf = certificates.find(({ x509 }) => !x509.ca) ?? certificates[0];
+  if (leaf === undefined) return [];
+  // A renewal replaces the outgoing CA only once it is valid.
+  const authorities = readTrusted(trustPath).filter(({ x509 }) => Date.parse(x509.validFrom) <= Date.now());
+  return listNeededCas(leaf, certificates, authorities).map((ca) => ({
+    location: authorities.includes(ca) ? trustPath : chainPath,
+    certificate: ca.x509,
+  }));
+}
+
+/** Returns no certificates for a missing, corrupt or binary file. */
+function readPemFile(path: string): readonly ParsedCertificate[] {
+  return ignoreErrors(() => parseCertificates(readText(path))) ?? [];
+}
+
+function readJksFile(path: string): readonly ParsedCertificate[] {
+  const parse = (der: Buffer) => {
+    const x509 = new X509Certificate(der);
+    return { x509, certificate: describeCertificate(x509) };
+  };
+  return ignoreErrors(() => readTrustStore(readBytes(path))?.map(parse)) ?? [];
 }
 
 /** The certificate in a file or on a port, or the reason why it could not be read. */
@@ -151,7 +213,7 @@ interface CertificateReading {
   readonly error?: string | undefined;
 }
 
-function describeCertificate(
+function describeReading(
   { location, certificate, error }: CertificateReading,
   mounted: X509Certificate | undefined,
 ): CertificateStatus {

@@ -47,6 +47,23 @@ export function buildChain(
   return { chain, anchor: undefined, untrusted: authorities.length > 0 ? chain.at(-1) : undefined };
 }
 
+/**
+ * Returns the CAs that a leaf certificate depends on, nearest first, or none if its chain leads to no trusted CA. Java stops
+ * at the first trusted CA, but OpenSSL by default also verifies that CA's trusted issuers.
+ */
+export function listNeededCas(
+  leaf: ParsedCertificate,
+  candidates: readonly ParsedCertificate[],
+  authorities: readonly ParsedCertificate[],
+): readonly ParsedCertificate[] {
+  const { chain, anchor } = buildChain(leaf, candidates, authorities);
+  if (anchor === undefined) return [];
+  const issuers = [...chain.slice(1), anchor].filter((issuer) => !isSameCertificate(issuer, leaf));
+  if (hasSigned(anchor, anchor)) return issuers;
+  const remaining = authorities.filter((authority) => !isSameCertificate(authority, anchor));
+  return [...issuers, ...listNeededCas(anchor, [], remaining)];
+}
+
 /** Reports each certificate in the file whose elliptic curve Java does not support. */
 export function checkCurves(path: string, certificates: readonly ParsedCertificate[]): readonly Problem[] {
   return certificates.flatMap(({ x509, certificate }) => {

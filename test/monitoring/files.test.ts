@@ -85,6 +85,8 @@ test('certificates.yaml has valid rules and a valid scrape configuration', async
   await promtool('check', 'rules', files.rules);
   await promtool('check', 'config', files.prometheus);
   expect(Object.keys(example.blackbox.modules)).toEqual(example.prometheus.scrape_configs[0].params.module);
+  // The exporter's other expiry metric omits the trusted CA.
+  expect(example.rules.groups[0].rules[0].expr).toContain('probe_ssl_last_chain_expiry_timestamp_seconds');
 });
 
 /** Returns a series' names before and since ZooKeeper 3.10, or its only name if it was not renamed. */

@@ -1,13 +1,23 @@
-import { readFileSync, writeFileSync } from 'node:fs';
+import { X509Certificate } from 'node:crypto';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { basename, dirname } from 'node:path';
 import { createServer } from 'node:tls';
 import { execaSync } from 'execa';
 import { describe, expect, it } from 'vitest';
 import {
   type CertificateStatus,
   checkExpiry,
+  findCertificates,
   formatCertificateTable,
   showCertificates,
 } from '../../../src/health/certificates.ts';
+import {
+  type CertifiedKey,
+  createAuthority,
+  generateKey,
+  type Validity,
+} from '../../../src/tools/local/credentials/authority.ts';
+import { renderTrustStore } from '../../../src/zookeeper/trust-store.ts';
 import { fakeServer } from '../../support/fakes/fake-server.ts';
 import { freePort } from '../../support/process/free-port.ts';
 import { temporaryDirectory } from '../../support/process/run.ts';
@@ -99,4 +109,120 @@ it.each([
   );
   const environment = { ZK_CONF_DIR: path };
   expect(await showCertificates({ environment, days: 7, output: 'quiet', timeoutMs: 60_000 })).toBe(0);
+});
+
+describe('the CAs of a chain', () => {
+  const dayMs = 86_400_000;
+  const period = (from: number, to: number) => ({
+    notBefore: new Date(Date.now() + from * dayMs),
+    notAfter: new Date(Date.now() + to * dayMs),
+  });
+  const [expired, short, long] = [period(-9, -1), period(-9, 2), period(-9, 900)];
+  const root = { commonName: 'root', key: generateKey() };
+  const middle = { commonName: 'middle', key: generateKey() };
+  const rootFor = (validity: Validity) => createAuthority(root, validity);
+  const middleFor = (validity: Validity) => createAuthority(middle, validity, root);
+  const unrelated = (validity: Validity) => createAuthority({ ...root, key: generateKey() }, validity);
+  const request = { commonName: 'zk', validity: period(-1, 90) };
+  const [leaf, lowerLeaf] = [rootFor(long).issue(request), middleFor(long).issue(request)];
+  const pem = (...keys: readonly CertifiedKey[]) => keys.map(({ certificate }) => certificate).join('');
+
+  /** Writes the files, in which DIR stands for their directory, and returns the result and each row's file and subject. */
+  async function check(files: Readonly<Record<string, string | Buffer>>, ...variables: readonly string[]) {
+    using directory = temporaryDirectory();
+    const { path } = directory;
+    for (const [name, content] of Object.entries({ 'zoo.cfg': '', ...files })) {
+      mkdirSync(dirname(`${path}/${name}`), { recursive: true });
+      writeFileSync(`${path}/${name}`, name === 'zoo.cfg' ? content.replaceAll('DIR', path) : content);
+    }
+    const environment = Object.fromEntries(['ZK_CONF_DIR', ...variables].map((name) => [name, path]));
+    const statuses = await findCertificates(environment, Number.POSITIVE_INFINITY);
+    return {
+      text: checkExpiry(statuses, 7).text.replace(`${path}/`, ''),
+      rows: statuses.map(({ location, subject }) => `${basename(location)} ${subject}`),
+    };
+  }
+
+  describe.each(['ZK_TLS_DIR', 'ZK_QUORUM_TLS_DIR'])('in %s', (variable) => {
+    it.each([
+      ['fails a CA that expires soon', [leaf], [rootFor(short)], 'expires-soon: ca.crt'],
+      ['fails an expired CA', [leaf], [rootFor(expired)], 'expired: ca.crt'],
+      ['passes an outgoing CA next to its renewal', [leaf], [rootFor(short), rootFor(long)], 'ok'],
+      [
+        'ignores a renewal that is not valid yet',
+        [leaf],
+        [rootFor(expired), rootFor(period(5, 900))],
+        'expired',
+      ],
+      [
+        'fails if the successor has not issued the chain',
+        [leaf],
+        [rootFor(short), unrelated(long)],
+        'expires',
+      ],
+      ['ignores an unrelated expired CA', [leaf], [unrelated(expired), rootFor(long)], 'ok'],
+      ['ignores a ca.crt without the issuer', [lowerLeaf, middleFor(short)], [unrelated(expired)], 'ok'],
+      ['fails an intermediate CA', [lowerLeaf, middleFor(short)], [rootFor(long)], 'expires-soon: tls.crt'],
+      [
+        'fails the root above a trusted intermediate',
+        [lowerLeaf],
+        [middleFor(long), rootFor(short)],
+        'expires',
+      ],
+      ['finds the leaf behind another CA', [unrelated(long), leaf], [rootFor(short)], 'expires-soon: ca.crt'],
+      ['ignores an old copy of the CA in tls.crt', [leaf, rootFor(short)], [rootFor(long)], 'ok'],
+    ])('%s', async (_, chain, authorities, result) => {
+      const { text } = await check({ 'tls.crt': pem(...chain), 'ca.crt': pem(...authorities) }, variable);
+      expect(text).toMatch(new RegExp(`^${result}`));
+    });
+  });
+
+  it.each([
+    ['is absent', {}],
+    ['is corrupt', { 'ca.crt': '-----BEGIN CERTIFICATE-----' }],
+    ['is the certificate itself', { 'ca.crt': pem(leaf) }],
+  ])('adds no row if ca.crt %s', async (_, files) => {
+    expect((await check({ 'tls.crt': pem(leaf), ...files }, 'ZK_TLS_DIR')).rows).toEqual(['tls.crt CN=zk']);
+  });
+
+  it('lists the CAs after the certificates of both listeners', async () => {
+    const files = { 'tls-combined.pem': pem(leaf), 'ca.crt': pem(rootFor(long)) };
+    expect((await check(files, 'ZK_TLS_DIR', 'ZK_QUORUM_TLS_DIR')).rows).toEqual([
+      'tls-combined.pem CN=zk',
+      'tls-combined.pem CN=zk',
+      'ca.crt CN=root',
+      'ca.crt CN=root',
+    ]);
+  });
+
+  const jks = ({ certificate }: CertifiedKey) => renderTrustStore([new X509Certificate(certificate).raw]);
+  const stores = (trustStore: string, content: string | Buffer) => ({
+    'zoo.cfg': `ssl.keyStore.location=DIR/store.pem\nssl.trustStore.location=DIR/${trustStore}\n`,
+    'store.pem': pem(leaf),
+    [trustStore]: content,
+  });
+
+  it('lists an installed CA only while it differs from the mounted CA', async () => {
+    const [outgoing, renewed] = [rootFor(short), rootFor(long)];
+    const checkInstalled = (installed: CertifiedKey) =>
+      check(
+        {
+          ...stores('tls/client-truststore.jks', jks(installed)),
+          'tls.crt': pem(leaf),
+          'ca.crt': pem(renewed),
+        },
+        'ZK_TLS_DIR',
+      );
+    expect((await checkInstalled(outgoing)).text).toMatch(/^expires-soon: tls\/client-truststore\.jks/);
+    expect((await checkInstalled(renewed)).rows).toEqual([
+      'store.pem CN=zk',
+      'tls.crt CN=zk',
+      'ca.crt CN=root',
+    ]);
+  });
+
+  it('checks a user-supplied trust store only in PEM format', async () => {
+    expect((await check(stores('trust.pem', pem(rootFor(short))))).text).toMatch(/^expires-soon: trust\.pem/);
+    expect((await check(stores('trust.jks', jks(rootFor(short))))).text).toMatch(/^ok/);
+  });
 });
