@@ -67,6 +67,7 @@ const zoneOffsets: Readonly<Record<string, readonly string[]>> = {
   AEDT: ['+11:00'],
   NZST: ['+12:00'],
   NZDT: ['+13:00'],
+  BRT: ['-03:00'],
   EST: ['-05:00'],
   EDT: ['-04:00'],
   MST: ['-07:00'],
@@ -102,16 +103,22 @@ const offsetPattern = /(?<sign>[+-])(?<hours>\d\d?)(?::?(?<minutes>\d\d))?\b/;
 const decoration = /\b(?:MON|TUE|WED|THU|FRI|SAT|SUN)[A-Z]*|\bAT\b|\(.* .*\)|\[.*\/.*\]|[,@()[\]]/g;
 /** The form in the names of backup files: 20260301T143000Z. */
 const compactTime = /^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)/;
+/** A time of day, followed by either a negative offset or the end of a range. */
+const rangePattern =
+  /(?<![\d:])(?<start>\d\d?:\d\d)[\d:.,]*(?: ?[AP]M)?(?<gap> ?)-(?<hours>\d\d?)(?:(?<colon>:?)(?<minutes>\d\d))?\b/;
+/** The start of an RFC 3339 time, which programs write. */
+const machineTimestamp = /\dT\d\d:\d\d:\d\d/;
 
 type Groups = Readonly<Record<string, string | undefined>>;
 
 function parseCalendarTime(text: string): ParseResult<number> {
-  const { date, clock, offset, zoneName } = splitCalendarTime(text);
+  const { date, withoutDate, clock, offset, zoneName } = splitCalendarTime(text);
   const localTime = date && formatLocalTime(date, clock ?? {});
   if (localTime === undefined || !/^[A-Z/_]*$/.test(zoneName)) return { ok: false, expected: expectedTime };
   // These zone names invert the sign of their offset: Etc/GMT+5 is five hours behind UTC.
   if (offset && zoneName === 'ETC/GMT') return { ok: false, expected: expectedTime };
-  if (isTimeRange(text, zoneName)) return { ok: false, expected: expectedTime };
+  if (isTimeRange(withoutDate, zoneName, machineTimestamp.test(text)))
+    return { ok: false, expected: expectedTime };
 
   const [zoneOffset, ...otherOffsets] = offset ? [formatOffset(offset)] : (zoneOffsets[zoneName] ?? []);
   if (zoneOffset === undefined) {
@@ -128,18 +135,21 @@ function parseCalendarTime(text: string): ParseResult<number> {
   return Number.isNaN(value) ? { ok: false, expected: expectedTime } : { ok: true, value };
 }
 
-/** True for `14:30-15:00 UTC`. The end of a range looks like a negative offset, as in `09:30-05:00 EST`. */
-function isTimeRange(text: string, zoneName: string): boolean {
-  const times = /(?<![\d:])(\d\d?:\d\d) ?-(\d\d?:\d\d)/.exec(text)?.slice(1) ?? [];
-  const [start, end] = times.map((time) => time.padStart(5, '0'));
-  if (start === undefined || end === undefined) return false;
-  // No zone is more than 12 hours behind UTC.
-  if (end > '12:00' || /^[AP]M$/.test(zoneName)) return true;
+/** True for `14:30:00-15:00 UTC`. The end of a range looks like a negative offset, as in `09:30-05:00 EST`. */
+function isTimeRange(text: string, zoneName: string, isMachineTimestamp: boolean): boolean {
+  const { start, gap, hours, colon, minutes } = rangePattern.exec(text)?.groups ?? {};
+  if (start === undefined) return false;
+  const isCompact = colon === '';
+  // `date -R` and Go write an offset as ` -0500`, which is not a way to write the end of a range.
+  if (gap && isCompact) return false;
+  const end = `${pad(hours)}:${pad(minutes)}`;
+  // No zone is more than 12 hours behind UTC, and these regions have no negative offsets.
+  if (end > '12:00' || /^(?:[AP]M$|(?:AFRICA|ASIA|AUSTRALIA|EUROPE)\/)/.test(zoneName)) return true;
   const offsets = zoneOffsets[zoneName];
   if (offsets) return !offsets.includes(`-${end}`);
-  // An offset is often set apart from the time, as in `01:30 -03:00 BRT`, but these regions have no negative offsets.
-  const looksLikeOffset = text.includes(` -${end}`) && !/^(?:AFRICA|ASIA|AUSTRALIA|EUROPE)\//.test(zoneName);
-  return !looksLikeOffset && zoneName !== '' && end > start;
+  // An offset is often set apart from the time, as in `01:30 -03:00 ART`.
+  const looksLikeOffset = (gap && hours?.length === 2) || isCompact || isMachineTimestamp;
+  return !looksLikeOffset && zoneName !== '' && end > start.padStart(5, '0');
 }
 
 /** Extracts the date, the time of day and the offset, in that order. Whatever remains should be a zone name. */
@@ -151,7 +161,7 @@ function splitCalendarTime(text: string) {
   const withoutDate = datePattern ? expanded.replace(datePattern, ` ${date?.clockAndZone ?? ''} `) : expanded;
   const [clock, withoutClock] = extract(clockPattern, withoutDate);
   const [offset, rest] = extract(offsetPattern, withoutClock);
-  return { date, clock, offset, zoneName: rest.replace(decoration, ' ').trim() };
+  return { date, withoutDate, clock, offset, zoneName: rest.replace(decoration, ' ').trim() };
 }
 
 /** Returns the named groups of the match, and the text with a space in place of the match. */
