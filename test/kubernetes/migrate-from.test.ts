@@ -203,6 +203,23 @@ describe('migrateFrom: bitnami', () => {
     expect(ingress[1].from[0]).toEqual(peer);
   });
 
+  it.each([
+    [bitnami({ service: { tls: { client_enable: true, quorum_enable: true } } }), true],
+    [bitnami({ security: { clientSsl: true, sasl: { realm: 'A' }, kerberos: true } }), true],
+    [bitnami({ metrics: { basicAuth: true }, agent: { JMXSSL: 'true' } }), true],
+    [{ security: { authentication: { enabled: true } } }, true],
+    [bitnami({ audit: { accessLog: true, author: 'a' } }), false],
+  ])('warns that removing %j may drop a protection: %s', async (values, isProtection) => {
+    const fixes = (await helmTemplate(values)).stderr.match(/fix: .*/g) ?? [];
+    expect(fixes).not.toEqual([]);
+    for (const fix of fixes) expect(/may drop .*docs\/tls\.md/.test(fix), fix).toBe(isProtection);
+  });
+
+  it('points from zooServers to the guide for moving an ensemble', async () => {
+    const { stderr } = await helmTemplate(bitnami({ zooServers: 'old-0:2888:3888::1' }));
+    expect(stderr).toMatch(/fix: .*docs\/moving\.md/);
+  });
+
   it('rejects every value that it cannot apply in one run, without printing passwords', async () => {
     const { stderr } = await helmTemplate(
       bitnami({

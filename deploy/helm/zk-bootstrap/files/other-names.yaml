@@ -27,7 +27,7 @@ configuration: use settings, and settings.ZK_EXTRA_CONFIG for other keys of zoo.
 existingConfigmap: use settings, and settings.ZK_EXTRA_CONFIG for other keys of zoo.cfg
 zookeeper: use clientPort, tickTimeMs, initTicks, syncTicks, maxClientConnections, snapRetain, purgeHours, and settings for the rest
 zookeeperConfig: use tickTimeMs, initTicks, syncTicks, maxClientConnections, snapRetain, purgeHours, and settings for the rest
-zooServers: "remove it: the member list follows servers and observers"
+zooServers: "remove it: the member list follows servers and observers; if it lists servers outside this release, first follow docs/moving.md"
 kubeVersion: "remove it: the chart renders the same objects for every supported version"
 clusterDomain: "remove it: the servers read the domain of the cluster"
 

@@ -14,17 +14,16 @@ such as url or port. A subchart therefore accepts a top-level key that looks lik
 {{- with include "zk.similarName" (list $key (last .)) }}{{ $fix = printf "did you mean %s%s?" $prefix . }}{{ end -}}
 {{- end -}}
 {{- if or $fix $prefix (not (include "zk.isSubchart" $root)) -}}
-{{- $fix = default (printf "remove it; %s lists the valid names" (eq $prefix "settings." | ternary "docs/settings.md" "the chart's README")) $fix -}}
 {{- if $root.Values.migrateFrom -}}
 {{- include "zk.untranslatedProblems" (list $root $path (index . 3) $fix) -}}
 {{- else -}}
-{{- template "zk.problem" (list (printf "%s is not a value of this chart" $path) $fix) -}}
+{{- template "zk.problem" (list (printf "%s is not a value of this chart" $path) ($fix | default (include "zk.removalFix" (list $path (index . 3))))) -}}
 {{- end -}}
 {{- end -}}
 {{- end -}}
 
 {{/* Reports each value under PATH that the translation left behind, unless it is blank; takes
-(list ROOT PATH VALUE FIX). A more specific fix in files/other-names.yaml takes precedence over FIX. */}}
+(list ROOT PATH VALUE FIX). A more specific fix in files/other-names.yaml takes precedence over FIX, which may be empty. */}}
 {{- define "zk.untranslatedProblems" -}}
 {{- $root := first . -}}
 {{- $path := index . 1 -}}
@@ -35,8 +34,20 @@ such as url or port. A subchart therefore accepts a top-level key that looks lik
 {{- include "zk.untranslatedProblems" (list $root (print $path "." $key) $child $fix) -}}
 {{- end -}}
 {{- else if not (include "zk.isBlank" $value) -}}
-{{- template "zk.problem" (list (printf "%s is set, but this chart cannot apply it" $path) $fix) -}}
+{{- template "zk.problem" (list (printf "%s is set, but this chart cannot apply it" $path) ($fix | default (include "zk.removalFix" (list $path $value)))) -}}
 {{- end -}}
+{{- end -}}
+
+{{/* Returns the fix for a value that has no specific fix; takes (list PATH VALUE). If the path or a key below it names a
+protection, removing the value could turn that protection off. The match is case-sensitive, so accessLog does not name SSL. */}}
+{{- define "zk.removalFix" -}}
+{{- $names := append (regexFindAll "\"[^\"]*\":" (toJson (last .)) -1) (first .) | join " " -}}
+{{- $reference := hasPrefix "settings." (first .) | ternary "docs/settings.md" "the chart's README" -}}
+{{- if regexMatch "[Tt]ls|TLS|[Ss]sl|SSL|[Ss]asl|SASL|[Aa]uth([^o]|ori|$)|AUTH|(?i:kerberos|krb5|keytab|jaas|(key|trust)_?store)" $names -}}
+removing it may drop TLS or authentication, so first configure that protection as in docs/tls.md;
+{{- else -}}
+remove it;
+{{- end }} {{ $reference }} lists the valid names
 {{- end -}}
 
 {{/* Returns the name that differs from a word by at most one typing error, ignoring case, hyphens and underscores; takes
