@@ -6,7 +6,7 @@ import { parseProperties } from '../zookeeper/zoo-cfg.ts';
 import type { ConfigContext } from './context.ts';
 import { findPropertyValue, type JvmFlag } from './jvm/flags.ts';
 
-/** Returns undefined if the AdminServer is disabled. */
+/** Returns undefined if the AdminServer is disabled, and 0 if it binds any free port. */
 export function findAdminPort(
   context: ConfigContext,
   jvmFlags: readonly JvmFlag[] = context.certainJvmFlags,
@@ -16,8 +16,8 @@ export function findAdminPort(
   if (!customConfig) return settings.values.adminPort;
   if (version !== undefined && !isAtLeast(version, '3.5.0')) return undefined;
   if (findValue(context, jvmFlags, 'admin.enableServer') === 'false') return undefined;
-  const port = Number(findValue(context, jvmFlags, 'admin.serverPort'));
-  return port > 0 && port <= 65_535 ? port : settings.values.adminPort;
+  const port = Number(findValue(context, jvmFlags, 'admin.serverPort') || undefined);
+  return port >= 0 && port <= 65_535 ? port : settings.values.adminPort;
 }
 
 /** Returns undefined for the default, which is all addresses. */

@@ -46,7 +46,8 @@ export function withLivenessPorts(io: PeerIo, server: Server): PeerIo {
 
 async function openAdminPort(server: Server): Promise<Listener | undefined> {
   const adminPort = findAdminPort(server);
-  if (adminPort === undefined) return undefined;
+  // No check can know the port that ZooKeeper will choose for 0.
+  if (adminPort === undefined || adminPort === 0) return undefined;
   const isEnabled = (key: string): boolean => readConfigValue(server, key)?.toLowerCase() === 'true';
   const requiresTls = isEnabled('admin.forceHttps');
   const acceptsTls = requiresTls || isEnabled('admin.portUnification');

@@ -1,15 +1,17 @@
 // Tests the liveness checks of a server that cannot answer normally: it waits for its peers, loads its data, or is full.
 
-import { mkdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readlinkSync, writeFileSync } from 'node:fs';
 import { uptime } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it, onTestFinished } from 'vitest';
+import { ignoreErrors, readText } from '../../src/base/files.ts';
 import { sendCommand } from '../../src/zookeeper/four-letter.ts';
 import { answering, fakeServer, frozenServer } from '../support/fakes/fake-server.ts';
 import { srvrReply } from '../support/fixtures/replies.ts';
 import { freePort, freePorts } from '../support/process/free-port.ts';
 import { until } from '../support/process/poll.ts';
+import { requirePid } from '../support/process/processes.ts';
 import { launcherPath, run, temporaryDirectory } from '../support/process/run.ts';
 import { createFakeHome, serverEnvironment } from '../support/server/one-shot-server.ts';
 import { createAuthority } from '../support/tls/authority.ts';
@@ -156,3 +158,46 @@ it('answers on the AdminServer port and the secure port while it waits for its p
   expect(await sendCommand({ ...head, host: '127.0.0.2' })).toEqual({ kind: 'refused' });
   expect(await probe('--ready', String(port))).toMatch(/^not-serving: /);
 });
+
+it('opens no AdminServer port while it waits if ZooKeeper chooses that port', async () => {
+  const { port, env } = await createContainer();
+  const [own, peer] = await freePorts(2);
+  const settings = {
+    ZK_REPLICAS: undefined,
+    ZK_SERVERS: `localhost:${own?.server}:${own?.election} localhost:${peer?.server}:${peer?.election}`,
+    ZK_MY_ID: '1',
+    ZK_ADMIN_PORT: '0',
+    ZK_EXTRA_CONFIG: 'admin.serverAddress=127.0.0.1',
+  };
+  const child = execa(launcherPath('zk-entrypoint'), {
+    env: { ...env, ...settings },
+    extendEnv: false,
+    reject: false,
+  });
+  onTestFinished(async () => {
+    child.kill();
+    await child;
+  });
+  let log = '';
+  child.stderr.on('data', (chunk) => {
+    log += chunk;
+  });
+  await until('the wait for the peer', () => log.includes('waiting-for-peers') || child.stderr.readableEnded);
+  expect(log).toContain('waiting-for-peers');
+  expect(listListeningPorts(requirePid(child.pid))).toEqual([port]);
+});
+
+function listListeningPorts(pid: number): readonly number[] {
+  const descriptors = `/proc/${pid}/fd`;
+  const open = readdirSync(descriptors).map((name) =>
+    ignoreErrors(() => readlinkSync(join(descriptors, name))),
+  );
+  const sockets = ['tcp', 'tcp6'].flatMap((name) =>
+    (ignoreErrors(() => readText(`/proc/net/${name}`)) ?? '').split('\n'),
+  );
+  return sockets.flatMap((line) => {
+    const [, address = '', , state, , , , , , inode] = line.trim().split(/ +/);
+    const isListening = state === '0A' && open.includes(`socket:[${inode}]`);
+    return isListening ? [Number.parseInt(address.slice(-4), 16)] : [];
+  });
+}

@@ -233,7 +233,7 @@ const samples: Readonly<Record<SettingName, fc.Arbitrary<Sample>>> = {
     written: serverLines((ordinal) => `zk-${ordinal}.${domain}:2888:${port}`),
   })),
   quorumListenOnAllIPs: writtenBoolean('quorumListenOnAllIPs'),
-  adminPort: writtenNumber('admin.serverPort', 1, 65_535, { 'admin.enableServer': 'true' }),
+  adminPort: writtenNumber('admin.serverPort', 0, 65_535, { 'admin.enableServer': 'true' }),
   metricsPort: writtenNumber('metricsProvider.httpPort', 1, 65_535, {
     'metricsProvider.className': 'org.apache.zookeeper.metrics.prometheus.PrometheusMetricsProvider',
   }),

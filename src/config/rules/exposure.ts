@@ -30,7 +30,7 @@ export const exposureRules = {
           : `change the AdminServer's address from ${address} to 127.0.0.1`;
       return {
         subject: 'AdminServer',
-        message: `the AdminServer's system_properties command shows ${secrets.join(', ')} to anyone who can reach port ${port}`,
+        message: `the AdminServer's system_properties command shows ${secrets.join(', ')} to anyone who can reach ${port === 0 ? 'its port' : `port ${port}`}`,
         fix: `${restrict}; first replace any HTTP probe of that port with zk-ok`,
       };
     },

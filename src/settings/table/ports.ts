@@ -1,6 +1,6 @@
 // Lists the settings for the ports and addresses that a server listens on.
 
-import { address, boolean, port } from '../../base/parsers.ts';
+import { address, boolean, port, wholeNumber } from '../../base/parsers.ts';
 import { type SettingGroup, zooCfg } from '../definition.ts';
 
 export const portSettings = {
@@ -60,8 +60,8 @@ export const portSettings = {
   },
   adminPort: {
     env: 'ZK_ADMIN_PORT',
-    description: 'HTTP AdminServer port; disabled when unset',
-    parser: port,
+    description: 'HTTP AdminServer port, or 0 for any free port; disabled when unset',
+    parser: wholeNumber(0, 65_535, 'a port'),
     example: '8080',
     writtenTo: {
       ...zooCfg('admin.serverPort'),

@@ -4,7 +4,7 @@ import { strictModeError } from '../../../../src/server/report.ts';
 import type { Server } from '../../../../src/server/server.ts';
 import { buildPlan } from '../../../../src/server/validate.ts';
 import { buildCustomConfigServer, buildImageServer } from '../../../support/fixtures/dialects.ts';
-import { buildSettings } from '../../../support/fixtures/settings.ts';
+import { buildSettings, errorIds } from '../../../support/fixtures/settings.ts';
 
 type Case = [title: string, environment: Readonly<Record<string, string>>, count: number];
 
@@ -42,6 +42,28 @@ describe('admin-server-shows-secrets', () => {
     expect(find(id, buildImageServer({ ZOO_MY_ID: '1' }, { files }))[0]?.fix).toContain(
       'ZK_EXTRA_CONFIG_FILE',
     );
+  });
+});
+
+describe('admin.serverPort=0', () => {
+  const zero = 'admin.serverPort=0';
+  const zooCfg = `dataDir=/data\nclientPort=8080\n${secret}\n`;
+
+  it.each([
+    ['zoo.cfg', () => buildCustomConfigServer({}, zooCfg + zero)],
+    ['JVMFLAGS', () => buildCustomConfigServer({ JVMFLAGS: `-Dzookeeper.${zero}` }, zooCfg)],
+    ['ZK_JVM_FLAGS', () => buildCustomConfigServer({ ZK_JVM_FLAGS: `-Dzookeeper.${zero}` }, zooCfg)],
+    ['ZOO_CFG_EXTRA', () => buildImageServer({ ZOO_MY_ID: '1', ZOO_CFG_EXTRA: `${secret} ${zero}` })],
+    ['ZK_ADMIN_PORT', () => buildImageServer({ ZOO_MY_ID: '1', ZOO_CFG_EXTRA: secret, ZK_ADMIN_PORT: '0' })],
+  ])('is accepted in %s, and still exposes secrets', (_, build) => {
+    const server = build();
+    expect(errorIds(buildPlan(server).problems)).toEqual([]);
+    expect(find('admin-server-shows-secrets', server)[0]?.message).toMatch(/reach its port$/);
+  });
+
+  it.each(['clientPort', 'secureClientPort'])('does not extend to %s', (key) => {
+    const server = buildCustomConfigServer({}, `dataDir=/data\nclientPort=2181\n${key}=0`);
+    expect(errorIds(buildPlan(server).problems)).not.toEqual([]);
   });
 });
 
