@@ -43,10 +43,11 @@ const program: CommandSpec = {
       command: `${name} --my-id 1 --server-list zk1:2888:3888,zk2:2888:3888,zk3:2888:3888`,
     },
   ],
-  unknownArgumentFix: (arg) =>
-    arg.endsWith('.cfg')
-      ? 'remove the argument; to use that file, name it zoo.cfg and set ZK_CONF_DIR to its directory'
-      : undefined,
+  unknownArgumentFix(arg) {
+    if (/^--(?:dry[-_]?run|print)$/.test(arg)) return 'use zk-gen-config --print, with the same settings';
+    if (!arg.endsWith('.cfg')) return undefined;
+    return 'remove the argument; to use that file, name it zoo.cfg and set ZK_CONF_DIR to its directory';
+  },
   takesSettings: true,
   mainSettings: ['replicas', 'members', 'membership', 'myId', 'heapSize', 'extraConfig', 'dataDir'],
   epilogue:

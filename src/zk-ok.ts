@@ -63,7 +63,7 @@ const options = {
   },
   certificates: {
     group: 'Checks',
-    about: "List this server's mounted and served certificates and check their expiry",
+    about: "List this server's mounted and served certificates and their CAs, and check their expiry",
     excludes: ['ready', 'synced', 'session', 'all', 'host', 'watch', 'wait'],
   },
   days: {
@@ -111,6 +111,10 @@ const help = {
     'The result starts with ok or a failure reason: refused, timeout, unreachable, silent, unexpected, not-serving, read-only or not-synced. An ensemble is ok, degraded or down.',
     'Exit codes: 0 check passed, 1 check failed, 64 usage error, 70 internal error, 74 I/O error.',
   ].join('\n\n'),
+  unknownArgumentFix(arg: string) {
+    if (arg === '--readiness') return 'use --ready';
+    return /^--(?:liveness|live|alive)$/.test(arg) ? 'remove it; liveness is the default check' : undefined;
+  },
 };
 
 type Flags = ProbeFlags<typeof options>;

@@ -55,8 +55,9 @@ export async function readOptions<Options extends CommandOptions>(
   name: string,
   argv: readonly string[],
   options: Options,
-  help: Pick<CommandSpec, 'usage' | 'examples' | 'epilogue'>,
+  help: Pick<CommandSpec, 'usage' | 'examples' | 'epilogue' | 'unknownArgumentFix'>,
 ): Promise<ProbeCommandLine<Options>> {
+  const unknownArgumentFix = (arg: string) => help.unknownArgumentFix?.(arg) ?? suggestPort(arg);
   const command = { ...help, name, options, positionals: ['PORT'], takesSettings: false, unknownArgumentFix };
   const line = await parseCommandLine(argv, command, []);
   if ('output' in line) return line;
@@ -69,7 +70,7 @@ export async function readOptions<Options extends CommandOptions>(
 }
 
 /** Recognizes a flag for the port, and the second argument in `HOST PORT`. */
-function unknownArgumentFix(arg: string): string | undefined {
+function suggestPort(arg: string): string | undefined {
   const isPort = /^(?:-p|--(?:client[-_])?port|\d+)$/.test(arg);
   return isPort ? 'pass the port as the only positional argument, or use --host HOST:PORT' : undefined;
 }

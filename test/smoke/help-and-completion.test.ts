@@ -56,12 +56,28 @@ it.each([
 
 it.each([
   ['zk-member statu', 'use zk-member status'],
+  ['zk-member setle', 'use zk-member settle'],
   ['zk-member remove 3', 'zk-member --help'],
   ['zk-member rsync', 'zk-member --help'],
   ['zk-member recover --list', 'see zk-member recover --help'],
   ['zk-local pipe', 'to run pipe'],
   ['zk-restore --replay', 'see zk-restore --help'],
 ])('suggests only a harmless command for "%s"', async (line, fix) => {
+  const [name = '', ...args] = line.split(' ');
+  expect(await run(name, args)).toMatchObject({ status: 64, stderr: expect.stringContaining(`fix: ${fix}`) });
+});
+
+it.each([
+  ['zk-gen-config --dry-run', 'use --print'],
+  ['zk-entrypoint --dry-run', 'use zk-gen-config --print'],
+  ['zk-backup undelete --dry-run', 'remove it; without --apply'],
+  ['zk-member cut-over --dry-run', 'remove it; without --apply'],
+  ['zk-member recover --dry-run', 'see zk-member recover --help'],
+  ['zk-ok --readiness', 'use --ready'],
+  ['zk-ok --liveness', 'remove it; liveness is the default'],
+  ['zk-backup restore zookeeper.tar', 'use zk-restore'],
+  ['zk-backup --restore', 'use zk-restore'],
+])('points from "%s" to the right flag or command', async (line, fix) => {
   const [name = '', ...args] = line.split(' ');
   expect(await run(name, args)).toMatchObject({ status: 64, stderr: expect.stringContaining(`fix: ${fix}`) });
 });

@@ -52,11 +52,18 @@ function suggestArgument(command: CommandSpec, typed: string, names: readonly st
   const isSubcommand = !command.positionals && command.positionalChoices?.includes(typed);
   if (isSubcommand) return `put the subcommand first: ${command.name} ${typed} [options]`;
   const name = typed.replace(/^-+/, '');
+  if (closestMatch(name, ['dry-run']) && !names.includes('dry-run')) return suggestPreview(command, names);
   const suggestion = closestMatch(name, names);
   const isOpposite = name.startsWith('no-') && suggestion?.startsWith('no-') === false;
   if (isOpposite) return 'remove it; to disable a switch, use the form --NAME=false';
   const isSafe = suggestion !== undefined && !command.options[suggestion]?.isDestructive;
   return isSafe ? `use --${suggestion}` : `see ${command.name} --help`;
+}
+
+/** Returns the fix for --dry-run in a command that lacks it. */
+function suggestPreview(command: CommandSpec, names: readonly string[]): string {
+  if (names.includes('apply')) return 'remove it; without --apply, the command changes nothing';
+  return names.includes('print') ? 'use --print' : `see ${command.name} --help`;
 }
 
 /** @param names the command's flags, without dashes */

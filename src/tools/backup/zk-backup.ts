@@ -47,6 +47,9 @@ const overview = formatColumns(
   '  ',
 );
 
+const suggestRestore = (arg: string): string | undefined =>
+  /^(?:--)?restore$/.test(arg) ? 'use zk-restore, which is a separate command' : undefined;
+
 const zkBackup: Command = {
   ...backupSpec,
   ...readsData,
@@ -54,10 +57,12 @@ const zkBackup: Command = {
   run: create,
   subcommands,
   positionalChoices: Object.keys(subcommands),
+  unknownArgumentFix: suggestRestore,
   // Only a plain name or path gets this fix, because the message repeats the argument. Anything else may be a URL with
   // credentials. It is left to the argument parser, whose error hides them.
   unknownSubcommandFix: (name) =>
-    /^[\w./-]+$/.test(name) ? 'see zk-backup --help; to back up to a file, use --output=FILE' : undefined,
+    suggestRestore(name) ??
+    (/^[\w./-]+$/.test(name) ? 'see zk-backup --help; to back up to a file, use --output=FILE' : undefined),
 };
 
 /** `options` are the command's own flags, such as --output. `flags` are server settings, such as --data-dir. */

@@ -14,7 +14,6 @@ export const settle = defineSubcommand({
   about: 'Reconcile the members now, or remove a lost server',
   details:
     'Reconciles the members. Run it on any serving member. It adds desired members that are serving and removes members that are no longer desired, such as a pod that was killed before it could leave. If no StatefulSet or member list defines the desired members, only the IDs passed to --remove are removed.',
-  isDestructive: true,
   examples: [
     { about: 'Complete an interrupted scale-down', command: 'zk-member settle' },
     { about: 'Remove server 4, which is permanently lost', command: 'zk-member settle --remove=4' },
