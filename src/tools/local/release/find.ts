@@ -4,6 +4,7 @@ import { join, resolve } from 'node:path';
 import { exitCodes, OperationalError, type Problem } from '../../../base/problem.ts';
 import { findZkServer } from '../../../zookeeper/installation.ts';
 import { versionFromJarNames } from '../../../zookeeper/version.ts';
+import { logConfigurations } from './shell.ts';
 import { chooseVersion, newestVersionFor } from './versions.ts';
 
 const debian = { bin: '/usr/share/zookeeper/bin', jars: '/usr/share/java' };
@@ -84,8 +85,7 @@ export function layOutDebianPackage(directory: string): string {
   const names = readdirSync(debian.jars);
   const version = versionFromJarNames(names);
   rmSync(home, { recursive: true, force: true });
-  mkdirSync(join(home, 'bin'), { recursive: true });
-  mkdirSync(join(home, 'lib'));
+  for (const name of ['bin', 'conf', 'lib']) mkdirSync(join(home, name), { recursive: true });
   for (const script of ['zkServer.sh', 'zkCli.sh'])
     symlinkSync(`${debian.bin}/${script}`, join(home, 'bin', script));
   // The ZooKeeper jar's manifest lists its libraries, except logging and part of Netty. Add those if they are installed.
@@ -95,6 +95,8 @@ export function layOutDebianPackage(directory: string): string {
   ];
   for (const jar of jars) symlinkSync(join(debian.jars, jar), join(home, 'lib', jar));
   writeFileSync(join(home, 'bin', 'zkEnv.sh'), zkEnv);
+  // Only zkCli.sh reads this directory, because each server has its own.
+  for (const [name, text] of Object.entries(logConfigurations)) writeFileSync(join(home, 'conf', name), text);
   return home;
 }
 

@@ -14,7 +14,7 @@ const shellJars: Jars = {
 };
 
 /** Without a configuration, Logback would bury the shell's output in debug messages. */
-const logConfigurations = {
+export const logConfigurations = {
   'logback.xml': '<configuration><root level="OFF"/></configuration>\n',
   'log4j.properties': 'log4j.rootLogger=OFF\n',
 };
