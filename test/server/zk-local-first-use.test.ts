@@ -1,6 +1,7 @@
 // Tests what a new user tries from a second terminal while zk-local runs.
-import { existsSync } from 'node:fs';
+import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { execa } from 'execa';
 import { expect, it } from 'vitest';
 import { newestVersionFor } from '../../src/tools/local/release/versions.ts';
 import { printedIds, run } from '../support/process/run.ts';
@@ -49,6 +50,27 @@ it('offers a shell for a downloaded release, and needs no --dir for the only ens
   expect(withSecond.stderr).toContain('several ensembles');
   local.killGroup('SIGINT');
   expect(printedIds((await local.ended()).stderr)).toEqual(['setting-ignored']);
+});
+
+it("offers a shell without debug messages for Debian's package", async () => {
+  await using sandbox = createSandbox();
+  const debian = { ZK_HOME: undefined, ZOOKEEPER_HOME: undefined };
+  const local = sandbox.start(['--servers=1', '--client-port=0'], debian);
+  const [, zkCli] = await local.untilPrinted(/shell: (.*)\n/);
+  const { stdout } = await run('sh', ['-c', `${zkCli} get /foo 2>&1`], sandbox.environment(debian), ['sh']);
+  expect(stdout).toMatch(/^bar$/m);
+  expect(stdout).not.toContain(' DEBUG ');
+});
+
+it('recovers from a lost majority as the manual describes', async () => {
+  await using sandbox = createSandbox();
+  const page = readFileSync(new URL('../../docs/local.md', import.meta.url), 'utf8');
+  const [, script] = /### Recover from a lost majority.*?```sh\n(.*?)```/s.exec(page) ?? [];
+  const { stderr } = await execa('sh', ['-ec', `${script}`], {
+    env: sandbox.environment(),
+    extendEnv: false,
+  });
+  expect(stderr).toContain('recovery requested');
 });
 
 it('rejects a --data-dir with a space before it creates anything', async () => {

@@ -95,7 +95,7 @@ interface Explanation {
 
 const noData: Explanation = {
   reason: 'has no data',
-  fix: 'run the command on the member with the newest data',
+  fix: 'run the command on the member with the newest data; for a server with other directories, as under zk-local, pass its --conf-dir, --data-dir, --data-log-dir and --user (docs/local.md#recover-from-a-lost-majority)',
 };
 
 function needsNoRecovery(servingServer: string): Explanation {

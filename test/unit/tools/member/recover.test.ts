@@ -100,6 +100,12 @@ describe('zk-member recover', () => {
   });
 });
 
+it("names the flags that select another server's volume if this one has no data", async () => {
+  await expect(runRecover(refused, [], { hasData: false })).rejects.toMatchObject({
+    problems: [{ fix: expect.stringMatching(/--conf-dir, --data-dir, --data-log-dir and --user/) }],
+  });
+});
+
 it.each(['zk-2', '1', '7'])('rejects --lost=%s, which is not the ID of another member', async (ids) => {
   await expect(runRecover(refused, [`lost=${ids}`])).rejects.toMatchObject({ status: 64 });
 });
