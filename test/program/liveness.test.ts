@@ -184,7 +184,8 @@ it('opens no AdminServer port while it waits if ZooKeeper chooses that port', as
   });
   await until('the wait for the peer', () => log.includes('waiting-for-peers') || child.stderr.readableEnded);
   expect(log).toContain('waiting-for-peers');
-  expect(listListeningPorts(requirePid(child.pid))).toEqual([port]);
+  const isPeerPort = (open: number) => open === own?.server || open === own?.election;
+  expect(listListeningPorts(requirePid(child.pid)).filter((open) => !isPeerPort(open))).toEqual([port]);
 });
 
 function listListeningPorts(pid: number): readonly number[] {
