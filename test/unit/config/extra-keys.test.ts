@@ -130,7 +130,7 @@ describe('keys that a setting manages', () => {
       'admin.enableServer=true',
       {},
       'ZK_ADMIN_PORT',
-      'remove the line and set ZK_ADMIN_PORT to a port from 1 to 65535',
+      'remove the line and set ZK_ADMIN_PORT to a port from 0 to 65535',
     ],
     [
       'admin.enableServer=true',
