@@ -16,7 +16,7 @@ export interface Blocker {
 
 /**
  * Selects the advice for the operator from the table in peers/problems.ts. If the blockers have different causes, the log shows
- * only the advice that comes first in that table.
+ * only the advice for the first in `causesByPriority`.
  */
 export type BlockCause =
   | AbsenceCause

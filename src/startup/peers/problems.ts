@@ -1,7 +1,7 @@
 // Builds the notes and errors that a server reports while it waits for its peers.
 
 import { pauseSync } from '../../base/gitops.ts';
-import { type Advice, editAdvice, type Problem } from '../../base/problem.ts';
+import type { Advice, Problem } from '../../base/problem.ts';
 import { repairBeforeUpdate, restartTogether } from '../../base/rollout.ts';
 import { identityMismatchError } from '../../volume/checks/identity-mismatch.ts';
 import { descendsFrom } from '../../zookeeper/ensemble-id.ts';
@@ -19,21 +19,64 @@ export const dnsFix =
 /** In a healthy first startup, the peers' names are unknown until their pods have addresses and the DNS cache has expired. */
 const missingPodsAfterMs = 60_000;
 const parallelPodsFix = `if their pods do not exist, set podManagementPolicy: Parallel, which cannot be edited in place: ${pauseSync}, delete the StatefulSet with --cascade=orphan, and apply it again`;
-const unknownNameFix = 'start these servers, or correct their host names in the member list';
 const headlessServiceFix =
   "check that the headless Service exists, is the StatefulSet's serviceName and has publishNotReadyAddresses: true";
 const extendListFix = `set the same member list on every server and ${restartTogether}`;
+const conflictingDataFix =
+  'choose the server whose data to keep, and run zk-member resync --force on the others, which discards their writes';
 const missingMembersFix =
   "if they are running, correct their addresses in the member list or in DNS; if a majority of the volumes is lost, run zk-member recover on the server with the newest data, which discards the writes that it lacks; to start without waiting, set ZK_WAIT_FOR_QUORUM=false, which lets another ensemble's volume overwrite this ensemble's data";
 
-/** The fix for each cause of waiting, in order of priority. A note shows only the first fix that applies. */
-const fixes = {
+/** The causes of waiting, in order of priority. A note shows only the fix for the first cause that applies. */
+const causesByPriority = [
+  'source-standalone',
+  'source-list-unusable',
+  'source-retired',
+  'voters-unreachable',
+  'elected-without-source',
+  'different-ensemble',
+  'ensemble-still-running',
+  'unknown-standalone',
+  'running-standalone',
+  'smaller-member-list',
+  'different-member-list',
+  'added-with-data',
+  'conflicting-data',
+  'has-newer-data',
+  // Precedes the advice to restart or recover, because the unresolved peers may be serving.
+  'dns-failure',
+  'unidentified',
+  'running-quorum',
+  'running-with-stored-list',
+  'not-starting-over',
+  'may-have-newer-data',
+  'running-observer',
+  'on-hold-during-restore',
+  'not-declared-lost',
+  'different-last-config',
+  'on-hold',
+  'may-have-data',
+  'name-not-found',
+  'unexpected-process',
+  'tls-failed',
+  'too-few-members',
+  // Follows 'too-few-members', because a member that has not replied may have the newest data.
+  'too-few-volumes',
+  'down',
+  'serving',
+  'also-waiting',
+  'no-data',
+] as const satisfies readonly BlockCause[];
+
+type RankedCause = (typeof causesByPriority)[number];
+
+/** @param servers how a fix refers to the peers that have its cause */
+const buildFixes = (servers: string, mayLackPods: boolean): Record<RankedCause, string | Advice> => ({
   'source-standalone': 'move its data with zk-backup and zk-restore instead of attaching to it',
   'source-list-unusable':
     'run the source on ZooKeeper 3.5 or later, with conf in 4lw.commands.whitelist, one host name and no TLS port in every server line, and no groups or weights',
   'source-retired': "start this deployment's other servers, which have the votes",
-  'voters-unreachable':
-    'check that these servers are serving, that their IDs and hosts match their own server lines, and that their client port admits this server (firewall, NetworkPolicy, TLS); if they are permanently gone, see docs/moving.md',
+  'voters-unreachable': `check that ${servers} are serving, that their IDs and hosts match their own server lines, and that their client port admits this server (firewall, NetworkPolicy, TLS); if they are permanently gone, see docs/moving.md`,
   'elected-without-source':
     "to keep this volume's data and discard what those servers have accepted since, run zk-member resync --force on them and restart them",
   'different-ensemble':
@@ -55,56 +98,49 @@ const fixes = {
     'set the same member list on every server and restart them; remove only one voter at a time (docs/scaling.md)',
   'added-with-data':
     'add one voter at a time, or run zk-member resync --force on the added servers, which discards the writes that only they have',
-  'conflicting-data':
-    'choose the server whose data to keep, and run zk-member resync --force on the others, which discards their writes',
+  'conflicting-data': conflictingDataFix,
   'has-newer-data':
     'run zk-member recover on that server instead; or, to discard the writes that only it has, run zk-member recover --discard-newer here',
-  // Precedes the advice to restart or recover, because the unresolved peers may be serving.
   'dns-failure': dnsFix,
-  unidentified:
-    'check that these servers are below ZK_MAX_CLIENT_CNXNS, list this server as a member, and accept its certificate; or restart them, so that they report their data',
-  'running-quorum':
-    'wait for an election; if there is none, restart these servers, so that they report their data',
-  'running-with-stored-list':
-    'restart these servers together, because a recovery with static membership replaces that list',
-  'not-starting-over': 'to start over with no data, run zk-member record --start-over on these servers too',
-  'may-have-newer-data':
-    'restart these servers, so that they report their last write; or, to discard any newer writes, run zk-member recover --discard-newer here',
+  unidentified: `check that ${servers} are below ZK_MAX_CLIENT_CNXNS, list this server as a member, and accept its certificate; or restart them, so that they report their data`,
+  'running-quorum': `wait for an election; if there is none, restart ${servers}, so that they report their data`,
+  'running-with-stored-list': `restart ${servers} together, because a recovery with static membership replaces that list`,
+  'not-starting-over': `to start over with no data, run zk-member record --start-over on ${servers} too`,
+  'may-have-newer-data': `restart ${servers}, so that they report their last write; or, to discard any newer writes, run zk-member recover --discard-newer here`,
   'running-observer':
     'restart these observers, so that they report their last write; or back them up, and discard any newer writes: run zk-member recover --discard-newer here',
-  'on-hold-during-restore':
-    'run zk-member resync --force on these servers; the restore replaces their data anyway',
-  'not-declared-lost':
-    'start these servers or repair their DNS, because they may have newer data; if their volumes are lost, discard the writes that only they had: zk-member recover --lost=IDS',
+  'on-hold-during-restore': `run zk-member resync --force on ${servers}; the restore replaces their data anyway`,
+  'not-declared-lost': `start ${servers} or repair their DNS, because they may have newer data; if their volumes are lost, discard the writes that only they had: zk-member recover --lost=IDS`,
   'different-last-config':
     'wait until the ensemble is serving; if it cannot, run zk-member recover on the server with the newest data, which discards the writes that it lacks',
-  'on-hold': 'run the fix that these servers print in their logs',
+  'on-hold': `run the fix that ${servers} print in their logs`,
   'may-have-data':
     'wait for an election; if a majority of the volumes is lost, run zk-member recover on the server with the newest data and restart it, which discards the writes that it lacks',
-  'name-not-found': withPodSteps(unknownNameFix, headlessServiceFix),
+  'name-not-found': withPodSteps(
+    `start ${servers}, or correct their host names in the member list`,
+    headlessServiceFix,
+    ...(mayLackPods ? [parallelPodsFix] : []),
+  ),
   'unexpected-process': withPodSteps(
     'check what listens on the client port at these addresses, and the hosts and ports in the member list',
     repairBeforeUpdate,
   ),
   'tls-failed': withPodSteps(
-    "check that these servers use TLS, and that their certificates and this server's trust each other",
+    `check that ${servers} use TLS, and that their certificates and this server's trust each other`,
     repairBeforeUpdate,
   ),
   'too-few-members': {
-    fix: `start these servers; ${missingMembersFix}`,
+    fix: `start ${servers}; ${missingMembersFix}`,
     inPod: {
-      fix: `start these servers, or ${pauseSync} and scale the StatefulSet up to its previous size, with podManagementPolicy: Parallel; ${missingMembersFix}; ${repairBeforeUpdate}`,
+      fix: `start ${servers}, or ${pauseSync} and scale the StatefulSet up to its previous size, with podManagementPolicy: Parallel; ${missingMembersFix}; ${repairBeforeUpdate}`,
     },
   },
-  // Follows 'too-few-members', because a member that has not replied may have the newest data.
-  'too-few-volumes':
-    'unless you can reattach the original volumes of these servers, run zk-member recover on the server with the newest data, which discards the writes that it lacks (docs/recovery.md)',
-  down: 'start these servers, with empty volumes if theirs are lost',
+  'too-few-volumes': `unless you can reattach the original volumes of ${servers}, run zk-member recover on the server with the newest data, which discards the writes that it lacks (docs/recovery.md)`,
+  down: `start ${servers}, with empty volumes if theirs are lost`,
   serving: 'check that every server has the same member list; to change it, see docs/scaling.md',
-  'also-waiting': 'check the logs of these servers to see what they are waiting for',
-  'no-data':
-    'if no server has data, restore a backup with zk-restore; otherwise check the logs of these servers to see what they are waiting for',
-} as const satisfies Record<BlockCause, string | Advice>;
+  'also-waiting': `check the logs of ${servers} to see what they are waiting for`,
+  'no-data': `if no server has data, restore a backup with zk-restore; otherwise check the logs of ${servers} to see what they are waiting for`,
+});
 
 const volumeDescriptions = {
   empty: 'is empty',
@@ -135,8 +171,10 @@ function chooseAdvice(
   members: readonly Member[],
   waitedMs: number,
 ): Advice {
-  const [cause, fix = ''] =
-    Object.entries(fixes).find(([key]) => blockers.some(({ cause }) => cause === key)) ?? [];
+  // The type makes the compiler reject a cause that has no priority.
+  const causes: readonly RankedCause[] = blockers.map(({ cause }) => cause);
+  const cause = causesByPriority.find((candidate) => causes.includes(candidate));
+  if (cause === undefined) return { fix: '' };
   const ids = blockers.filter((blocker) => blocker.cause === cause).map(({ id }) => id);
   if (cause === 'ensemble-still-running' && self.replacedEnsembleId !== undefined)
     return {
@@ -147,11 +185,8 @@ function chooseAdvice(
     };
   // The message also lists peers that need no action, or another one.
   const subset = ids.length < blockers.length ? ` (${ids.map((id) => `server ${id}`).join(', ')})` : '';
-  const mayLackPods = cause === 'name-not-found' && waitedMs >= missingPodsAfterMs;
-  const advice = mayLackPods ? withPodSteps(unknownNameFix, headlessServiceFix, parallelPodsFix) : fix;
-  return editAdvice(typeof advice === 'string' ? { fix: advice } : advice, (text) =>
-    text.replace('these servers', `$&${subset}`),
-  );
+  const advice = buildFixes(`these servers${subset}`, waitedMs >= missingPodsAfterMs)[cause];
+  return typeof advice === 'string' ? { fix: advice } : advice;
 }
 
 function withPodSteps(fix: string, ...steps: readonly string[]): Advice {
@@ -210,7 +245,7 @@ export function incompatiblePeer(
       severity: 'error',
       subject,
       message: `${subject} has data, and this volume comes from a standalone server; ZooKeeper would mix the two`,
-      fix: fixes['conflicting-data'],
+      fix: conflictingDataFix,
     };
   }
   if (decision.kind === 'reject-standalone') {
@@ -219,7 +254,7 @@ export function incompatiblePeer(
       severity: 'error',
       subject,
       message: `${subject} ran as a standalone server, and this server has different data; ZooKeeper would mix the two`,
-      fix: fixes['conflicting-data'],
+      fix: conflictingDataFix,
     };
   }
   const peerConfig = state?.kind === 'waiting' ? state.peer.configuredList : self.configuredList;
