@@ -7,6 +7,7 @@ import type { PeerStates } from './decision/peer-state.ts';
 import { isIntactMember } from './decision/state.ts';
 import type { VolumeErrorHold } from './hold.ts';
 import { chooseNextStep } from './next-step.ts';
+import type { Announcements } from './peers/announcements.ts';
 import { dropExpiredRecoveryFlags } from './progress.ts';
 import { rejectUnprotectedEmptyStart } from './root-acl.ts';
 import type { StartupProcess } from './startup-process.ts';
@@ -19,12 +20,13 @@ export type StartupDecision = StartupOutcome | RerunPipelineDecision | InputChan
 interface DecisionContext {
   readonly startup: StartupProcess;
   readonly hold: VolumeErrorHold;
+  readonly announcements: Announcements;
   /** When the first pass began. */
   readonly startedAt: string;
 }
 
 export async function decideStartup(
-  { startup, hold, startedAt }: DecisionContext,
+  { startup, hold, announcements, startedAt }: DecisionContext,
   { server, plan: { prerequisite } }: Configured,
 ): Promise<StartupDecision> {
   rejectUnprotectedEmptyStart(server, prerequisite);
@@ -47,6 +49,7 @@ export async function decideStartup(
           isIntactMember: isIntactMember(self),
           peers,
           freeClientPort,
+          announcements,
         });
       case 'accept-recovery':
       case 'forbid-bootstrap':

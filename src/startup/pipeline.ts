@@ -18,6 +18,7 @@ import { type Configured, configure } from './configure.ts';
 import { decideStartup, isOutcome, type StartupDecision } from './decide-startup.ts';
 import { VolumeErrorHold } from './hold.ts';
 import { ignoreOldCopies } from './ignore-old-copies.ts';
+import { Announcements } from './peers/announcements.ts';
 import { repairVolume } from './repair.ts';
 import { StartupProcess } from './startup-process.ts';
 import { type Validated, validate } from './validate.ts';
@@ -27,6 +28,7 @@ import { type PreparedServer, writeOutcome } from './write-outcome.ts';
 interface Pipeline {
   readonly startup: StartupProcess;
   readonly hold: VolumeErrorHold;
+  readonly announcements: Announcements;
   readonly startedAt: string;
   readonly load: () => Server;
 }
@@ -52,11 +54,14 @@ export async function prepareServer(
 ): Promise<PreparedServer> {
   const startup = new StartupProcess(program, { flags });
   const hold = new VolumeErrorHold(startup);
-  const pipeline = { startup, hold, load, startedAt: initialServer.time };
+  const announcements = new Announcements();
+  const pipeline = { startup, hold, announcements, load, startedAt: initialServer.time };
   let server = initialServer;
   for (;;) {
     await beginResumableWork(() => 'startup is incomplete, and continues when the command runs again');
     const result = await runPass(pipeline, server).catch(async (error: unknown) => {
+      // A server on hold does not query its peers, so it would not notice that a voter has restarted with other data.
+      announcements.forget();
       if (!isInterruptedByRestore(error, server))
         await hold.waitOrRethrow(nameUnreadableFile(error, server), server);
       return startOver(reloadServer(server));

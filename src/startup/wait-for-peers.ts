@@ -15,6 +15,7 @@ import { proposeIdentity } from './decision/outcome.ts';
 import type { PeerStates } from './decision/peer-state.ts';
 import { allowStartOver } from './decision/served-record.ts';
 import type { QuorumPortFallback } from './peers/addresses.ts';
+import type { Announcements } from './peers/announcements.ts';
 import type { WaitResult } from './peers/finish.ts';
 import type { StartingServer } from './peers/wait.ts';
 import { recordSuperseded, writeProgress } from './progress.ts';
@@ -35,6 +36,7 @@ interface WaitOptions {
   readonly peers: PeerStates | undefined;
   /** Closes the listener that an earlier volume error may have left on the client port, because the wait needs that port. */
   readonly freeClientPort: () => Promise<void>;
+  readonly announcements: Announcements;
 }
 
 export interface InputChanged {
@@ -47,7 +49,7 @@ class InputChangedError extends Error {}
 export async function waitForPeers(
   program: string,
   server: MemberServer,
-  { isIntactMember, addsVotersToRequest, peers, freeClientPort }: WaitOptions,
+  { isIntactMember, addsVotersToRequest, peers, freeClientPort, announcements }: WaitOptions,
 ): Promise<WaitResult | InputChanged> {
   const { waitToStart } = await import('./peers/wait.ts');
   const io = await createPeerIo(server);
@@ -57,10 +59,12 @@ export async function waitForPeers(
     if (addsVotersToRequest) writeProgress(program, server, { kind: 'requested' });
     await freeClientPort();
     const checkServedRecord = createRecordCheck(program, server, io);
+    announcements.keepOnlyFor(server.volumeState.request);
     return await waitToStart(
       { ...buildStartingServer(program, server, watch, isIntactMember), checkServedRecord },
       io,
       peers,
+      announcements,
     );
   } catch (error) {
     if (error instanceof InputChangedError) return { kind: 'input-changed' };

@@ -19,6 +19,7 @@ import {
   expectedPeerIds,
   hasNoData,
   hasUnreachableClientPort,
+  isUnidentified,
   type PeerState,
   type PeerStates,
 } from './peer-state.ts';
@@ -42,22 +43,38 @@ export function decideRecoveryElection(self: LocalState, peers: PeerStates): Dec
 }
 
 /**
- * Returns the current peer states, but keeps an authorized voter's announcement that it is starting once it runs and cannot be
- * queried. It cannot report that it is in the new ensemble, so the source would wait for it as for a server with other data.
- * @param lastHellos each peer's last reply while it was waiting
+ * Returns the announcements that still hold after a peer's reply. An announcement is a hello in which a server without data
+ * reports that it is starting. Silence does not replace it, and neither does running without being queryable.
+ *
+ * Invariant: an announcement stands only while its voter is not known to have data. If any peer serves, the voters may have
+ * copied that peer's data, and could win the election against the source.
+ */
+export function updateAnnouncements(announcements: PeerStates, id: number, reply: PeerState): PeerStates {
+  if (reply.kind === 'serving') return new Map();
+  if (reply.kind === 'absent' || hasUnreachableClientPort(reply) || isUnidentified(reply))
+    return announcements;
+  const confirmsEmptyStart = reply.kind === 'running-without-quorum' && hasNoData(reply);
+  if (confirmsEmptyStart) return announcements;
+  const isAnnouncement = reply.kind === 'waiting' && reply.peer.isStarting && hasNoData(reply);
+  const others = [...announcements].filter(([voterId]) => voterId !== id);
+  return new Map(isAnnouncement ? [...others, [id, reply]] : others);
+}
+
+/**
+ * Returns the current peer states, but substitutes an authorized voter's announcement once it runs and cannot be queried. It
+ * cannot report that it is in the new ensemble, so the source would wait for it as for a server with other data.
  */
 export function rememberStartedVoters(
   self: LocalState,
-  lastHellos: PeerStates,
+  announcements: PeerStates,
   current: PeerStates,
 ): PeerStates {
-  const announcements = [...lastHellos].filter(([id, hello]) => {
+  const substitutes = [...announcements].filter(([id]) => {
     const state = current.get(id);
     const runsUnqueried = state?.kind === 'running-without-quorum' && hasUnreachableClientPort(state);
-    const startedEmpty = hello.kind === 'waiting' && hello.peer.isStarting && hasNoData(hello);
-    return runsUnqueried && startedEmpty && self.authorizedVoters?.includes(id);
+    return runsUnqueried && self.authorizedVoters?.includes(id);
   });
-  return new Map([...current, ...announcements]);
+  return new Map([...current, ...substitutes]);
 }
 
 /** No peer is serving at this point, because a serving peer blocks the recovery earlier (recovery-blockers.ts). */

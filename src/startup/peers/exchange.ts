@@ -4,7 +4,7 @@
 import { problemEntry, problemText } from '../../base/log.ts';
 import type { Problem } from '../../base/problem.ts';
 import type { Member } from '../../zookeeper/member.ts';
-import type { PeerStates } from '../decision/peer-state.ts';
+import type { PeerState, PeerStates } from '../decision/peer-state.ts';
 import type { LocalState, WaitingPeer } from '../decision/state.ts';
 import { listenOnQuorumPort } from './addresses.ts';
 import { buildHello, type Hello } from './hello.ts';
@@ -30,6 +30,8 @@ export interface WaitingServer extends SurveyInput {
   checkInputs(): void;
   /** Returns why the server is waiting, for zk-ok to show. */
   listReasons?(): readonly Problem[];
+  /** Called with each reply to this server's queries, until the exchange closes. */
+  onReply?(id: number, reply: PeerState): void;
 }
 
 export class Exchange {
@@ -48,7 +50,7 @@ export class Exchange {
     this.#server = server;
     this.#io = io;
     this.#self = self;
-    this.#poller = new Poller((member) => this.#query(member), io.pause, initialReplies);
+    this.#poller = new Poller((member) => this.#query(member), io.pause, initialReplies, server.onReply);
     this.#responder = new Responder({
       localId: self.id,
       peerIds: otherMembers.map(({ id }) => id),

@@ -50,6 +50,10 @@ export async function finishWait(
     case 'reject-standalone':
     case 'reject-member-list':
       throw await reject(decision, server, exchange);
+    case 'authorize-voters':
+      // This server's port closes while it records the decision. It would miss an earlier voter that announces its start then.
+      await exchange.waitUntilInformed(exchange.self.authorizedVoters ?? [], isStartingOrObserver);
+      return decision;
     default:
       return decision;
   }

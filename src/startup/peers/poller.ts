@@ -11,9 +11,12 @@ export const pollIntervalMs = 500;
 const initialQueries = 20;
 const initialIntervalMs = 100;
 
+type ReplyHandler = (id: number, reply: PeerState) => void;
+
 export class Poller {
   readonly #query: (member: Member) => Promise<PeerState>;
   readonly #pause: PeerIo['pause'];
+  readonly #onReply: ReplyHandler | undefined;
   readonly #replies: Map<number, PeerState>;
   readonly #queryRequests = new Map<number, Signal>();
   readonly #replied = new Signal();
@@ -25,9 +28,11 @@ export class Poller {
     query: (member: Member) => Promise<PeerState>,
     pause: PeerIo['pause'],
     initialReplies: PeerStates,
+    onReply?: ReplyHandler,
   ) {
     this.#query = query;
     this.#pause = pause;
+    this.#onReply = onReply;
     this.#replies = new Map(initialReplies);
     // A query that fails after the wait has ended is not an error.
     this.#failure.promise.catch(() => {});
@@ -66,7 +71,10 @@ export class Poller {
     for (let count = 0; !this.#isStopped; count++) {
       // Subscribe before the query, so that a request that arrives during the query also skips the pause.
       const requested = queryRequest.next;
-      this.#replies.set(member.id, await this.#query(member));
+      const reply = await this.#query(member);
+      this.#replies.set(member.id, reply);
+      // After a stop, the reply could overwrite a newer one that the next wait has received.
+      if (!this.#isStopped) this.#onReply?.(member.id, reply);
       this.#replied.raise();
       await Promise.race([
         requested,

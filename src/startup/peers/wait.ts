@@ -12,6 +12,7 @@ import { noReply, type PeerState, type PeerStates } from '../decision/peer-state
 import { rememberStartedVoters } from '../decision/recovery-election.ts';
 import { rememberRestore, silentSourceTimeoutMs, yieldToRestore } from '../decision/restore.ts';
 import { rememberLaterEnsemble } from '../decision/sole-voter.ts';
+import { Announcements } from './announcements.ts';
 import { Exchange } from './exchange.ts';
 import { type FinishingServer, finishWait, type WaitResult } from './finish.ts';
 import type { PeerIo } from './io.ts';
@@ -39,17 +40,24 @@ export type RecordCheck = () => Promise<{
 /**
  * The wait has no deadline, because only the peers can show that starting is safe.
  * @param survey the replies to a single round of queries just before the wait
+ * @param announcements from this process's earlier waits; this wait updates them
  * @throws {OperationalError} if this server conflicts with a peer, or if the client port cannot be opened
  */
 export async function waitToStart(
   server: StartingServer,
   io: PeerIo,
   survey?: PeerStates,
+  announcements = new Announcements(),
 ): Promise<WaitResult> {
   const self = { ...server.self, lastWrite: server.readLastWrite() };
   let reasons: readonly Problem[] = [];
   const exchange = new Exchange(
-    { ...server, self, listReasons: () => reasons },
+    {
+      ...server,
+      self,
+      listReasons: () => reasons,
+      onReply: (id, reply) => announcements.recordReply(id, reply),
+    },
     io,
     findPeersMissedBySurvey(server, survey),
   );
@@ -59,7 +67,7 @@ export async function waitToStart(
   await exchange.open();
   try {
     for (;;) {
-      const decision = decide(exchange.self, readPeers());
+      const decision = decide(exchange.self, rememberStartedVoters(self, announcements.byVoter, readPeers()));
       if (decision.kind === 'prepare-bootstrap') {
         prepareBootstrap(server, exchange, decision.preparedVoters);
       } else if (decision.kind === 'wait' && decision.needsServedRecord) {
@@ -104,7 +112,6 @@ function findPeersMissedBySurvey(
  */
 function createPeerReader(exchange: Exchange, { nowMs }: PeerIo, survey: PeerStates = new Map()) {
   let previous = survey;
-  const lastHellos = new Map<number, PeerState>();
   let restoreSourceSeenMs = nowMs();
   let standaloneSeenMs = nowMs();
   return (): PeerStates => {
@@ -117,8 +124,7 @@ function createPeerReader(exchange: Exchange, { nowMs }: PeerIo, survey: PeerSta
     if (isRecent(standaloneSeenMs)) current = rememberStandalone(self, previous, current);
     current = rememberLaterEnsemble(self, previous, current);
     previous = current;
-    for (const [id, state] of replies) if (state.kind === 'waiting') lastHellos.set(id, state);
-    return rememberStartedVoters(self, lastHellos, current);
+    return current;
   };
 }
 

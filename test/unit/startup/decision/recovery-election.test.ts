@@ -9,8 +9,12 @@
 
 import { describe, expect, it } from 'vitest';
 import { decide } from '../../../../src/startup/decision/decide.ts';
-import type { PeerState } from '../../../../src/startup/decision/peer-state.ts';
+import type { PeerState, PeerStates } from '../../../../src/startup/decision/peer-state.ts';
 import { checkRecoveryRequest } from '../../../../src/startup/decision/recovery-check.ts';
+import {
+  rememberStartedVoters,
+  updateAnnouncements,
+} from '../../../../src/startup/decision/recovery-election.ts';
 import { buildRecoveryRequest } from '../../../../src/startup/decision/recovery-request.ts';
 import type { LocalState, WaitingPeer } from '../../../../src/startup/decision/state.ts';
 import { parseRequest, renderRequest } from '../../../../src/volume/records/marker.ts';
@@ -194,5 +198,57 @@ describe('zk-member recover', () => {
       undefined,
     );
     expect(parseRequest(renderRequest(request))?.authorizedVoters).toEqual(expected);
+  });
+});
+
+describe('the announcement of an empty voter', () => {
+  const announcement = waiting({ isStarting: true });
+  const unqueried: PeerState = {
+    kind: 'running-without-quorum',
+    reportedVoters: undefined,
+    isClientPortUnreachable: true,
+  };
+  const unqueriedLeader = leader(undefined, { isClientPortUnreachable: true });
+  const busy = runningMember(undefined, { startedAs: undefined, queryFailure: 'timeout' });
+
+  /** Returns the state that the source assumes for server 2, after the replies. The last reply is from server 2. */
+  function assumedState(replies: readonly (readonly [number, PeerState])[], authorizedVoters = [2, 3]) {
+    let announcements: PeerStates = new Map([[2, announcement]]);
+    for (const [id, reply] of replies) announcements = updateAnnouncements(announcements, id, reply);
+    const self = localState({ ...recoverySource, authorizedVoters });
+    return rememberStartedVoters(self, announcements, new Map(replies)).get(2);
+  }
+
+  it.each<[string, number, PeerState, PeerState]>([
+    ['survives silence', 2, absent, announcement],
+    ['survives running without a reachable client port', 2, unqueried, announcement],
+    ['survives a failed query', 2, busy, announcement],
+    ['survives a reply that confirms the empty start', 2, runningAuthorizedVoter, announcement],
+    ['survives the hello of another server', 3, emptyPeer, announcement],
+    ['is renewed by a later announcement', 2, announcement, announcement],
+    ['is replaced by a later hello', 2, emptyPeer, unqueried],
+    ['is replaced by a start with data', 2, waitingWithData({ isStarting: true }), unqueried],
+    ['is replaced by a reply that shows data', 2, runningMember(originalIdentity), unqueried],
+    ['is forgotten once the voter has served', 2, unqueriedLeader, unqueried],
+    ['is forgotten once another server has served', 4, unqueriedLeader, unqueried],
+  ])('%s', (_title, id, reply, expected) => {
+    expect(
+      assumedState([
+        [id, reply],
+        [2, unqueried],
+      ]),
+    ).toBe(expected);
+  });
+
+  it.each<[string, PeerState]>([
+    ['can be queried', runningMember(originalIdentity, { startedAs: 'new' })],
+    ['does not answer on its client port', busy],
+    ['is absent', absent],
+  ])('never overrides a voter that %s', (_title, state) => {
+    expect(assumedState([[2, state]])).toBe(state);
+  });
+
+  it('does not apply to a voter that is not authorized', () => {
+    expect(assumedState([[2, unqueried]], [3])).toBe(unqueried);
   });
 });

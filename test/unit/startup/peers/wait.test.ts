@@ -586,6 +586,27 @@ describe('the startup of a volume with data', () => {
       expect(run.result).toBe(result);
     },
   );
+
+  it('as a restore source, hears an authorized voter announce its start before it authorizes another', async () => {
+    const fiveMembers = [1, 2, 3, 4, 5].map((id) => `server.${id}=zk-${id - 1}:2888:3888`);
+    const run = await startWait({
+      content: 'data',
+      members: parseMemberList(fiveMembers),
+      otherMembers: [2, 3, 4, 5].map((id) => ({ ...(otherMembers[0] as Member), id, host: `zk-${id - 1}` })),
+      lastMembers: parseMemberList([]),
+      isRecoverySource: true,
+      proposedIdentity: originalIdentity,
+      authorizedVoters: [2],
+    });
+    for (const id of [2, 3, 4, 5])
+      await run.requestTo(id).answer(hello(id, 'waiting', { members: fiveMembers }));
+    expect([run.result, run.isListening]).toEqual([undefined, true]);
+    const announcement = hello(2, 'waiting', { members: fiveMembers, isStarting: true });
+    run.send(announcement);
+    await flushPromises();
+    await run.requestTo(2).answer(announcement);
+    expect(run.result).toBe('authorize-voters');
+  });
 });
 
 describe('waitToStart with a serving ensemble', () => {
