@@ -117,6 +117,21 @@ describe('documented commands that run the image', () => {
     await server.stop();
     expect((await exited).status).toBe(143);
   });
+
+  it('writes Snappy snapshots in the restricted container', async () => {
+    const commands = serverBlocks.find(matches(/--read-only/))?.commands ?? '';
+    await using workspace = createWorkspace();
+    const exited = workspace.run(
+      commands.replace('--env ', '--env ZK_EXTRA_CONFIG=snapshot.compression.method=snappy --env '),
+    );
+    const server = await workspace.container();
+    await server.untilReady();
+    expect((await server.exec(['ls', '/var/lib/zookeeper/data/version-2'])).stdout).toContain(
+      'snapshot.0.snappy',
+    );
+    await server.stop();
+    await exited;
+  });
 });
 
 /** Returns a unique name for the containers, volumes and images that the commands create. */
