@@ -92,6 +92,32 @@ describe('a running server container', () => {
   });
 });
 
+// docs/java.md, "Zombie processes"
+describe.each(['ZK_ADMIN_PORT', 'ZK_METRICS_PORT'])('a server with %s', (variable) => {
+  /** Kills a probe, lets its child exit, and returns a function that reads the child's state. */
+  async function orphanChild(server: Container): Promise<() => Promise<string>> {
+    const probe = 'mkfifo /tmp/pipe; cat /tmp/pipe &>/dev/null & echo $!; kill -KILL $$';
+    const { stdout: pid } = await server.exec(['bash', '-c', probe]);
+    await server.exec(['sh', '-c', ': >/tmp/pipe']);
+    return async () =>
+      (await server.exec(['sh', '-c', `grep -s ^State /proc/${pid}/status || echo reaped`])).stdout;
+  }
+
+  it.each([
+    ['leaves the child of a killed probe as a zombie', [], 'zombie'],
+    ['reaps the child of a killed probe with --init', ['--init'], 'reaped'],
+  ])('%s', async (_, initFlags, state) => {
+    await using server = await start({
+      env: { ...env, [variable]: '8080' },
+      flags: ['--no-healthcheck', ...initFlags],
+    });
+    await server.untilReady();
+    await expect.poll(await orphanChild(server), { timeout: 20_000 }).toContain(state);
+    await server.stop(30);
+    expect((await server.inspect()).ExitCode).toBe(143);
+  });
+});
+
 describe('SIGTERM', () => {
   it('stops a server within the ten-second grace period and keeps its last write', async () => {
     await using server = await start();
