@@ -1,4 +1,4 @@
-// Uses one topic with one partition on two brokers. Each input line is a command, and gets one result line.
+// Uses topics with one partition on two brokers. Each input line is a command, and gets one result line.
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.time.Duration;
@@ -41,9 +41,10 @@ public class KafkaClient {
   static Object execute(Admin admin, String[] command) throws Exception {
     return switch (command[0]) {
       case "brokers" -> admin.describeCluster().nodes().get().size();
-      case "create" -> admin.createTopics(Set.of(new NewTopic(TOPIC, 1, (short) 2))).replicationFactor(TOPIC).get();
+      case "create" -> admin.createTopics(Set.of(new NewTopic(command[1], 1, (short) 2))).replicationFactor(command[1]).get();
+      case "delete" -> admin.deleteTopics(Set.of(command[1])).all().thenApply(nothing -> "deleted").get();
       case "in-sync" -> countInSyncReplicas(admin);
-      case "append" -> append(command[1]);
+      case "append" -> append(new TopicPartition(command[1], 0), command[2]);
       case "positions" -> admin.listConsumerGroupOffsets(GROUP).partitionsToOffsetAndMetadata().get().size();
       case "elect" -> elect(admin, Integer.parseInt(command[1]));
       case "consume" -> consume();
@@ -74,30 +75,30 @@ public class KafkaClient {
     settings.put("auto.offset.reset", "earliest");
     try (var consumer = new KafkaConsumer<>(settings, new StringDeserializer(), new StringDeserializer())) {
       consumer.subscribe(Set.of(TOPIC));
-      String messages = readUntil(consumer, consumer.endOffsets(Set.of(PARTITION)).get(PARTITION));
+      String messages = readUntil(consumer, PARTITION, consumer.endOffsets(Set.of(PARTITION)).get(PARTITION));
       consumer.commitSync();
       return messages;
     }
   }
 
   // Sends a message with a new producer ID, and returns all messages of the topic.
-  static String append(String message) throws Exception {
+  static String append(TopicPartition partition, String message) throws Exception {
     try (var producer = new KafkaProducer<>(SETTINGS, new StringSerializer(), new StringSerializer());
         var consumer = new KafkaConsumer<>(SETTINGS, new StringDeserializer(), new StringDeserializer())) {
-      long offset = producer.send(new ProducerRecord<>(TOPIC, message)).get().offset();
-      consumer.assign(Set.of(PARTITION));
-      consumer.seek(PARTITION, 0);
-      return readUntil(consumer, offset + 1);
+      long offset = producer.send(new ProducerRecord<>(partition.topic(), message)).get().offset();
+      consumer.assign(Set.of(partition));
+      consumer.seek(partition, 0);
+      return readUntil(consumer, partition, offset + 1);
     }
   }
 
-  static String readUntil(KafkaConsumer<String, String> consumer, long endOffset) {
+  static String readUntil(KafkaConsumer<String, String> consumer, TopicPartition partition, long endOffset) {
     StringJoiner messages = new StringJoiner(" ");
     do {
       var records = consumer.poll(Duration.ofSeconds(60));
       if (records.isEmpty()) throw new IllegalStateException("cannot read beyond: " + messages);
       records.forEach(record -> messages.add(record.value()));
-    } while (consumer.position(PARTITION) < endOffset);
+    } while (consumer.position(partition) < endOffset);
     return messages.toString();
   }
 }

@@ -56,7 +56,7 @@ export const exampleTests: Readonly<Record<string, Readonly<Record<string, reado
   'docs/clients.md': {
     'From another namespace': [clientSide],
     Solr: ['test/applications/solr.test.ts'],
-    Kafka: ['test/applications/kafka.test.ts'],
+    Kafka: ['test/applications/kafka.test.ts', 'test/applications/kafka.test.ts'],
   },
   'docs/gitops.md': {
     'Pause and resume Argo CD': [clientSide, argoCd, argoCd, argoCd, argoCd],
