@@ -1,9 +1,10 @@
 // Tests what a new user tries from a second terminal while zk-local runs.
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, it } from 'vitest';
 import { newestVersionFor } from '../../src/tools/local/release/versions.ts';
+import { readSectionCode } from '../support/documents/blocks.ts';
 import { printedIds, run } from '../support/process/run.ts';
 import { createSandbox } from '../support/server/local-sandbox.ts';
 
@@ -64,9 +65,8 @@ it("offers a shell without debug messages for Debian's package", async () => {
 
 it('recovers from a lost majority as the manual describes', async () => {
   await using sandbox = createSandbox();
-  const page = readFileSync(new URL('../../docs/local.md', import.meta.url), 'utf8');
-  const [, script] = /### Recover from a lost majority.*?```sh\n(.*?)```/s.exec(page) ?? [];
-  const { stderr } = await execa('sh', ['-ec', `${script}`], {
+  const script = readSectionCode('docs/local.md', 'Recover from a lost majority').join('');
+  const { stderr } = await execa('sh', ['-ec', script], {
     env: sandbox.environment(),
     extendEnv: false,
   });

@@ -82,6 +82,7 @@ export const exampleTests: Readonly<Record<string, Readonly<Record<string, reado
   'docs/local.md': {
     '': [installed],
     'Scale the ensemble': [scale],
+    'Recover from a lost majority': ['test/server/zk-local-first-use.test.ts'],
     'In a container': ['test/container/local.test.ts'],
   },
   'docs/migrating.md': {
