@@ -9,6 +9,7 @@ import {
   deployDirectory,
   findManifest,
   helmTemplate,
+  helmTemplateWith,
   helmUpgrade,
   type Manifest,
   parseAllManifests,
@@ -278,5 +279,22 @@ describe('the hook Jobs', () => {
   ])('in an upgrade from three servers with %j are %j', async (values, hooks) => {
     const { stdout } = await helmUpgrade(values, await renderStatefulSet());
     expect(listHooks(parseAllManifests(stdout))).toEqual(hooks);
+  });
+});
+
+describe("the Jobs' log policy", () => {
+  async function readPolicies(helmCommit: string): Promise<readonly unknown[]> {
+    const { stdout } = await helmTemplateWith({}, { helmCommit });
+    return parseAllManifests(stdout)
+      .filter(({ kind }) => kind === 'Job')
+      .map(({ metadata }) => metadata.annotations['helm.sh/hook-output-log-policy']);
+  }
+
+  it('makes a release build of the Helm CLI print the report', async () => {
+    expect(await readPolicies('0123abcd')).toEqual(['hook-failed', 'hook-failed']);
+  });
+
+  it('is omitted for a program that links Helm as a library, such as Flux', async () => {
+    expect(await readPolicies('')).toEqual([undefined, undefined]);
   });
 });

@@ -74,14 +74,18 @@ interface CopyOptions {
   readonly lookups?: Lookups;
   /** A values.yaml that replaces the chart's, as `--reuse-values` does. */
   readonly reusedValues?: string;
+  /** The commit ID of Helm's build, which is empty except in a release build of the CLI. */
+  readonly helmCommit?: string;
 }
 
 /** Copies the chart into a directory, and stubs its lookups. */
-function copyChart(directory: string, { lookups = {}, reusedValues }: CopyOptions): string {
+function copyChart(directory: string, { lookups = {}, reusedValues, helmCommit }: CopyOptions): string {
   const copy = join(directory, 'chart');
   cpSync(chart, copy, { recursive: true });
   if (reusedValues) cpSync(reusedValues, join(copy, 'values.yaml'));
   stubLookups(copy, lookups);
+  if (helmCommit !== undefined)
+    replaceInTemplates(copy, /\.Capabilities\.HelmVersion\.GitCommit/g, () => JSON.stringify(helmCommit));
   return copy;
 }
 
@@ -90,11 +94,15 @@ export function stubLookups(copy: string, lookups: Lookups): void {
   // `omit` consumes the namespace and name arguments, and leaves the object unchanged.
   const stub = (_call: string, kind: string) =>
     `omit (fromJson ${JSON.stringify(JSON.stringify(lookups[kind] ?? {}))})`;
-  for (const file of globSync(`${copy}/templates/**/*.*`))
-    writeFileSync(file, readFileSync(file, 'utf8').replaceAll(/lookup "[\w./]+" "(\w+)"/g, stub));
+  replaceInTemplates(copy, /lookup "[\w./]+" "(\w+)"/g, stub);
 }
 
-/** Runs `helm template` as if Helm had cluster access, or reused an earlier chart's values. */
+function replaceInTemplates(copy: string, pattern: RegExp, replace: (...match: string[]) => string): void {
+  for (const file of globSync(`${copy}/templates/**/*.*`))
+    writeFileSync(file, readFileSync(file, 'utf8').replaceAll(pattern, replace));
+}
+
+/** Runs `helm template` as if Helm had cluster access, reused an earlier chart's values, or were another build. */
 export async function helmTemplateWith(values: object, options: CopyOptions): Promise<HelmResult> {
   using directory = temporaryDirectory();
   return await helmTemplate(values, { directory: copyChart(directory.path, options) });

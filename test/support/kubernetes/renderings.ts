@@ -17,8 +17,8 @@ const chartWith = (name: string, values: object = {}): Rendering => ({
   render: async (helmPath) => {
     const { status, stdout, stderr } = await helmTemplate(values, { helmPath });
     if (status !== 0) throw new Error(stderr);
-    // Helm versions differ in the blank lines between documents.
-    return stdout.replace(/\n+(?=---\n|$)/g, '\n');
+    // Helm versions differ in the blank lines between documents, and only release builds get the log policy.
+    return stdout.replace(/\n+(?=---\n|$)/g, '\n').replace(/^ *helm\.sh\/hook-output-log-policy: .*\n/gm, '');
   },
 });
 
