@@ -1,11 +1,11 @@
 // Tests point-in-time recovery and scheduled backups to object storage, with the commands of the manual.
 
-import { afterAll, beforeAll, describe, expect } from 'vitest';
+import { describe, expect } from 'vitest';
 import { readSectionCode } from '../support/documents/blocks.ts';
 import { chart } from '../support/kubernetes/manifests.ts';
 import { startClusterObjectStore } from './object-store.ts';
 import { Release } from './release.ts';
-import { scenario } from './scenario.ts';
+import { scenario, shareDeployment } from './scenario.ts';
 
 const [createSecret = '', setDestination = '', runJob = ''] = readSectionCode(
   'docs/backup.md',
@@ -15,11 +15,10 @@ const [createSecret = '', setDestination = '', runJob = ''] = readSectionCode(
 describe('backups', () => {
   let release: Release;
   let s3: Awaited<ReturnType<typeof startClusterObjectStore>>;
-  beforeAll(async () => {
+  shareDeployment(async () => {
     [release, s3] = await Promise.all([Release.create('backup'), startClusterObjectStore()]);
     await release.runAndSettle(`helm install zk ${chart} -f values.yaml`, 3);
   });
-  afterAll(() => Promise.all([release.namespace[Symbol.asyncDispose](), s3[Symbol.asyncDispose]()]));
 
   /** In diagnostic mode, a deleted pod returns without its server, but with a readable volume. */
   const stopServer = (pod: string) =>
@@ -77,13 +76,17 @@ describe('backups', () => {
     return { note: 'the job skipped zk-0, and uploaded and verified a backup of zk-1' };
   });
 
-  scenario('backup-no-quorum', async () => {
-    await stopServer('zk-1');
-    await release.runShell(`kubectl wait --for=condition=Ready=false pod/zk-2 --timeout=1m
+  scenario(
+    'backup-no-quorum',
+    async () => {
+      await stopServer('zk-1');
+      await release.runShell(`kubectl wait --for=condition=Ready=false pod/zk-2 --timeout=1m
       kubectl create job no-quorum --from=cronjob/zk-backup
       kubectl wait --for=condition=Failed job/no-quorum --timeout=3m`);
-    const [showLogs = ''] = readSectionCode('docs/troubleshooting.md', 'Backup old');
-    expect(await release.runShell(showLogs)).toContain('error[backup-pods-unavailable]');
-    return { note: 'the job failed, and its log remained' };
-  });
+      const [showLogs = ''] = readSectionCode('docs/troubleshooting.md', 'Backup old');
+      expect(await release.runShell(showLogs)).toContain('error[backup-pods-unavailable]');
+      return { note: 'the job failed, and its log remained' };
+    },
+    { after: 'backup-s3' },
+  );
 });

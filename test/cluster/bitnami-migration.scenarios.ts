@@ -1,14 +1,14 @@
 // Takes over releases of a stand-in for Bitnami's chart as docs/migrating.md describes: three servers directly, with a
 // rollback, and one server as a subchart.
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect } from 'vitest';
+import { describe, expect } from 'vitest';
 import { parse } from 'yaml';
 import { readSectionCode } from '../support/documents/blocks.ts';
 import { writeParentChart } from '../support/kubernetes/parent-chart.ts';
 import { until } from '../support/process/poll.ts';
 import { bitnamiStandIn, startServer } from './bitnami-stand-in.ts';
 import { Namespace } from './namespace.ts';
-import { scenario, secondsSince } from './scenario.ts';
+import { scenario, secondsSince, shareDeployment } from './scenario.ts';
 import { installStandIn } from './stand-in-chart.ts';
 import { Traffic } from './traffic.ts';
 
@@ -57,11 +57,10 @@ describe('three servers', () => {
   const servers = pods.map((pod) => `${pod}.my-zookeeper-headless:2181`);
   let traffic: Traffic;
 
-  beforeAll(async () => {
+  shareDeployment(async () => {
     await installWithData(pods);
     traffic = await Traffic.create(namespace);
   });
-  afterAll(() => namespace[Symbol.asyncDispose]());
 
   scenario('other-chart', async () => {
     namespace.write('values.yaml', namespace.localize(readSectionCode(...section, 'yaml')[0] ?? ''));
@@ -75,43 +74,49 @@ describe('three servers', () => {
     };
   });
 
-  scenario('other-chart-rollback', () =>
-    traffic.measureDuring('my-zookeeper:2181', servers, async () => {
-      await namespace.runShell(`helm rollback my\n${waitForRollout}`);
-      // The old chart's readiness probe does not wait for a quorum.
-      for (const pod of pods) {
-        const serves = async () =>
-          (await namespace.tryShell(`kubectl exec ${pod} -- zk-ok --ready`)).status === 0;
-        await until(`${pod} to serve`, serves);
-        expect((await namespace.pod(pod)).spec.containers[0].command).toContain(startServer);
-      }
-    }),
+  scenario(
+    'other-chart-rollback',
+    () =>
+      traffic.measureDuring('my-zookeeper:2181', servers, async () => {
+        await namespace.runShell(`helm rollback my\n${waitForRollout}`);
+        // The old chart's readiness probe does not wait for a quorum.
+        for (const pod of pods) {
+          const serves = async () =>
+            (await namespace.tryShell(`kubectl exec ${pod} -- zk-ok --ready`)).status === 0;
+          await until(`${pod} to serve`, serves);
+          expect((await namespace.pod(pod)).spec.containers[0].command).toContain(startServer);
+        }
+      }),
+    { after: 'other-chart' },
   );
 });
 
 describe('one server', () => {
   const pods = ['my-zookeeper-0'];
 
-  beforeAll(async () => {
+  shareDeployment(async () => {
     await installWithData(pods);
     const [, example = ''] = readSectionCode(guide, 'Replace a subchart', 'yaml');
     const values = { enabled: true, ...parse(namespace.localize(example)).zookeeper };
     writeParentChart(join(namespace.directory, 'parent'), { alias: 'zookeeper', values, template: '' });
   });
-  afterAll(() => namespace[Symbol.asyncDispose]());
 
   scenario('other-subchart', async () => {
     await expectDataKept(pods, () => namespace.runShell(`helm upgrade my parent\n${waitForRollout}`));
     return { note: 'same PVC and data' };
   });
 
-  scenario('ignored-claims', async () => {
-    await namespace.runShell(
-      'helm uninstall my --wait\nkubectl wait --for=delete pod/my-zookeeper-0 --timeout=2m',
-    );
-    const { text } = await namespace.tryShell('helm install my parent --set zookeeper.migrateFrom=');
-    expect(text).toContain('an earlier release left the PVCs data-my-zookeeper-0');
-    await expectDataKept(pods, () => namespace.runShell('helm install my parent'));
-    return { note: 'with `migrateFrom`, it resumes with the data' };
-  });
+  scenario(
+    'ignored-claims',
+    async () => {
+      await namespace.runShell(
+        'helm uninstall my --wait\nkubectl wait --for=delete pod/my-zookeeper-0 --timeout=2m',
+      );
+      const { text } = await namespace.tryShell('helm install my parent --set zookeeper.migrateFrom=');
+      expect(text).toContain('an earlier release left the PVCs data-my-zookeeper-0');
+      await expectDataKept(pods, () => namespace.runShell('helm install my parent'));
+      return { note: 'with `migrateFrom`, it resumes with the data' };
+    },
+    { after: 'other-subchart' },
+  );
 });

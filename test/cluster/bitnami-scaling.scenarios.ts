@@ -1,12 +1,11 @@
 // Scales an ensemble under Bitnami's chart, which changes the member list and the replica count together. Only the image
 // and ZK_MEMBERSHIP differ from the original chart.
-import { afterAll, beforeAll } from 'vitest';
 import type { Manifest } from '../support/kubernetes/manifests.ts';
 import { bitnamiChart } from '../support/kubernetes/third-party-charts.ts';
 import { until } from '../support/process/poll.ts';
 import { Namespace, requireEnv } from './namespace.ts';
 import type { Measurements } from './report.ts';
-import { scenario, secondsSince } from './scenario.ts';
+import { scenario, secondsSince, shareDeployment } from './scenario.ts';
 import { Traffic } from './traffic.ts';
 
 const image = requireEnv('ZK_TEST_COMPAT_IMAGE', 'the image built from the compat target');
@@ -48,13 +47,12 @@ function buildManifests(replicas: number, namespace: string): readonly Manifest[
 
 let namespace: Namespace;
 let traffic: Traffic;
-beforeAll(async () => {
+shareDeployment(async () => {
   namespace = await Namespace.create('bitnami');
   await namespace.apply(...buildManifests(3, namespace.name));
   await untilAllServe(3);
   traffic = await Traffic.create(namespace);
 });
-afterAll(() => namespace[Symbol.asyncDispose]());
 
 /** Waits for a quorum on every pod. The chart's readiness probe passes without one. */
 async function untilAllServe(replicas: number): Promise<void> {
@@ -84,4 +82,4 @@ async function resize(replicas: number): Promise<Measurements> {
 }
 
 scenario('bitnami-3-5', () => resize(5));
-scenario('bitnami-5-3', () => resize(3));
+scenario('bitnami-5-3', () => resize(3), { after: 'bitnami-3-5' });

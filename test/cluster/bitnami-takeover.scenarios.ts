@@ -2,14 +2,14 @@
 // earlier version, which has no memory limit, with more data than the limit of version 13 would hold.
 import { randomUUID } from 'node:crypto';
 import { execa } from 'execa';
-import { afterAll, beforeAll, describe, expect } from 'vitest';
+import { describe, expect } from 'vitest';
 import { stringify } from 'yaml';
 import { readSectionCode } from '../support/documents/blocks.ts';
 import { until } from '../support/process/poll.ts';
 import { authSecretName, bitnamiStandIn, type StandInOptions } from './bitnami-stand-in.ts';
 import { Namespace } from './namespace.ts';
 import type { Measurements } from './report.ts';
-import { scenario } from './scenario.ts';
+import { scenario, shareDeployment } from './scenario.ts';
 import { installStandIn } from './stand-in-chart.ts';
 import { Traffic } from './traffic.ts';
 
@@ -88,7 +88,7 @@ describe('version 13 with client authentication', () => {
     expect(await runCli(addressOf(pod), [], 'create /by-anyone')).toContain('Insufficient permission');
   }
 
-  beforeAll(async () => {
+  shareDeployment(async () => {
     const resources = {
       requests: { cpu: '250m', memory: '256Mi' },
       limits: { cpu: '375m', memory: '384Mi' },
@@ -101,7 +101,6 @@ describe('version 13 with client authentication', () => {
     // Bitnami's image sets this ACL at its first start. The anonymous writer gets a znode that is open to everyone.
     expect(await runCli(service, [saslFlags], `setAcl / ${acl}`, 'create /open')).toContain('Created /open');
   });
-  afterAll(() => namespace[Symbol.asyncDispose]());
 
   scenario('other-chart-auth', async () => {
     const readSecret = () =>
@@ -143,24 +142,27 @@ describe('version 13 with client authentication', () => {
     }
   });
 
-  scenario('other-chart-auth-claim', async () => {
-    const pod = 'my-zookeeper-1';
-    await namespace.untilReplaced([pod], () =>
-      namespace.runShell(`kubectl delete pvc data-${pod} --wait=false\nkubectl delete pod ${pod}`),
-    );
-    await namespace.untilReady([pod]);
-    expect(await namespace.kubectl('logs', pod)).toContain('with an empty volume');
-    await expectProtected(pod);
-    return { note: 'the empty server joins, and copies the root ACL' };
-  });
+  scenario(
+    'other-chart-auth-claim',
+    async () => {
+      const pod = 'my-zookeeper-1';
+      await namespace.untilReplaced([pod], () =>
+        namespace.runShell(`kubectl delete pvc data-${pod} --wait=false\nkubectl delete pod ${pod}`),
+      );
+      await namespace.untilReady([pod]);
+      expect(await namespace.kubectl('logs', pod)).toContain('with an empty volume');
+      await expectProtected(pod);
+      return { note: 'the empty server joins, and copies the root ACL' };
+    },
+    { after: 'other-chart-auth' },
+  );
 });
 
 describe('version 12 with 250 MB of data', () => {
-  beforeAll(async () => {
+  shareDeployment(async () => {
     await install({ resources: { requests: { cpu: '250m', memory: '256Mi' } }, heapMebibytes: 1024 });
     await traffic.fill(service, 250);
   });
-  afterAll(() => namespace[Symbol.asyncDispose]());
 
   scenario('other-chart-large', async () => {
     const measurements = await takeOver({ heapSize: 1024 });

@@ -1,9 +1,9 @@
 // Installs the chart under the restricted Pod Security Standard, and runs the commands from its notes and the guides.
-import { afterAll, beforeAll, describe, expect } from 'vitest';
+import { describe, expect } from 'vitest';
 import { readSectionCode } from '../support/documents/blocks.ts';
 import { until } from '../support/process/poll.ts';
 import { Namespace } from './namespace.ts';
-import { scenario } from './scenario.ts';
+import { scenario, shareDeployment } from './scenario.ts';
 
 const guide = 'docs/kubernetes.md';
 const pods = ['zk-0', 'zk-1', 'zk-2'];
@@ -21,10 +21,9 @@ describe('the chart', () => {
   const [install = ''] = readSectionCode(guide, 'Install');
   const [installCommand = '', testCommand = ''] = install.split(/^(?=helm -n)/m);
   let namespace: Namespace;
-  beforeAll(async () => {
+  shareDeployment(async () => {
     namespace = await Namespace.create('chart', 'restricted');
   });
-  afterAll(() => namespace[Symbol.asyncDispose]());
 
   scenario('chart', async () => {
     const notes = await namespace.runShell(installCommand);
@@ -37,30 +36,33 @@ describe('the chart', () => {
     return { note: `${commands.length} commands from the notes` };
   });
 
-  scenario('strict', async () => {
-    const misspelledFlags =
-      ' --set strict=true --set-json \'extraEnv=[{"name":"ZK_TICKTIME","value":"3000"}]\'';
-    const upgrade = installCommand.replace('helm install', 'helm upgrade').trimEnd() + misspelledFlags;
-    await namespace.runShell(upgrade);
-    await until(
-      'the last pod to fail validation',
-      async () =>
-        /warning\[unknown-variable\]: ZK_TICKTIME[\s\S]*error\[warnings-refused\]/.test(
-          await namespace.kubectl('describe', 'pod', 'zk-2'),
-        ),
-      120_000,
-    );
-    await namespace.untilReady(pods.slice(0, 2), 1000);
-    return { note: 'the other two servers kept serving; kubectl describe shows the fix' };
-  });
+  scenario(
+    'strict',
+    async () => {
+      const misspelledFlags =
+        ' --set strict=true --set-json \'extraEnv=[{"name":"ZK_TICKTIME","value":"3000"}]\'';
+      const upgrade = installCommand.replace('helm install', 'helm upgrade').trimEnd() + misspelledFlags;
+      await namespace.runShell(upgrade);
+      await until(
+        'the last pod to fail validation',
+        async () =>
+          /warning\[unknown-variable\]: ZK_TICKTIME[\s\S]*error\[warnings-refused\]/.test(
+            await namespace.kubectl('describe', 'pod', 'zk-2'),
+          ),
+        120_000,
+      );
+      await namespace.untilReady(pods.slice(0, 2), 1000);
+      return { note: 'the other two servers kept serving; kubectl describe shows the fix' };
+    },
+    { after: 'chart' },
+  );
 });
 
 describe('the chart with TLS', () => {
   let namespace: Namespace;
-  beforeAll(async () => {
+  shareDeployment(async () => {
     namespace = await Namespace.create('tls', 'restricted');
   });
-  afterAll(() => namespace[Symbol.asyncDispose]());
 
   scenario('tls', async () => {
     const [secrets = ''] = readSectionCode('docs/tls.md', 'Create the Secrets');

@@ -1,12 +1,12 @@
 // Tests that servers wait for a delayed pod or delayed DNS records, and then start without manual intervention.
 import { symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, expect } from 'vitest';
+import { expect } from 'vitest';
 import { parseDocument } from 'yaml';
 import { readSectionCode } from '../support/documents/blocks.ts';
 import { holdsThroughout, until } from '../support/process/poll.ts';
 import { checkout, Namespace } from './namespace.ts';
-import { scenario, secondsSince } from './scenario.ts';
+import { scenario, secondsSince, shareDeployment } from './scenario.ts';
 import { Traffic } from './traffic.ts';
 
 const pods = ['zk-0', 'zk-1', 'zk-2'];
@@ -16,7 +16,7 @@ const overlay = () => readSectionCode('docs/kubernetes.md', 'Install', 'yaml')[0
 const namespaces: Namespace[] = [];
 let latePod: Namespace;
 let lateNames: Namespace;
-beforeAll(async () => {
+shareDeployment(async () => {
   for (const name of ['late-pod', 'late-names']) {
     const namespace = await Namespace.create(name, 'restricted');
     symlinkSync(checkout, join(namespace.directory, 'zk-bootstrap'));
@@ -24,7 +24,6 @@ beforeAll(async () => {
   }
   [latePod, lateNames] = namespaces as [Namespace, Namespace];
 });
-afterAll(() => Promise.all(namespaces.map((namespace) => namespace[Symbol.asyncDispose]())));
 
 /** Waits until zk-0 logs the reason for waiting, then checks that it stays unready for 20 seconds. */
 async function expectWaiting(namespace: Namespace, reason: RegExp): Promise<void> {
@@ -71,33 +70,37 @@ scenario('late-names', async () => {
   return { note: `ready ${secondsSince(start)} s after the records appeared` };
 });
 
-scenario('old-address', async () => {
-  const traffic = await Traffic.create(lateNames);
-  const staleMs = 20_000;
-  let recoverySeconds = '';
-  const measurements = await traffic.measureDuring(
-    'zk:2181',
-    pods.map((pod) => `${pod}.zk-headless:2181`),
-    async () => {
-      // zk-0 has the lowest ID, so both peers connect to it by name.
-      await lateNames.untilReplaced(['zk-0'], () => lateNames.kubectl('delete', 'pod', 'zk-0'));
-      const addresses = await waitForPodIps(pods);
-      await holdsThroughout(
-        async () => !(await lateNames.isReady('zk-0')),
-        () => 'zk-0 not to serve under its old address',
-        staleMs,
-      );
-      const start = Date.now();
-      await publishDnsRecords(addresses);
-      await lateNames.untilReady(pods);
-      recoverySeconds = secondsSince(start);
-    },
-  );
-  return {
-    ...measurements,
-    note: `stale for ${staleMs / 1000} s; ready ${recoverySeconds} s after the update`,
-  };
-});
+scenario(
+  'old-address',
+  async () => {
+    const traffic = await Traffic.create(lateNames);
+    const staleMs = 20_000;
+    let recoverySeconds = '';
+    const measurements = await traffic.measureDuring(
+      'zk:2181',
+      pods.map((pod) => `${pod}.zk-headless:2181`),
+      async () => {
+        // zk-0 has the lowest ID, so both peers connect to it by name.
+        await lateNames.untilReplaced(['zk-0'], () => lateNames.kubectl('delete', 'pod', 'zk-0'));
+        const addresses = await waitForPodIps(pods);
+        await holdsThroughout(
+          async () => !(await lateNames.isReady('zk-0')),
+          () => 'zk-0 not to serve under its old address',
+          staleMs,
+        );
+        const start = Date.now();
+        await publishDnsRecords(addresses);
+        await lateNames.untilReady(pods);
+        recoverySeconds = secondsSince(start);
+      },
+    );
+    return {
+      ...measurements,
+      note: `stale for ${staleMs / 1000} s; ready ${recoverySeconds} s after the update`,
+    };
+  },
+  { after: 'late-names' },
+);
 
 /** Waits until each pod has an IP address and returns the addresses by pod name. */
 async function waitForPodIps(names: readonly string[]): Promise<Readonly<Record<string, string>>> {

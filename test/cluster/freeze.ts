@@ -5,7 +5,7 @@ import { image, Namespace } from './namespace.ts';
 /** Sends SIGSTOP to the server process to simulate a hung machine. */
 export async function freeze(namespace: Namespace, pod: string): Promise<void> {
   const { metadata, spec } = await namespace.pod(pod);
-  await using privileged = await Namespace.create('freeze', 'privileged');
+  const privileged = await Namespace.create('freeze', 'privileged');
   // A process's cgroup path contains the pod UID, written with either hyphens or underscores.
   const uid = metadata.uid.replaceAll('-', '[-_]');
   const script = `for d in /proc/[0-9]*; do

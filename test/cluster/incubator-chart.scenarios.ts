@@ -1,11 +1,10 @@
 // Runs the incubator chart with only the image changed, then migrates it to this project's chart. The objects and probes
 // match chart version 0.6.4, updated to current API versions.
 
-import { afterAll, beforeAll } from 'vitest';
 import { readSectionCode } from '../support/documents/blocks.ts';
 import { until } from '../support/process/poll.ts';
 import { image, Namespace } from './namespace.ts';
-import { scenario, secondsSince } from './scenario.ts';
+import { scenario, secondsSince, shareDeployment } from './scenario.ts';
 import { installStandIn } from './stand-in-chart.ts';
 import { Traffic } from './traffic.ts';
 
@@ -96,10 +95,9 @@ const servers = pods.map((pod) => `${pod}.${headless}:2181`);
 
 let namespace: Namespace;
 let traffic: Traffic;
-beforeAll(async () => {
+shareDeployment(async () => {
   namespace = await Namespace.create('old');
 });
-afterAll(() => namespace[Symbol.asyncDispose]());
 
 scenario('old-chart', async () => {
   const start = Date.now();
@@ -124,24 +122,32 @@ scenario('old-chart', async () => {
   };
 });
 
-scenario('old-chart-names', async () => {
-  const spec = JSON.stringify({ spec: { publishNotReadyAddresses: true } });
-  await namespace.kubectl('patch', 'service', headless, '-p', spec);
-  const { measurements, readyEarlySeconds } = await deletePod(lowestIdPod);
-  return { ...measurements, note: `a recreated pod was ready ${readyEarlySeconds} s before it served` };
-});
+scenario(
+  'old-chart-names',
+  async () => {
+    const spec = JSON.stringify({ spec: { publishNotReadyAddresses: true } });
+    await namespace.kubectl('patch', 'service', headless, '-p', spec);
+    const { measurements, readyEarlySeconds } = await deletePod(lowestIdPod);
+    return { ...measurements, note: `a recreated pod was ready ${readyEarlySeconds} s before it served` };
+  },
+  { after: 'old-chart' },
+);
 
-scenario('old-chart-upgrade', () => {
-  const guide = ['docs/migrating.md', 'From the incubator chart'] as const;
-  const [orphan, upgrade, , verify] = readSectionCode(...guide);
-  namespace.write(
-    'values.yaml',
-    `${namespace.localize(readSectionCode(...guide, 'yaml')[0] ?? '')}storage: 5Gi\n`,
-  );
-  return traffic.measureDuring('myzk-zookeeper:2181', servers, async () => {
-    await namespace.runShell([orphan, upgrade, verify].join('\n'));
-  });
-});
+scenario(
+  'old-chart-upgrade',
+  () => {
+    const guide = ['docs/migrating.md', 'From the incubator chart'] as const;
+    const [orphan, upgrade, , verify] = readSectionCode(...guide);
+    namespace.write(
+      'values.yaml',
+      `${namespace.localize(readSectionCode(...guide, 'yaml')[0] ?? '')}storage: 5Gi\n`,
+    );
+    return traffic.measureDuring('myzk-zookeeper:2181', servers, async () => {
+      await namespace.runShell([orphan, upgrade, verify].join('\n'));
+    });
+  },
+  { after: 'old-chart-names' },
+);
 
 /** Deletes a pod under client traffic, and measures how long its replacement is marked ready before it serves. */
 async function deletePod(pod: string) {

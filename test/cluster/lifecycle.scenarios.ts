@@ -2,26 +2,28 @@
 
 import { cpSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect } from 'vitest';
+import { describe, expect } from 'vitest';
 import { readSectionCode, readSectionLines } from '../support/documents/blocks.ts';
 import { chart } from '../support/kubernetes/manifests.ts';
 import { until } from '../support/process/poll.ts';
 import { checkout } from './namespace.ts';
 import { Release } from './release.ts';
-import { scenario, secondsSince } from './scenario.ts';
+import { scenario, secondsSince, shareDeployment } from './scenario.ts';
 
 const guide = 'docs/kubernetes.md';
 
 describe('a Helm release', () => {
   let release: Release;
-  beforeAll(async () => {
+  shareDeployment(async () => {
     release = await Release.create('lifecycle');
     const earlierChart = join(release.namespace.directory, 'earlier');
     cpSync(chart, earlierChart, { recursive: true });
     cpSync(join(checkout, 'test/kubernetes/released-values/da00a23.yaml'), join(earlierChart, 'values.yaml'));
     await release.runAndSettle(`helm install zk ${earlierChart} -f values.yaml --set membership=static`, 3);
   });
-  afterAll(() => release.namespace[Symbol.asyncDispose]());
+
+  // This scenario leaves the release with the current chart and dynamic membership.
+  const whenDynamic = { after: 'rollback-static' } as const;
 
   const upgradeAndRollBack = (values: string, servers: number) =>
     release.measureDuring(3, async () => {
@@ -49,91 +51,123 @@ describe('a Helm release', () => {
     return upgradeAndRollBack('membership=static', 3);
   });
 
-  scenario('rollback-size', () => upgradeAndRollBack('servers=5', 5));
+  scenario('rollback-size', () => upgradeAndRollBack('servers=5', 5), whenDynamic);
 
-  scenario('rollback-settings', () => upgradeAndRollBack('tickTimeMs=3000,metrics.enabled=true', 3));
-
-  scenario('rollback-diagnostic', () =>
-    release.measureDuring(3, async () => {
-      await release.runShell(`helm upgrade zk ${chart} --reuse-values --set diagnosticMode=true`);
-      expect(await release.runShell(readSectionCode(guide, 'Inspect a volume').join('\n'))).toContain(
-        'currentEpoch',
-      );
-      await release.runAndSettle('helm rollback zk && kubectl delete pod zk-2 --ignore-not-found', 3);
-    }),
+  scenario(
+    'rollback-settings',
+    () => upgradeAndRollBack('tickTimeMs=3000,metrics.enabled=true', 3),
+    whenDynamic,
   );
 
-  scenario('backup-pvc', () =>
-    release.measureDuring(3, async () => {
-      const { namespace } = release;
-      await namespace.kubectl('apply', '-f', `${checkout}/deploy/kubernetes/components/backup/claim.yaml`);
-      await release.upgrade('backup.enabled=true,backup.claimName=zk-backups', 3);
-      await namespace.kubectl('create', 'job', 'backup-now', '--from=cronjob/zk-backup');
-      await namespace.kubectl('wait', '--for=condition=Complete', 'job/backup-now', '--timeout=2m');
-      await namespace.kubectl('delete', 'pvc/data-zk-0', 'pod/zk-0', '--timeout=3m');
-      await release.runAndSettle('helm rollback zk', 3);
-    }),
+  scenario(
+    'rollback-diagnostic',
+    () =>
+      release.measureDuring(3, async () => {
+        await release.runShell(`helm upgrade zk ${chart} --reuse-values --set diagnosticMode=true`);
+        expect(await release.runShell(readSectionCode(guide, 'Inspect a volume').join('\n'))).toContain(
+          'currentEpoch',
+        );
+        await release.runAndSettle(
+          'helm rollback zk && kubectl delete pod zk-2 --ignore-not-found --wait=false',
+          3,
+        );
+      }),
+    whenDynamic,
+  );
+
+  scenario(
+    'backup-pvc',
+    () =>
+      release.measureDuring(3, async () => {
+        const { namespace } = release;
+        await namespace.kubectl('apply', '-f', `${checkout}/deploy/kubernetes/components/backup/claim.yaml`);
+        await release.upgrade('backup.enabled=true,backup.claimName=zk-backups', 3);
+        await namespace.kubectl('create', 'job', 'backup-now', '--from=cronjob/zk-backup');
+        await namespace.kubectl('wait', '--for=condition=Complete', 'job/backup-now', '--timeout=2m');
+        await namespace.kubectl('delete', 'pvc/data-zk-0', 'pod/zk-0', '--timeout=3m');
+        await release.runAndSettle('helm rollback zk', 3);
+      }),
+    whenDynamic,
   );
 
   const corruptVolume = `kubectl exec zk-1 -- truncate -s 0 /var/lib/zookeeper/data/version-2/currentEpoch
     kubectl delete pod zk-1`;
 
-  scenario('corrupt-pvc', () =>
-    release.measureDuring(3, async () => {
-      await release.runAndSettle(corruptVolume, 3);
-      expect(await release.runShell('kubectl exec zk-1 -- ls /var/lib/zookeeper/data')).toContain('.aside-');
-    }),
+  scenario(
+    'corrupt-pvc',
+    () =>
+      release.measureDuring(3, async () => {
+        await release.runAndSettle(corruptVolume, 3);
+        expect(await release.runShell('kubectl exec zk-1 -- ls /var/lib/zookeeper/data')).toContain(
+          '.aside-',
+        );
+      }),
+    whenDynamic,
   );
 
-  scenario('held-volume', () =>
-    release.measureDuring(3, async () => {
-      await release.runShell(corruptVolume);
-      const printedFix = async () => {
-        const { text } = await release.namespace.tryShell('kubectl describe pod zk-1');
-        return /fix: .*?(zk-member resync(?: --[\w=-]+)*)/.exec(text)?.[1];
-      };
-      await release.runAndSettle(`kubectl exec zk-1 -- ${await until('the fix', printedFix, 120_000)}`, 3);
-    }),
+  scenario(
+    'held-volume',
+    () =>
+      release.measureDuring(3, async () => {
+        await release.runShell(corruptVolume);
+        const printedFix = async () => {
+          const { text } = await release.namespace.tryShell('kubectl describe pod zk-1');
+          return /fix: .*?(zk-member resync(?: --[\w=-]+)*)/.exec(text)?.[1];
+        };
+        await release.runAndSettle(`kubectl exec zk-1 -- ${await until('the fix', printedFix, 120_000)}`, 3);
+      }),
+    { after: 'corrupt-pvc' },
   );
 
   // `helm template` renders these values when bootstrapServers is not pinned.
-  scenario('rollback-template-and-size', () => upgradeAndRollBack('servers=1,bootstrapServers=1', 1));
+  scenario(
+    'rollback-template-and-size',
+    () => upgradeAndRollBack('servers=1,bootstrapServers=1', 1),
+    whenDynamic,
+  );
 
-  scenario('storage', async () => {
-    const history = await release.runShell('helm history zk');
-    await expect(release.upgrade('storage=20Gi', 3)).rejects.toThrow('--cascade=orphan');
-    expect(await release.runShell('helm history zk')).toBe(history);
-    const uid = await release.namespace.podUid('zk-2');
-    const measurements = await release.measureDuring(3, async () => {
-      await release.runShell(
-        readSectionLines(guide, 'Expand the volumes', 'kubectl -n zookeeper delete').join('\n'),
+  scenario(
+    'storage',
+    async () => {
+      const history = await release.runShell('helm history zk');
+      await expect(release.upgrade('storage=20Gi', 3)).rejects.toThrow('--cascade=orphan');
+      expect(await release.runShell('helm history zk')).toBe(history);
+      const uid = await release.namespace.podUid('zk-2');
+      const measurements = await release.measureDuring(3, async () => {
+        await release.runShell(
+          readSectionLines(guide, 'Expand the volumes', 'kubectl -n zookeeper delete').join('\n'),
+        );
+        await release.upgrade('storage=20Gi,membership=dynamic,bootstrapServers=3', 3);
+      });
+      expect(await release.namespace.podUid('zk-2')).toBe(uid);
+      return { ...measurements, note: 'no failed revision, no pod restarted; the PVCs were not expanded' };
+    },
+    whenDynamic,
+  );
+
+  scenario(
+    'reinstall',
+    async () => {
+      let note = '';
+      const measurements = await release.measureDuring(3, async () => {
+        const start = Date.now();
+        await release.runShell(readSectionLines(guide, 'Uninstall', 'helm').join('\n'));
+        await release.untilPods(0);
+        note = `pods gone ${secondsSince(start)} s after helm uninstall`;
+        await release.runAndSettle(`helm install zk ${chart} -f values.yaml`, 3);
+      });
+      await release.runShell(readSectionCode(guide, 'Uninstall').join('\n'));
+      expect(await release.namespace.kubectl('get', 'pvc,role,rolebinding', '-o=name')).not.toMatch(
+        /\/(?:data-)?zk(?:-\d)?$/m,
       );
-      await release.upgrade('storage=20Gi,membership=dynamic,bootstrapServers=3', 3);
-    });
-    expect(await release.namespace.podUid('zk-2')).toBe(uid);
-    return { ...measurements, note: 'no failed revision, no pod restarted; the PVCs were not expanded' };
-  });
-
-  scenario('reinstall', async () => {
-    let note = '';
-    const measurements = await release.measureDuring(3, async () => {
-      const start = Date.now();
-      await release.runShell(readSectionLines(guide, 'Uninstall', 'helm').join('\n'));
-      await release.untilPods(0);
-      note = `pods gone ${secondsSince(start)} s after helm uninstall`;
-      await release.runAndSettle(`helm install zk ${chart} -f values.yaml`, 3);
-    });
-    await release.runShell(readSectionCode(guide, 'Uninstall').join('\n'));
-    expect(await release.namespace.kubectl('get', 'pvc,role,rolebinding', '-o=name')).not.toMatch(
-      /\/(?:data-)?zk(?:-\d)?$/m,
-    );
-    return { ...measurements, note };
-  });
+      return { ...measurements, note };
+    },
+    whenDynamic,
+  );
 });
 
 scenario('rollback-rejected', async () => {
   const release = await Release.create('rejected');
-  await using _ = release.namespace;
   await release.runAndSettle(`helm install zk ${chart} -f values.yaml --set membership=static,servers=1`, 1);
   await release.runShell(`helm upgrade zk ${chart} -f values.yaml --set updateStrategy.type=OnDelete`);
   await release.runAndSettle('kubectl delete pod zk-0', 3);
@@ -153,7 +187,6 @@ scenario('rollback-rejected', async () => {
 
 scenario('rollback-static-size', async () => {
   const release = await Release.create('static-size');
-  await using _ = release.namespace;
   await release.runAndSettle(`helm install zk ${chart} -f values.yaml --set membership=static`, 3);
   return await release.measureDuring(3, async () => {
     await release.runShell(
@@ -166,7 +199,7 @@ scenario('rollback-static-size', async () => {
 
 scenario('kustomize-static', async () => {
   const release = await Release.create('to-static');
-  await using namespace = release.namespace;
+  const { namespace } = release;
   symlinkSync(checkout, join(namespace.directory, 'zk-bootstrap'));
   const overlay = namespace.localize(readSectionCode(guide, 'Install', 'yaml')[0] ?? '');
   namespace.write('kustomization.yaml', overlay);

@@ -134,16 +134,16 @@ async function move(source: Namespace, target: Namespace, values: object = {}): 
 }
 
 scenario('move-plain', async () => {
-  await using source = await Namespace.create('plain-source');
-  await using target = await Namespace.create('plain-target', 'restricted');
+  const source = await Namespace.create('plain-source');
+  const target = await Namespace.create('plain-target', 'restricted');
   await startPlainServers(source);
   await enableReconfiguration(source);
   return await move(source, target);
 });
 
 scenario('move-release', async () => {
-  await using source = await Namespace.create('tls-source', 'restricted');
-  await using target = await Namespace.create('tls-target', 'restricted');
+  const source = await Namespace.create('tls-source', 'restricted');
+  const target = await Namespace.create('tls-target', 'restricted');
   const validity = {
     notBefore: new Date(Date.now() - 3_600_000),
     notAfter: new Date(Date.now() + 90 * 86_400_000),

@@ -13,6 +13,9 @@ export const checkout = fileURLToPath(new URL('../..', import.meta.url));
 /** The image under test. Every node must have it or be able to pull it. */
 export const image = requireEnv('ZK_TEST_IMAGE', 'the image to test, which the nodes have or can pull');
 
+/** The Node.js in that image. */
+export const nodePath = '/opt/zk-bootstrap/node/bin/node';
+
 export function requireEnv(name: string, description: string): string {
   const text = process.env[name];
   if (!text)
@@ -28,7 +31,13 @@ export interface ShellResult {
   readonly text: string;
 }
 
-export class Namespace implements AsyncDisposable {
+export async function hasResourceType(name: string): Promise<boolean> {
+  const { stdout } = await execa('kubectl', ['get', 'crd', name, '--ignore-not-found', '-o=name']);
+  return stdout !== '';
+}
+
+export class Namespace {
+  static readonly #existing = new Set<Namespace>();
   readonly name: string;
   /** The working directory for documented commands. Scenarios link the repository into it as zk-bootstrap. */
   readonly directory = mkdtempSync(join(tmpdir(), 'zk-bootstrap-cluster-'));
@@ -41,8 +50,29 @@ export class Namespace implements AsyncDisposable {
   static async create(name: string, standard?: 'restricted' | 'privileged'): Promise<Namespace> {
     const namespace = new Namespace(`zk-bootstrap-${name}-${Date.now().toString(36)}`);
     const labels = standard ? { 'pod-security.kubernetes.io/enforce': standard } : {};
+    Namespace.#existing.add(namespace);
     await apply({ apiVersion: 'v1', kind: 'Namespace', metadata: { name: namespace.name, labels } });
     return namespace;
+  }
+
+  /** Returns the pods, warnings and logs of every namespace, which explain a failure after the namespaces are gone. */
+  static async describeAll(): Promise<string> {
+    const commands = `set +e -x
+      kubectl get pods,pvc -o wide
+      kubectl get events --field-selector type=Warning | tail -n 20
+      for pod in $(kubectl get pods -o name); do kubectl logs $pod --tail=30; done`;
+    const results = await Promise.all(
+      [...Namespace.#existing].map((namespace) => namespace.tryShell(commands)),
+    );
+    return results.map(({ text }) => text.replaceAll(/^\++ command .*\n/gm, '')).join('\n');
+  }
+
+  static async deleteAll(): Promise<void> {
+    for (const { name, directory } of Namespace.#existing) {
+      await execa('kubectl', ['delete', 'namespace', name, '--wait=false'], { reject: false });
+      rmSync(directory, { recursive: true, force: true });
+    }
+    Namespace.#existing.clear();
   }
 
   /** Runs kubectl in this namespace and returns its stdout. Throws if kubectl fails. */
@@ -141,9 +171,13 @@ export class Namespace implements AsyncDisposable {
       );
   }
 
-  async [Symbol.asyncDispose](): Promise<void> {
-    await execa('kubectl', ['delete', 'namespace', this.name, '--wait=false'], { reject: false });
-    rmSync(this.directory, { recursive: true, force: true });
+  /** Runs `action`, and throws if any of the named pods has been replaced or is terminating afterwards. */
+  async withoutReplacing(names: readonly string[], action: () => Promise<void>): Promise<void> {
+    const readIdentities = () =>
+      this.kubectl('get', 'pod', ...names, '-o=custom-columns=:metadata.uid,:metadata.deletionTimestamp');
+    const before = await readIdentities();
+    await action();
+    if ((await readIdentities()) !== before) throw new Error(`expected none of ${names} to be replaced`);
   }
 }
 

@@ -25,8 +25,5 @@ export async function startClusterObjectStore() {
   });
   await namespace.untilReady(['s3']);
   const { podIP } = (await namespace.pod('s3')).status;
-  return {
-    environment: environmentFor(`http://${podIP}:${port}`),
-    [Symbol.asyncDispose]: () => namespace[Symbol.asyncDispose](),
-  };
+  return { environment: environmentFor(`http://${podIP}:${port}`) };
 }

@@ -3,13 +3,13 @@
 
 import { existsSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect } from 'vitest';
+import { describe, expect } from 'vitest';
 import { readSectionCode, readSectionLines } from '../support/documents/blocks.ts';
 import { holdsThroughout, until } from '../support/process/poll.ts';
 import { freeze } from './freeze.ts';
 import { checkout, Namespace } from './namespace.ts';
 import type { Measurements } from './report.ts';
-import { scenario, secondsSince } from './scenario.ts';
+import { scenario, secondsSince, shareDeployment } from './scenario.ts';
 import { Traffic } from './traffic.ts';
 
 const guide = 'docs/kubernetes.md';
@@ -19,12 +19,20 @@ const serverAddress = (pod: string) => `${pod}.zk-headless:2181`;
 
 let namespace: Namespace;
 let traffic: Traffic;
+let installationSeconds: string;
 
-beforeAll(async () => {
+shareDeployment(async () => {
   namespace = await Namespace.create('plain', 'restricted');
   symlinkSync(checkout, join(namespace.directory, 'zk-bootstrap'));
+  const [overlay = ''] = readSectionCode(guide, 'Install', 'yaml');
+  namespace.write('kustomization.yaml', namespace.localize(overlay));
+  const [, install = ''] = readSectionCode(guide, 'Install');
+  const start = Date.now();
+  // The suite has already created the namespace, with its Pod Security Standard label.
+  await namespace.runShell(install.replace(/^kubectl create namespace .*$/m, ''));
+  installationSeconds = secondsSince(start);
+  traffic = await Traffic.create(namespace);
 });
-afterAll(() => namespace[Symbol.asyncDispose]());
 
 /** Measures client traffic while `action` runs and until all pods are ready again. */
 function measureDuring(action: () => Promise<void>): Promise<Measurements> {
@@ -41,15 +49,8 @@ async function untilReplaced(names: readonly string[], action: () => Promise<unk
 }
 
 scenario('install', async () => {
-  const [overlay = ''] = readSectionCode(guide, 'Install', 'yaml');
-  namespace.write('kustomization.yaml', namespace.localize(overlay));
-  const [, install = ''] = readSectionCode(guide, 'Install');
-  const start = Date.now();
-  // The suite has already created the namespace, with its Pod Security Standard label.
-  await namespace.runShell(install.replace(/^kubectl create namespace .*$/m, ''));
-  const note = `ready after ${secondsSince(start)} s`;
-  traffic = await Traffic.create(namespace);
-  return { note };
+  for (const pod of pods) expect(await namespace.isReady(pod)).toBe(true);
+  return { note: `ready after ${installationSeconds} s` };
 });
 
 scenario('verify', async () => {
@@ -148,27 +149,35 @@ describe('volume loss', () => {
     return { note: 'observed for 45 s' };
   });
 
-  scenario('restore-young', async () => {
-    // Continues from the previous scenario, which left one intact volume.
-    await namespace.runShell(readSectionLines(backupGuide, 'Back up', 'kubectl').join('\n'));
-    await deleteAllVolumes();
-    await restore();
-    expect(await readOnAllServers('/kept')).toContain('before');
-    return { note: 'verified on every server' };
-  });
+  scenario(
+    'restore-young',
+    async () => {
+      // zk-0 has the only intact volume.
+      await namespace.runShell(readSectionLines(backupGuide, 'Back up', 'kubectl').join('\n'));
+      await deleteAllVolumes();
+      await restore();
+      expect(await readOnAllServers('/kept')).toContain('before');
+      return { note: 'verified on every server' };
+    },
+    { after: 'lost-majority' },
+  );
 
-  scenario('restore-old', async () => {
-    expect(existsSync(join(namespace.directory, 'zookeeper.tar'))).toBe(true);
-    // Add writes and an election, so that the backup has an old epoch and an old zxid.
-    await createZnode('/later', 'x');
-    await untilReplaced(pods, () => namespace.kubectl('delete', 'pod', ...pods));
-    await createZnode('/later2', 'x');
-    await deleteAllVolumes();
-    await restore();
-    expect(await readOnAllServers('/kept')).toContain('before');
-    expect(await tryRead('/later')).toMatch(/NoNode|does not exist/);
-    return { note: 'verified on every server; writes after the backup are gone' };
-  });
+  scenario(
+    'restore-old',
+    async () => {
+      expect(existsSync(join(namespace.directory, 'zookeeper.tar'))).toBe(true);
+      // Add writes and an election, so that the backup has an old epoch and an old zxid.
+      await createZnode('/later', 'x');
+      await untilReplaced(pods, () => namespace.kubectl('delete', 'pod', ...pods));
+      await createZnode('/later2', 'x');
+      await deleteAllVolumes();
+      await restore();
+      expect(await readOnAllServers('/kept')).toContain('before');
+      expect(await tryRead('/later')).toMatch(/NoNode|does not exist/);
+      return { note: 'verified on every server; writes after the backup are gone' };
+    },
+    { after: 'restore-young' },
+  );
 });
 
 /** Deletes all PVCs and pods together. An empty ensemble then bootstraps and serves. */

@@ -7,7 +7,7 @@ import { scenario } from './scenario.ts';
 
 scenario('recover-last-pod', async () => {
   const release = await Release.create('quorum-password');
-  await using namespace = release.namespace;
+  const { namespace } = release;
   await release.runAndSettle(
     `kubectl create secret generic zk-quorum --from-literal=password=secret
     helm install zk ${chart} -f values.yaml --set auth.quorum.secretName=zk-quorum`,

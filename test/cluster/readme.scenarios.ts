@@ -23,7 +23,7 @@ async function expectServing(namespace: Namespace, count: number): Promise<void>
 
 /** Runs `action` on a new ensemble, under a writer. */
 async function measure(text: string, action: (namespace: Namespace) => Promise<void>) {
-  await using namespace = await Namespace.create('readme');
+  const namespace = await Namespace.create('readme');
   namespace.write('zk.yaml', text);
   await namespace.runShell('kubectl apply -f zk.yaml; kubectl create service clusterip zk --tcp=2181');
   await namespace.untilReady(pods);
@@ -37,16 +37,8 @@ async function corrupt(namespace: Namespace, pod: string): Promise<void> {
   await namespace.tryShell(`kubectl exec ${pod} -- sh -c '${overwrite}; kill 1'`);
 }
 
-async function withoutReplacing(namespace: Namespace, names: readonly string[], action: () => Promise<void>) {
-  const read = () =>
-    namespace.kubectl('get', 'pod', ...names, '-o=custom-columns=:metadata.uid,:metadata.deletionTimestamp');
-  const before = await read();
-  await action();
-  expect(await read()).toBe(before);
-}
-
 scenario('readme', async () => {
-  await using namespace = await Namespace.create('readme');
+  const namespace = await Namespace.create('readme');
   namespace.write('zk.yaml', manifests);
   await namespace.runShell('grep -v podManagementPolicy zk.yaml | kubectl apply -f -');
   await untilLogged(namespace, 'zk-0', /fix: .*podManagementPolicy/);
@@ -59,7 +51,7 @@ scenario('readme', async () => {
 
 scenario('readme-repair', () =>
   measure(manifests, (namespace) =>
-    withoutReplacing(namespace, pods, async () => {
+    namespace.withoutReplacing(pods, async () => {
       await corrupt(namespace, 'zk-2');
       await untilLogged(namespace, 'zk-2', /startup is on hold.*\n.*#repair-a-pod-before-an-update/);
       await namespace.runShell(readSectionCode('docs/repair.md', 'Resync').join(''));
@@ -73,7 +65,7 @@ for (const pod of ['zk-0', 'zk-1'] as const)
     measure(withoutHold, async (namespace) => {
       const steps = readSectionCode('docs/kubernetes.md', 'Repair a pod before an update');
       const healthy = pods.filter((name) => name !== pod);
-      await withoutReplacing(namespace, healthy, async () => {
+      await namespace.withoutReplacing(healthy, async () => {
         await corrupt(namespace, pod);
         await untilLogged(
           namespace,
@@ -94,7 +86,7 @@ async function scaleToFive(namespace: Namespace): Promise<void> {
 
 scenario('readme-scale-back', () =>
   measure(withoutHold, (namespace) =>
-    withoutReplacing(namespace, pods, async () => {
+    namespace.withoutReplacing(pods, async () => {
       await scaleToFive(namespace);
       await namespace.runShell('kubectl set env statefulset/zk ZK_REPLICAS=5');
       await untilLogged(namespace, 'zk-4', /fix: .*restore the previous ZK_REPLICAS.*scale back/);

@@ -7,6 +7,7 @@ import type { Measurements } from './report.ts';
 import { Traffic } from './traffic.ts';
 
 const guide = 'docs/kubernetes.md';
+export const dataDirectory = '/var/lib/zookeeper/data';
 const podNames = (count: number) => Array.from({ length: count }, (_, ordinal) => `zk-${ordinal}`);
 
 export class Release {
@@ -76,6 +77,29 @@ export class Release {
       ((await this.namespace.kubectl('get', 'pods', '-o=name')).match(/^pod\/zk-\d+$/gm) ?? []).length ===
       count;
     await until(`${count} pods`, hasCount, 120_000);
+  }
+
+  /** Restarts a pod with a wrong server ID, so that it stays unready with any template. */
+  async hold(pod: string): Promise<void> {
+    await this.#writeServerId(pod, 9);
+    await this.namespace.kubectl('delete', 'pod', pod);
+    await this.untilHeld(pod);
+  }
+
+  async untilHeld(pod: string): Promise<void> {
+    const isHeld = async () =>
+      (await this.namespace.tryShell(`kubectl logs ${pod}`)).text.includes('on hold');
+    await until(`${pod} to be on hold`, isHeld, 120_000);
+  }
+
+  /** Undoes `hold`, and waits until the pod is ready. */
+  async endHold(pod: string): Promise<void> {
+    await this.#writeServerId(pod, Number(pod.replace('zk-', '')) + 1);
+    await this.namespace.untilReady([pod]);
+  }
+
+  #writeServerId(pod: string, id: number): Promise<string> {
+    return this.runShell(`kubectl exec ${pod} -- sh -c 'echo ${id} > ${dataDirectory}/myid'`);
   }
 
   measureDuring(servers: number, action: () => Promise<void>): Promise<Measurements> {

@@ -1,5 +1,5 @@
 // The global setup for the cluster tests writes bench/CLUSTER.md after the last scenario.
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describeMachine } from '../../bench/machine.ts';
@@ -17,7 +17,7 @@ export function setup(): void {
 /** A scenario that did not run keeps its row, so that running one file does not empty the report. */
 export async function teardown(): Promise<void> {
   const ids = Object.keys(scenarios) as Scenario[];
-  const earlierRows = readFileSync(reportFile, 'utf8')
+  const earlierRows = (existsSync(reportFile) ? readFileSync(reportFile, 'utf8') : '')
     .split('\n')
     .map((line) =>
       line

@@ -95,6 +95,7 @@ export const scenarios = {
   'rendered-over-static':
     '`helm template` adds two servers to a static ensemble: their logs name the fix, which is applied',
   'rendered-pinned': '`helm template` with pinned values, from 3 servers to 1 and back',
+  'flux-rejected': 'Under Flux, zk-0 is not ready: an upgrade is rejected, and passes after the repair',
   'bitnami-3-5': 'Bitnami chart with this image and `ZK_MEMBERSHIP=auto`, from 3 to 5 servers',
   'bitnami-5-3': 'Bitnami chart with this image and `ZK_MEMBERSHIP=auto`, from 5 to 3 servers',
   grow: 'Scale a static ensemble from 3 to 5',
@@ -107,6 +108,7 @@ export const scenarios = {
   restricted: 'With the `edit` role under a quota: install, back up, test, upgrade, roll back and uninstall',
   strict: 'With `strict=true`, a misspelled variable stops the rollout at the first pod',
   tls: 'Install the chart with TLS, run `helm test` and the commands in its notes',
+  'cert-manager-renewal': 'cert-manager renews the client and quorum certificates',
   'other-chart': 'Migrate from the Bitnami chart',
   'other-chart-rollback': 'Roll back to the Bitnami chart',
   'other-chart-auth': 'Migrate from version 13 of the Bitnami chart, with client authentication',

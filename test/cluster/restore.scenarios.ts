@@ -9,7 +9,7 @@ import { scenario } from './scenario.ts';
 
 scenario('forgotten-restore', async () => {
   const release = await Release.create('forgotten');
-  await using namespace = release.namespace;
+  const { namespace } = release;
   await release.runAndSettle(`helm install zk ${chart} -f values.yaml`, 3);
   return await release.measureDuring(3, async () => {
     // The upgrade normally causes an election, which cancels the restore. If zk-0 leads throughout, the deadline does.
@@ -36,7 +36,7 @@ async function countWrites(release: Release, pod: string): Promise<number> {
 }
 
 scenario('restore-from', async () => {
-  await using s3 = await startClusterObjectStore();
+  const s3 = await startClusterObjectStore();
   const variables = Object.entries(s3.environment)
     .map(([name, value]) => `${name}=${value}\n`)
     .join('');
@@ -44,7 +44,7 @@ scenario('restore-from', async () => {
   const [reinstall = ''] = readSectionCode('docs/restore.md', 'Restore at installation');
 
   const original = await Release.create('original');
-  await using originalNamespace = original.namespace;
+  const originalNamespace = original.namespace;
   originalNamespace.write('s3.env', variables);
   const backupValues = 'backup.destination=s3://backups/zk,backup.secretName=zk-backup';
   await original.runAndSettle(
@@ -59,7 +59,7 @@ scenario('restore-from', async () => {
   await originalNamespace.kubectl('delete', 'namespace', originalNamespace.name);
 
   const restored = await Release.create('restored');
-  await using restoredNamespace = restored.namespace;
+  const restoredNamespace = restored.namespace;
   restoredNamespace.write('s3.env', variables);
   // The scenario has a namespace of its own.
   await restored.runAndSettle(reinstall.replace(/^kubectl create namespace .*\n/, ''), 3);

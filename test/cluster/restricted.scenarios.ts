@@ -11,7 +11,7 @@ const asDeployer = (commands: string) => `export HELM_KUBEASUSER=deployer\n${com
 
 scenario('restricted', async () => {
   const release = await Release.create('restricted');
-  await using namespace = release.namespace;
+  const { namespace } = release;
   const [accounts = '', values = ''] = readSectionCode('docs/platforms.md', 'Restricted namespaces', 'yaml');
   namespace.write('accounts.yaml', accounts.replaceAll('zk-zookeeper', 'zk'));
   namespace.write('edit.yaml', values);

@@ -1,13 +1,12 @@
 // Tests the chart's rollout check while a client writes: it rejects upgrades and rollbacks that would lose the quorum,
 // and accepts the others.
-import { afterAll, beforeAll, describe, expect } from 'vitest';
+import { describe, expect } from 'vitest';
 import { chart, parseAllManifests } from '../support/kubernetes/manifests.ts';
 import { until } from '../support/process/poll.ts';
-import { Release } from './release.ts';
-import { scenario } from './scenario.ts';
+import { dataDirectory, Release } from './release.ts';
+import { scenario, shareDeployment } from './scenario.ts';
 
 const voters = ['zk-0', 'zk-1', 'zk-2'];
-const dataDirectory = '/var/lib/zookeeper/data';
 const smallServers = 'heap=128m,resources.requests.cpu=50m,resources.requests.memory=256Mi';
 const upgrade = `helm upgrade zk ${chart} --reuse-values`;
 const changeTemplate = `${upgrade} --set podAnnotations.changed=once`;
@@ -16,53 +15,22 @@ let release: Release;
 
 /** Installs one release for the scenarios of the enclosing group. */
 function useRelease(name: string, values: string, pods: readonly string[] = voters): void {
-  beforeAll(async () => {
+  shareDeployment(async () => {
     release = await Release.create(name);
     await release.runShell(`helm install zk ${chart} -f values.yaml --set ${smallServers},${values}`);
     await release.namespace.untilReady(pods);
   });
-  afterAll(() => release.namespace[Symbol.asyncDispose]());
-}
-
-async function untilHeld(pod: string): Promise<void> {
-  const isHeld = async () =>
-    (await release.namespace.tryShell(`kubectl logs ${pod}`)).text.includes('on hold');
-  await until(`${pod} to be on hold`, isHeld, 120_000);
-}
-
-function writeServerId(pod: string, id: number): Promise<string> {
-  return release.runShell(`kubectl exec ${pod} -- sh -c 'echo ${id} > ${dataDirectory}/myid'`);
-}
-
-/** Restarts a pod with a wrong server ID, so that it stays unready with any template. */
-async function hold(pod: string): Promise<void> {
-  await writeServerId(pod, 9);
-  await release.namespace.kubectl('delete', 'pod', pod);
-  await untilHeld(pod);
 }
 
 /** Runs `action` while a pod is unready, and verifies that no other voter restarts. */
 async function whileUnready(pod: string, action: () => Promise<void>): Promise<void> {
-  await hold(pod);
-  await withoutRestarting(
+  await release.hold(pod);
+  await release.namespace.withoutReplacing(
     voters.filter((voter) => voter !== pod),
     action,
   );
-  await writeServerId(pod, voters.indexOf(pod) + 1);
+  await release.endHold(pod);
   await release.namespace.untilReady(voters);
-}
-
-async function withoutRestarting(pods: readonly string[], action: () => Promise<void>): Promise<void> {
-  const readIdentities = () =>
-    release.namespace.kubectl(
-      'get',
-      'pod',
-      ...pods,
-      '-o=custom-columns=:metadata.uid,:metadata.deletionTimestamp',
-    );
-  const before = await readIdentities();
-  await action();
-  expect(await readIdentities()).toBe(before);
 }
 
 /** Verifies that the check rejects a command because of `pod`, and returns a command that prints the report. */
@@ -95,7 +63,7 @@ async function acceptUpgradeAndRollback(): Promise<void> {
   await release.runShell(upgrade);
   for (const command of [changeTemplate, 'helm rollback zk']) {
     await release.namespace.untilReplaced(['zk-2'], () => release.runShell(command));
-    await untilHeld('zk-2');
+    await release.untilHeld('zk-2');
   }
 }
 
@@ -129,7 +97,7 @@ describe('three voters', () => {
         expect(release.runShell(atomicUpgrade)).rejects.toThrow(),
       );
       expect(await readTemplate()).toBe(template);
-      await untilHeld('zk-2');
+      await release.untilHeld('zk-2');
     }),
   );
 
@@ -143,13 +111,13 @@ describe('three voters', () => {
       await release.namespace.untilReplaced(['zk-0'], () =>
         release.runShell(`${upgrade} --set diagnosticMode=false`),
       );
-      await untilHeld('zk-0');
+      await release.untilHeld('zk-0');
     }),
   );
 
   scenario('mistyped-tag', () =>
     release.measureDuring(3, () =>
-      withoutRestarting(voters, async () => {
+      release.namespace.withoutReplacing(voters, async () => {
         const mistyped = `${upgrade} --set image.tag=mistyped,image.pullPolicy=Never --timeout=15s`;
         await expect(release.runShell(mistyped)).rejects.toThrow('pre-upgrade hooks failed');
         await release.runShell(upgrade);
@@ -162,12 +130,12 @@ describe('three voters', () => {
       const repair = `${upgrade} --set settings.ZK_AUTO_RESYNC=true`;
       await release.runShell(`kubectl exec zk-0 -- truncate -s 0 ${dataDirectory}/version-2/currentEpoch
         kubectl delete pod zk-0`);
-      await untilHeld('zk-0');
+      await release.untilHeld('zk-0');
       const output = await release.runShell(await expectRejection(repair, 'zk-0'));
       const [describePod = '', ...recreatePod] = extractCommands(output);
       const [pauseFlag, resumeFlag] =
         output.match(/updateStrategy\.type=\w+/g)?.map((value) => `--set ${value}`) ?? [];
-      await withoutRestarting(['zk-1', 'zk-2'], async () => {
+      await release.namespace.withoutReplacing(['zk-1', 'zk-2'], async () => {
         await release.runShell(`${describePod}\n${repair} ${pauseFlag}`);
         await expectRejection(`${repair} ${resumeFlag}`, 'zk-0');
         await release.runShell(recreatePod.join('\n'));
@@ -177,7 +145,7 @@ describe('three voters', () => {
   );
 
   scenario('passes-no-quorum', async () => {
-    for (const pod of ['zk-0', 'zk-1']) await hold(pod);
+    for (const pod of ['zk-0', 'zk-1']) await release.hold(pod);
     await release.namespace.untilReplaced(['zk-2'], () => release.runShell(changeTemplate));
     await release.runShell('helm rollback zk');
     return {};
@@ -226,7 +194,6 @@ async function runRenderedHook(values: string): Promise<string> {
 
 scenario('rendered-hook', async () => {
   release = await Release.create('rendered-hook');
-  await using _ = release.namespace;
   expect(await runRenderedHook(smallServers)).toBe('Succeeded');
   await release.applyRendered(smallServers);
   await release.untilSettled(3);

@@ -3,12 +3,12 @@
 
 import { symlinkSync } from 'node:fs';
 import { join } from 'node:path';
-import { afterAll, beforeAll, describe, expect } from 'vitest';
+import { describe, expect } from 'vitest';
 import { readSectionCode, readSectionLines } from '../support/documents/blocks.ts';
 import { until } from '../support/process/poll.ts';
 import { checkout, Namespace } from './namespace.ts';
 import type { Measurements, Scenario } from './report.ts';
-import { scenario, secondsSince } from './scenario.ts';
+import { scenario, secondsSince, shareDeployment } from './scenario.ts';
 import { Traffic } from './traffic.ts';
 
 const guide = 'docs/kubernetes.md';
@@ -63,7 +63,7 @@ async function countPods({ namespace, name }: Ensemble): Promise<number> {
 
 describe('kubectl scale', () => {
   let ensemble: Ensemble;
-  beforeAll(async () => {
+  shareDeployment(async () => {
     const namespace = await Namespace.create('scale', 'restricted');
     symlinkSync(checkout, join(namespace.directory, 'zk-bootstrap'));
     const [overlay = ''] = readSectionCode(guide, 'Install', 'yaml');
@@ -72,7 +72,6 @@ describe('kubectl scale', () => {
     await namespace.untilReady(['zk-0', 'zk-1', 'zk-2']);
     ensemble = { namespace, traffic: await Traffic.create(namespace), name: 'zk' };
   });
-  afterAll(() => ensemble.namespace[Symbol.asyncDispose]());
 
   const steps: readonly (readonly [Scenario, number, number])[] = [
     ['scale-3-5', 3, 5],
@@ -81,15 +80,17 @@ describe('kubectl scale', () => {
     ['scale-1-3', 1, 3],
   ];
   const [scale = ''] = readSectionLines('docs/scaling.md', 'Scale a dynamic ensemble', 'kubectl scale');
-  for (const [id, from, to] of steps)
-    scenario(id, () => resize(ensemble, from, to, scale.replace(/\d+$/, String(to))));
+  for (const [index, [id, from, to]] of steps.entries())
+    scenario(id, () => resize(ensemble, from, to, scale.replace(/\d+$/, String(to))), {
+      after: steps[index - 1]?.[0],
+    });
 });
 
 describe('static membership', () => {
   const pods = ['zk-0', 'zk-1', 'zk-2'];
   let namespace: Namespace;
   let traffic: Traffic;
-  beforeAll(async () => {
+  shareDeployment(async () => {
     namespace = await Namespace.create('static', 'restricted');
     symlinkSync(checkout, join(namespace.directory, 'zk-bootstrap'));
     const [overlay = ''] = readSectionCode(guide, 'Install', 'yaml');
@@ -102,7 +103,6 @@ describe('static membership', () => {
     await namespace.untilReady(pods);
     traffic = await Traffic.create(namespace);
   });
-  afterAll(() => namespace[Symbol.asyncDispose]());
 
   const measureDuring = (action: () => Promise<void>) =>
     traffic.measureDuring(
@@ -126,12 +126,17 @@ describe('static membership', () => {
     }),
   );
 
-  scenario('shrink', () =>
-    measureDuring(async () => {
-      await namespace.runShell(readSectionCode('docs/scaling.md', 'Scale a static ensemble down').join('\n'));
-      await namespace.runShell("sed -i '/five-servers/d' kustomization.yaml && kubectl apply -k .");
-      await until('zk-3 to be gone', async () => !(await namespace.pod('zk-3').catch(() => undefined)));
-    }),
+  scenario(
+    'shrink',
+    () =>
+      measureDuring(async () => {
+        await namespace.runShell(
+          readSectionCode('docs/scaling.md', 'Scale a static ensemble down').join('\n'),
+        );
+        await namespace.runShell("sed -i '/five-servers/d' kustomization.yaml && kubectl apply -k .");
+        await until('zk-3 to be gone', async () => !(await namespace.pod('zk-3').catch(() => undefined)));
+      }),
+    { after: 'grow' },
   );
 
   scenario('to-dynamic', async () => {
@@ -149,15 +154,14 @@ describe('helm upgrade', () => {
   const [install = ''] = readSectionCode(guide, 'Install');
   const [installCommand = ''] = install.split(/^(?=helm -n)/m);
   let ensemble: Ensemble;
-  beforeAll(async () => {
+  shareDeployment(async () => {
     const namespace = await Namespace.create('upgrade', 'restricted');
     await namespace.runShell(installCommand);
     await namespace.untilReady([0, 1, 2].map((ordinal) => `zk-${ordinal}`));
     ensemble = { namespace, traffic: await Traffic.create(namespace), name: 'zk' };
   });
-  afterAll(() => ensemble.namespace[Symbol.asyncDispose]());
 
   const upgrade = installCommand.replace('helm install', 'helm upgrade').trimEnd();
   scenario('helm-3-5', () => resize(ensemble, 3, 5, `${upgrade} --set servers=5`));
-  scenario('helm-5-3', () => resize(ensemble, 5, 3, `${upgrade} --set servers=3`));
+  scenario('helm-5-3', () => resize(ensemble, 5, 3, `${upgrade} --set servers=3`), { after: 'helm-3-5' });
 });

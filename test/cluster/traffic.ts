@@ -4,11 +4,10 @@ import { build } from 'esbuild';
 import { execa } from 'execa';
 import { expect } from 'vitest';
 import type { ClientReport } from './client.ts';
-import { checkout, image, type Namespace } from './namespace.ts';
+import { checkout, image, type Namespace, nodePath } from './namespace.ts';
 import type { Measurements } from './report.ts';
 
 const name = 'client';
-const nodePath = '/opt/zk-bootstrap/node/bin/node';
 
 /** Bundles a script of this directory for the client pod. */
 async function bundle(script: string): Promise<string> {
