@@ -1,27 +1,46 @@
-# Runs the cluster test suite on kind. The report is uploaded as an artifact; bench/CLUSTER.md is updated manually.
+# Runs the cluster test suite on kind. Each job uploads its rows of the report; bench/CLUSTER.md is updated manually.
 name: cluster
 on:
+  workflow_call:
   workflow_dispatch:
   schedule:
     - cron: "17 3 * * 1"
   pull_request:
     paths:
       [
+        .github/workflows/cluster.yml,
         deploy/**,
         docker/**,
         Dockerfile,
+        docs/*.md,
+        README.md,
         src/**,
         test/cluster/**,
-        docs/kubernetes.md,
-        docs/platforms.md,
-        docs/rollout-check.md,
       ]
 permissions:
   contents: read
 jobs:
   kind:
+    name: ${{ matrix.name }}
+    strategy:
+      fail-fast: false
+      matrix:
+        # Each job's scenarios take about 20 minutes on two cores, and its images and cluster about 10 more.
+        include:
+          - name: manifests
+            files: plain readme delayed-startup
+          - name: upgrades
+            files: lifecycle render-only
+          - name: scaling
+            files: rollout scaling
+          - name: recovery
+            files: served-record backup restore quorum-password
+          - name: migrations
+            files: bitnami-migration bitnami-scaling bitnami-takeover incubator-chart
+          - name: controllers
+            files: flux cert-manager chart restricted move
     runs-on: ubuntu-24.04
-    timeout-minutes: 90
+    timeout-minutes: 60
     env:
       ZK_TEST_IMAGE: zk-bootstrap:test
       ZK_TEST_COMPAT_IMAGE: zk-bootstrap:compat
@@ -29,19 +48,43 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
+      # The report would otherwise keep the committed rows of the other jobs' scenarios.
+      - run: rm bench/CLUSTER.md
+      - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
+        with:
+          environment-file: test/cluster/environment.yml
+          init-shell: none
+      - run: echo "$MAMBA_ROOT_PREFIX/envs/cluster/bin" >>"$GITHUB_PATH"
+      # This release of kind selects Kubernetes 1.34. The runner's own changes without notice.
+      - name: Install kind
+        run: GOBIN="$RUNNER_TEMP/bin" go install sigs.k8s.io/kind@v0.30.0 && echo "$RUNNER_TEMP/bin" >>"$GITHUB_PATH"
       - run: docker build --tag "$ZK_TEST_IMAGE" .
       - run: docker build --tag "$ZK_TEST_COMPAT_IMAGE" --target compat .
       - run: kind create cluster --config test/cluster/kind.yaml --wait 5m
       - run: kind load docker-image "$ZK_TEST_IMAGE" "$ZK_TEST_COMPAT_IMAGE"
-      - name: Install Helm 4
-        run: GOBIN="$RUNNER_TEMP/bin" go install helm.sh/helm/v4/cmd/helm@v4.2.0 && echo "$RUNNER_TEMP/bin" >>"$GITHUB_PATH"
-      # Without micromamba, the tests compile rclone and other tools, which outlasts their timeouts.
-      - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
-        with:
-          init-shell: none
-      - run: npm run test:cluster
+      - name: Install Flux
+        if: contains(matrix.files, 'flux')
+        run: |
+          kubectl apply --server-side -f https://github.com/fluxcd/flux2/releases/download/v2.9.2/install.yaml
+          kubectl -n flux-system wait --for=condition=Available --timeout=5m deployment/source-controller deployment/helm-controller
+      - name: Install cert-manager
+        if: contains(matrix.files, 'cert-manager')
+        timeout-minutes: 10
+        run: |
+          kubectl apply --server-side -f https://github.com/cert-manager/cert-manager/releases/download/v1.21.1/cert-manager.yaml
+          kubectl -n cert-manager wait --for=condition=Available --timeout=5m deployment --all
+          # The webhook rejects requests until its CA has been injected.
+          until kubectl apply --dry-run=server -f deploy/kubernetes/cert-manager/certificates.yaml; do sleep 2; done
+      # GitHub sets CI, so a scenario that is skipped for lack of its controller fails the job.
+      - name: Run the scenarios
+        env:
+          FILES: ${{ matrix.files }}
+        run: |
+          for file in $FILES; do paths+=("test/cluster/$file.scenarios.ts"); done
+          npm run test:cluster -- "${paths[@]}"
       - if: always()
         uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
-          name: CLUSTER.md
+          name: cluster-report-${{ matrix.name }}
           path: bench/CLUSTER.md
+          overwrite: true

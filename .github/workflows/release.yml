@@ -50,6 +50,10 @@ jobs:
     needs: check
     uses: ./.github/workflows/ci.yml
 
+  cluster:
+    needs: check
+    uses: ./.github/workflows/cluster.yml
+
   files:
     needs: check
     runs-on: ubuntu-24.04
@@ -108,7 +112,7 @@ jobs:
           retention-days: 7
 
   publish:
-    needs: [test, files, images]
+    needs: [test, cluster, files, images]
     runs-on: ubuntu-24.04
     timeout-minutes: 60
     permissions:

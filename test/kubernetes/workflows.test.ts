@@ -1,5 +1,5 @@
 // Checks the GitHub workflows without running them.
-import { readdirSync, readFileSync } from 'node:fs';
+import { globSync, readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { expect, it } from 'vitest';
@@ -7,6 +7,7 @@ import { parse } from 'yaml';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const workflows = readdirSync(`${root}/.github/workflows`);
+const readWorkflow = (name: string) => parse(readFileSync(`${root}/.github/workflows/${name}.yml`, 'utf8'));
 
 it('the workflows pass actionlint without findings', async () => {
   const actionlint = 'github.com/rhysd/actionlint/cmd/actionlint@v1.7.7';
@@ -20,7 +21,7 @@ it('the workflows pass actionlint without findings', async () => {
 }, 300_000);
 
 it('ci.yml has jobs for every shard of every tier in .ci/run', () => {
-  const { jobs } = parse(readFileSync(`${root}/.github/workflows/ci.yml`, 'utf8'));
+  const { jobs } = readWorkflow('ci');
   const tiers = readFileSync(`${root}/.ci/run`, 'utf8').match(/(?<=\btier )[^;\n]*\bnpm [^;\n]+/g);
   const commands: readonly string[] = jobs.tier.strategy.matrix.command;
   const expected = tiers?.flatMap((tier) => {
@@ -32,12 +33,28 @@ it('ci.yml has jobs for every shard of every tier in .ci/run', () => {
   expect(commands).toEqual(expected);
 });
 
+it('runs each file of cluster scenarios in exactly one job, with a unique artifact name', () => {
+  const { strategy, steps } = readWorkflow('cluster').jobs.kind;
+  const jobs: readonly { name: string; files: string }[] = strategy.matrix.include;
+  const listed = jobs.flatMap(({ files }) => files.split(' ').map((file) => `${file}.scenarios.ts`));
+  expect(listed.sort()).toEqual(globSync('*.scenarios.ts', { cwd: `${root}/test/cluster` }).sort());
+  expect(new Set(jobs.map(({ name }) => name)).size).toBe(jobs.length);
+  expect(steps.at(-1).with.name).toContain('matrix.name');
+});
+
+it.each(['ci', 'cluster'])('publishes a release only after %s.yml has passed', (name) => {
+  const { jobs } = readWorkflow('release');
+  const callers = Object.keys(jobs).filter((job) => jobs[job].uses === `./.github/workflows/${name}.yml`);
+  expect(jobs.publish.needs).toContain(callers[0]);
+  // A condition such as always() would override the dependency.
+  expect(jobs.publish).not.toHaveProperty('if');
+  expect(readWorkflow(name).on).toHaveProperty('workflow_call');
+});
+
 it('runs the same tests for a dry run as for a tag', () => {
-  const [ci, release] = ['ci', 'release'].map((name) =>
-    parse(readFileSync(`${root}/.github/workflows/${name}.yml`, 'utf8')),
-  );
+  const [ci, cluster, release] = ['ci', 'cluster', 'release'].map(readWorkflow);
   // The two runs differ only in their ref and event.
-  expect(JSON.stringify([ci.jobs, release.jobs.test])).not.toMatch(
+  expect(JSON.stringify([ci.jobs, cluster.jobs, release.jobs.test, release.jobs.cluster])).not.toMatch(
     /github\.(?:ref|event(?!_name == 'schedule'))/,
   );
   expect(ci.jobs.tier.env.ZK_TEST_RELEASES).toContain(`github.workflow == '${release.name}'`);
