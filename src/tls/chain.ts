@@ -28,17 +28,12 @@ export function buildChain(
 ): Chain {
   const chain: ParsedCertificate[] = [];
   // If ca.crt has both a CA and its renewal, prefer the renewal.
-  const latestFirst = authorities.toSorted(
-    (a, b) => Date.parse(b.certificate.notAfter) - Date.parse(a.certificate.notAfter),
-  );
+  const latestFirst = authorities.toSorted(byLatestExpiry);
   let next = leaf;
   while (next !== undefined) {
     const child = next;
     chain.push(child);
-    const anchor = latestFirst.find(
-      (authority) =>
-        isSameCertificate(authority, child) || (canBeTrustedCa(authority) && hasSigned(authority, child)),
-    );
+    const anchor = latestFirst.find((authority) => isAnchorOf(authority, child));
     if (anchor !== undefined) return { chain, anchor, untrusted: undefined };
     next = candidates.find(
       (candidate) => !chain.includes(candidate) && candidate.x509.ca && hasSigned(candidate, child),
@@ -56,12 +51,30 @@ export function listNeededCas(
   candidates: readonly ParsedCertificate[],
   authorities: readonly ParsedCertificate[],
 ): readonly ParsedCertificate[] {
-  const { chain, anchor } = buildChain(leaf, candidates, authorities);
-  if (anchor === undefined) return [];
-  const issuers = [...chain.slice(1), anchor].filter((issuer) => !isSameCertificate(issuer, leaf));
-  if (hasSigned(anchor, anchor)) return issuers;
-  const remaining = authorities.filter((authority) => !isSameCertificate(authority, anchor));
-  return [...issuers, ...listNeededCas(anchor, [], remaining)];
+  const { chain } = buildChain(leaf, candidates.toSorted(byLatestExpiry), authorities);
+  const paths = authorities
+    .filter((authority) => isAnchorOf(authority, chain.at(-1) ?? leaf))
+    .map((anchor) => {
+      const remaining = authorities.filter((authority) => !isSameCertificate(authority, anchor));
+      return [anchor, ...(hasSigned(anchor, anchor) ? [] : listNeededCas(anchor, [], remaining))];
+    });
+  // A renewed or cross-signed CA offers several paths, and one valid path is enough.
+  const expiryOfPath = (path: readonly ParsedCertificate[]) => Math.min(...path.map(expiryOf));
+  const [longestLived] = paths.toSorted((a, b) => expiryOfPath(b) - expiryOfPath(a));
+  if (longestLived === undefined) return [];
+  return [...chain, ...longestLived].filter((issuer) => !isSameCertificate(issuer, leaf));
+}
+
+function isAnchorOf(authority: ParsedCertificate, child: ParsedCertificate): boolean {
+  return isSameCertificate(authority, child) || (canBeTrustedCa(authority) && hasSigned(authority, child));
+}
+
+function byLatestExpiry(a: ParsedCertificate, b: ParsedCertificate): number {
+  return expiryOf(b) - expiryOf(a);
+}
+
+function expiryOf({ certificate }: ParsedCertificate): number {
+  return Date.parse(certificate.notAfter);
 }
 
 /** Reports each certificate in the file whose elliptic curve Java does not support. */

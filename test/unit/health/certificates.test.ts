@@ -169,6 +169,18 @@ describe('the CAs of a chain', () => {
         [middleFor(long), rootFor(short)],
         'expires',
       ],
+      [
+        'passes an intermediate next to its renewal',
+        [lowerLeaf, middleFor(short), middleFor(long)],
+        [rootFor(long)],
+        'ok',
+      ],
+      [
+        'passes a new root that the outgoing root has also cross-signed',
+        [lowerLeaf],
+        [middleFor(long), createAuthority(middle, period(-9, 800)), rootFor(short)],
+        'ok',
+      ],
       ['finds the leaf behind another CA', [unrelated(long), leaf], [rootFor(short)], 'expires-soon: ca.crt'],
       ['ignores an old copy of the CA in tls.crt', [leaf, rootFor(short)], [rootFor(long)], 'ok'],
     ])('%s', async (_, chain, authorities, result) => {
