@@ -105,7 +105,7 @@ const decoration = /\b(?:MON|TUE|WED|THU|FRI|SAT|SUN)[A-Z]*|\bAT\b|\(.* .*\)|\[.
 const compactTime = /^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)/;
 /** A time of day, followed by either a negative offset or the end of a range. */
 const rangePattern =
-  /(?<![\d:])(?<start>\d\d?:\d\d)[\d:.,]*(?: ?[AP]M)?(?<gap> ?)-(?<hours>\d\d?)(?:(?<colon>:?)(?<minutes>\d\d))?\b/;
+  /(?<![\d:])(?<start>\d\d?:\d\d)(?<seconds>[\d:.,]*)(?: ?[AP]M)?(?<gap> ?)-(?<hours>\d\d?)(?:(?<colon>:?)(?<minutes>\d\d))?\b/;
 /** The start of an RFC 3339 time, which programs write. */
 const machineTimestamp = /\dT\d\d:\d\d:\d\d/;
 
@@ -117,7 +117,7 @@ function parseCalendarTime(text: string): ParseResult<number> {
   if (localTime === undefined || !/^[A-Z/_]*$/.test(zoneName)) return { ok: false, expected: expectedTime };
   // These zone names invert the sign of their offset: Etc/GMT+5 is five hours behind UTC.
   if (offset && zoneName === 'ETC/GMT') return { ok: false, expected: expectedTime };
-  if (isTimeRange(withoutDate, zoneName, machineTimestamp.test(text)))
+  if (isTimeRange(withoutDate, zoneName, Number(date?.year), machineTimestamp.test(text)))
     return { ok: false, expected: expectedTime };
 
   const [zoneOffset, ...otherOffsets] = offset ? [formatOffset(offset)] : (zoneOffsets[zoneName] ?? []);
@@ -136,20 +136,32 @@ function parseCalendarTime(text: string): ParseResult<number> {
 }
 
 /** True for `14:30:00-15:00 UTC`. The end of a range looks like a negative offset, as in `09:30-05:00 EST`. */
-function isTimeRange(text: string, zoneName: string, isMachineTimestamp: boolean): boolean {
-  const { start, gap, hours, colon, minutes } = rangePattern.exec(text)?.groups ?? {};
+function isTimeRange(text: string, zoneName: string, year: number, isMachineTimestamp: boolean): boolean {
+  const { start, seconds, gap, hours, colon, minutes } = rangePattern.exec(text)?.groups ?? {};
   if (start === undefined) return false;
   const isCompact = colon === '';
   // `date -R` and Go write an offset as ` -0500`, which is not a way to write the end of a range.
   if (gap && isCompact) return false;
   const end = `${pad(hours)}:${pad(minutes)}`;
-  // No zone is more than 12 hours behind UTC, and these regions have no negative offsets.
-  if (end > '12:00' || /^(?:[AP]M$|(?:AFRICA|ASIA|AUSTRALIA|EUROPE)\/)/.test(zoneName)) return true;
-  const offsets = zoneOffsets[zoneName];
-  if (offsets) return !offsets.includes(`-${end}`);
+  // No zone is more than 12 hours behind UTC.
+  if (end > '12:00' || /^[AP]M$/.test(zoneName)) return true;
+  const offsets = zoneOffsets[zoneName] ?? listRegionOffsets(zoneName, year);
+  // RFC 3339 allows -00:00 for UTC, but only after seconds.
+  if (offsets) return !offsets.includes(end === '00:00' && seconds ? 'Z' : `-${end}`);
   // An offset is often set apart from the time, as in `01:30 -03:00 ART`.
   const looksLikeOffset = (gap && hours?.length === 2) || isCompact || isMachineTimestamp;
   return !looksLikeOffset && zoneName !== '' && end > start.padStart(5, '0');
+}
+
+/** Returns the winter and summer offsets of a zone such as America/New_York, or undefined if there is no such zone. */
+function listRegionOffsets(timeZone: string, year: number): readonly string[] | undefined {
+  if (!timeZone.includes('/')) return undefined;
+  try {
+    const formatter = new Intl.DateTimeFormat('en', { timeZone, timeZoneName: 'longOffset' });
+    return [0, 6].map((month) => /[+-].*/.exec(formatter.format(Date.UTC(year, month)))?.[0] ?? 'Z');
+  } catch {
+    return undefined;
+  }
 }
 
 /** Extracts the date, the time of day and the offset, in that order. Whatever remains should be a zone name. */
