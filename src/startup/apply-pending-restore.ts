@@ -16,9 +16,10 @@ import {
   finishRestore,
   isRestorePending,
 } from '../volume/changes/staged-restore.ts';
+import { hasLogWriter } from '../volume/log-writer.ts';
 import { restoreLockPath } from '../volume/paths.ts';
 import { requestExpired } from '../volume/records/expiry.ts';
-import type { DataDirs } from '../volume/volume.ts';
+import { type DataDirs, distinctDirs } from '../volume/volume.ts';
 import type { StartupProcess } from './startup-process.ts';
 
 /** Once a restore is pending, zk-restore only prints its result and exits. */
@@ -91,6 +92,8 @@ async function applyOnLockedVolume(program: string, dirs: DataDirs): Promise<boo
   try {
     // The command that had the lock may have canceled the restore.
     if (!isRestorePending(dirs)) return true;
+    // The volume's lock does not exclude a server that zk-entrypoint did not start.
+    if (distinctDirs(dirs).some(hasLogWriter)) return false;
     const expiryReason = findRestoreExpiryReason(dirs);
     if (expiryReason === undefined) {
       finishRestore(dirs);

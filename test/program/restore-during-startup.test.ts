@@ -1,6 +1,6 @@
 // Tests zk-restore on a server that is waiting or on hold. The server must not exit in response, because the end of its
 // container would kill the command.
-import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { closeSync, existsSync, globSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { execa } from 'execa';
 import { expect, it, onTestFinished } from 'vitest';
 import { isRestorePending } from '../../src/volume/changes/staged-restore.ts';
@@ -95,6 +95,18 @@ it('starts a server that was on hold, after a confirmed restore', async () => {
   expect(isRestorePending(dirs)).toBe(false);
   expect(await restore('--replace=0x2ffffffff')).toMatchObject({ status: 0 });
   expect(await readOutput(launched)).toContain(launched);
+});
+
+it('does not replace a log that a server without the lock is writing', async () => {
+  const { start, restore, readOutput, dirs } = await createServer(1, { ZK_HOLD_ON_VOLUME_ERROR: 'true' });
+  writeData(dirs);
+  writeFileSync(`${dirs.dataDir}/zk-bootstrap.json`, 'corrupt');
+  await start('startup is on hold');
+  const log = openSync(globSync(`${dirs.dataLogDir}/version-2/log.*`)[0] ?? '', 'r+');
+  onTestFinished(() => closeSync(log));
+  await restore('--replace=0x2ffffffff');
+  expect(await readOutput(launched)).toContain('error[restore-not-finished]');
+  expect(isRestorePending(dirs)).toBe(true);
 });
 
 it('applies a restore while zk-gen-config waits', async () => {

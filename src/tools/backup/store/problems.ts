@@ -82,7 +82,7 @@ export function prefixPossiblyOutdated(
     severity: 'error',
     subject: prefix,
     message: `${prefix} has no ensemble ID and may be outdated: another prefix, which may be unrelated, shares a member address and has a higher zxid; the candidates, newest first, are ${formatPrefixes(candidates)}`,
-    fix: `run ${formatRestoreCommand(timeMs)} PREFIX on this server, with the newest prefix that belongs to your ensemble (the server then exits, and applies the backup when it restarts); or set ZK_RESTORE_FROM (chart: restore.from) to the URL of one backup, which zk-backup list ${quoteForShell(destination)} shows`,
+    fix: `run ${formatRestoreCommand(timeMs)} PREFIX on this server, with the newest prefix that belongs to your ensemble (the server then applies the backup); or set ZK_RESTORE_FROM (chart: restore.from) to the URL of one backup, which zk-backup list ${quoteForShell(destination)} shows`,
   };
 }
 
