@@ -67,7 +67,7 @@ spec:
     - "*.zk-headless.zookeeper.svc.cluster.local"
     - "*.zk-headless.zookeeper.svc"
     - "*.zk-headless.zookeeper"
-    - "*.zk-headless"
+    - "*.zk-headless" # Node.js and OpenSSL ignore such a short wildcard, so their clients must add the namespace
     - zk-zookeeper
     - zk-zookeeper.zookeeper
     - zk-zookeeper.zookeeper.svc
