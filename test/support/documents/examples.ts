@@ -26,6 +26,7 @@ const lifecycle = 'test/cluster/release.ts';
 const backupJob = 'test/cluster/backup.scenarios.ts';
 const restricted = 'test/cluster/restricted.scenarios.ts';
 const move = 'test/cluster/move.scenarios.ts';
+const flux = 'test/cluster/flux.scenarios.ts';
 const otherChart = 'test/cluster/bitnami-migration.scenarios.ts';
 const awsCli = 'needs the AWS CLI';
 const argoCd = 'needs Argo CD';
@@ -44,7 +45,7 @@ export const exampleTests: Readonly<Record<string, Readonly<Record<string, reado
   },
   'deploy/helm/zk-bootstrap/README.md': { '': [clientSide] },
   'deploy/monitoring/README.md': {
-    'Set up': ['edits files in the clone', clientSide, clientSide],
+    'Set up': [clientSide, 'edits files in the clone', clientSide, clientSide],
   },
   'docs/backup.md': {
     'Back up': [plain],
@@ -60,6 +61,7 @@ export const exampleTests: Readonly<Record<string, Readonly<Record<string, reado
   },
   'docs/gitops.md': {
     'Pause and resume Argo CD': [clientSide, argoCd, argoCd, argoCd, argoCd],
+    'If an upgrade is rejected': [flux, flux],
   },
   'docs/images.md': {
     Building: [containers, 'needs Podman', containers],
