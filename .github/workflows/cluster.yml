@@ -25,16 +25,18 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        # Each job's scenarios take about 20 minutes on two cores, and its images and cluster about 10 more.
+        # The aim is about 20 minutes of scenarios in each job, and 10 for its images and cluster.
         include:
           - name: manifests
             files: plain readme delayed-startup
           - name: upgrades
             files: lifecycle render-only
-          - name: scaling
-            files: rollout scaling
-          - name: recovery
-            files: served-record backup restore quorum-password
+          - name: rollout-check
+            files: rollout
+          - name: served-record
+            files: served-record
+          - name: scaling-and-recovery
+            files: scaling backup restore quorum-password
           - name: migrations
             files: bitnami-migration bitnami-scaling bitnami-takeover incubator-chart
           - name: controllers
