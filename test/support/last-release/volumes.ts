@@ -33,6 +33,7 @@ export const volumeCommits = [
   '7f9e93b8',
   '5dcbbb0d',
   '1538c35a',
+  'b95209c2',
 ] as const;
 
 /** The recorded releases that support dynamic membership and backups. */
@@ -47,6 +48,7 @@ export const dynamicCommits = [
   '7f9e93b8',
   '5dcbbb0d',
   '1538c35a',
+  'b95209c2',
 ] as const;
 
 export type Scenario = 'served' | 'start-failed' | 'dynamic';
