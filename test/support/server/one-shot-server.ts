@@ -24,7 +24,8 @@ export class OneShotServer extends ServerProcess {
     chmodSync(directory, 0o755);
     this.spawn(launcherPath('zk-entrypoint'), [], {
       ...serverEnvironment(directory),
-      ZK_HOME: findLocalZooKeeper(process.env, directory),
+      // A test that provides a fake installation must run without a real one.
+      ZK_HOME: overrides.ZK_HOME ?? findLocalZooKeeper(process.env, directory),
       ZK_HEAP_SIZE: '64m',
       ZK_JVM_FLAGS: quickJvmFlags,
       JMXDISABLE: 'true',
