@@ -26,6 +26,10 @@ const groupWriteAndSearch = 0o030;
 /** Takes the place of an errno name if a file with a secret cannot be made private. */
 export const notPrivateCode = 'chmod failed';
 
+/** The kubelet does not apply fsGroup to hostPath and NFS volumes. Startup as root chowns the server's files itself. */
+export const startAsRootFix =
+  'if the volume ignores fsGroup, start the container as root (chart: security.enabled=false)';
+
 const fixesByCode: Readonly<Record<string, string>> = {
   EISDIR:
     'correct the path or its mount: it names a directory, which Docker creates if the file to mount does not exist',
@@ -77,9 +81,10 @@ export function explainFileFailure(path: string, code: string): WriteFailure {
   ];
   // With OnRootMismatch, the kubelet skips a volume whose top directory already has the group.
   const inKubernetes = `set fsGroup: ${gid} and fsGroupChangePolicy: Always in the pod's securityContext`;
+  const alternatives = stats.uid === uid ? inKubernetes : `${inKubernetes}; ${startAsRootFix}`;
   return {
     reason: `: it ${describeOwner(stats)}`,
-    fix: `as root, run: ${commands.join(' && ')}; or ${inKubernetes}`,
+    fix: `as root, run: ${commands.join(' && ')}; or ${alternatives}`,
   };
 }
 

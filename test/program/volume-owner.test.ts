@@ -130,7 +130,9 @@ describe.runIf(process.getuid?.() === 0)("with another user's file on the volume
       const volume = await createVolume(name, access);
       const { status, stderr } = await volume.startWithoutRoot();
       expect([status === 0, printedIds(stderr)[0]], stderr).toEqual([id !== unreadable, id]);
-      if (id) expect(stderr).toContain(`[${id}]: ${volume.path} `);
+      if (!id) return;
+      expect(stderr).toContain(`[${id}]: ${volume.path} `);
+      expect(findFix(stderr, id)).toContain('start the container as root');
     });
   });
 

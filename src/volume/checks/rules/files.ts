@@ -1,6 +1,7 @@
 // Validates that the snapshots and transaction logs on a volume are readable, complete and in the right directories.
 // Missing or misplaced files either stop ZooKeeper or make it silently lose acknowledged writes.
 
+import { startAsRootFix } from '../../../base/permissions.ts';
 import { formatRemoval } from '../../../settings/definition.ts';
 import { displayName, nativeName, suggestSetting } from '../../../settings/resolve.ts';
 import { epochOf } from '../../../zookeeper/data/zxid.ts';
@@ -27,7 +28,7 @@ export function checkReadable(
     message: `${path} cannot be read (${code}), and must not be treated as empty`,
     fix:
       code === 'EACCES'
-        ? `make ${path} readable by ${uid === undefined ? 'this user' : `uid ${uid}`}: set fsGroup in the pod's securityContext, or use chown`
+        ? `make ${path} readable by ${uid === undefined ? 'this user' : `uid ${uid}`}: set fsGroup in the pod's securityContext, or use chown; ${startAsRootFix}`
         : `check the volume and what is mounted at ${path}`,
   }));
 }
