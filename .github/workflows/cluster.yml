@@ -25,7 +25,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        # The aim is about 20 minutes of scenarios in each job, and 10 for its images and cluster.
+        # Each job's scenarios take at most 20 minutes on two cores. That leaves 10 of the intended 30 for its images and cluster.
         include:
           - name: manifests
             files: plain readme delayed-startup
