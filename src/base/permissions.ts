@@ -1,6 +1,7 @@
 // Explains why a path is not accessible, and suggests securityContext values that fit the directory's owner and mode.
 import { accessSync, constants, existsSync, statSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
+import { startAsRootFix } from './fs-group.ts';
 import { shell } from './shell.ts';
 
 /** The ownership and mode of an existing directory. */
@@ -25,10 +26,6 @@ const groupWriteAndSearch = 0o030;
 
 /** Takes the place of an errno name if a file with a secret cannot be made private. */
 export const notPrivateCode = 'chmod failed';
-
-/** The kubelet does not apply fsGroup to hostPath and NFS volumes. Startup as root chowns the server's files itself. */
-export const startAsRootFix =
-  'if the volume ignores fsGroup, start the container as root (chart: security.enabled=false)';
 
 const fixesByCode: Readonly<Record<string, string>> = {
   EISDIR:

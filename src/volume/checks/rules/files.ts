@@ -1,7 +1,7 @@
 // Validates that the snapshots and transaction logs on a volume are readable, complete and in the right directories.
 // Missing or misplaced files either stop ZooKeeper or make it silently lose acknowledged writes.
 
-import { startAsRootFix } from '../../../base/permissions.ts';
+import { startAsRootFix } from '../../../base/fs-group.ts';
 import { formatRemoval } from '../../../settings/definition.ts';
 import { displayName, nativeName, suggestSetting } from '../../../settings/resolve.ts';
 import { epochOf } from '../../../zookeeper/data/zxid.ts';
