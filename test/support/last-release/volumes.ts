@@ -35,6 +35,7 @@ export const volumeCommits = [
   '1538c35a',
   'b95209c2',
   'ed53bfc4',
+  'a6bf3292',
 ] as const;
 
 /** The recorded releases that support dynamic membership and backups. */
@@ -51,6 +52,7 @@ export const dynamicCommits = [
   '1538c35a',
   'b95209c2',
   'ed53bfc4',
+  'a6bf3292',
 ] as const;
 
 export type Scenario = 'served' | 'start-failed' | 'dynamic';
