@@ -96,13 +96,10 @@ function probe(path: string): SpawnSyncReturns<string> | undefined {
  * cannot log while it waits for its child. A timeout would be unsafe: when an NFS 3 request is killed, the kernel sends an
  * unlock, which could release the lock of the next attempt. Descriptor 4 is this process's stderr.
  *
- * The shell waits for the watcher, because Node as PID 1 would never reap an orphan.
+ * A pipeline works without /dev/fd, unlike process substitution. It also reaps the watcher, which Node as PID 1 would not.
  */
-const watchedCommand = `exec 5> >(exec 3<&-; read -rt 10; (($? > 128)) && ZK_LOG_FORMAT=$1 exec "\${@:2:3}" 2>&4)
-"\${@:5}"
-status=$?
-exec 5>&-
-wait $! 2>/dev/null
+const watchedCommand = `"\${@:5}" | { exec 3<&-; read -rt 10; (($? > 128)) && ZK_LOG_FORMAT=$1 exec "\${@:2:3}" 2>&4; }
+status=\${PIPESTATUS[0]}
 ((status > 128)) && kill -$((status - 128)) $$
 exit $status`;
 

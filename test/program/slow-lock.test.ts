@@ -1,4 +1,5 @@
-// Tests startup on a file system whose lock service does not answer, where even `flock -n` blocks.
+// Tests startup on a file system whose lock service does not answer, where even `flock -n` blocks, and the watcher
+// that reports it.
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { it } from 'vitest';
@@ -48,3 +49,27 @@ it.runIf(process.getuid?.() === 0)('leaves no zombie process if Node is PID 1', 
   const { stdout, stderr } = await run('', ['--input-type=module', '--eval', script], {}, asPid1);
   expect(stdout.trim(), stderr).toBe('1');
 });
+
+it.runIf(process.getuid?.() === 0)(
+  'starts the server with its lock if /dev/fd is missing',
+  async ({ expect }) => {
+    using directory = temporaryDirectory();
+    const environment = {
+      ...serverEnvironment(directory.path),
+      ZK_HOME: createFakeHome(directory.path, fakeServer),
+      ZK_CLIENT_PORT: String(await freePort()),
+    };
+    // The end of the PID namespace kills any process that hangs.
+    const script = `cd "$1" && mkdir dev && touch dev/null && mount --bind /dev/null dev/null && mount --rbind dev /dev &&
+    timeout -s KILL 25 "$0"; exit`;
+    const namespace = ['unshare', '--pid', '--fork', '--mount-proc', 'sh', '-c', script] as const;
+    const { status, stderr } = await run(
+      '',
+      [launcherPath('zk-entrypoint'), directory.path],
+      environment,
+      namespace,
+    );
+    expect(status, stderr).toBe(0);
+    expect(stderr).not.toMatch(/lock request|volume-not-locked/);
+  },
+);
