@@ -3,11 +3,13 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { OperationalError } from '../src/base/problem.ts';
+import { minJavaRelease } from '../src/config/installation.ts';
 import { ensureRelease } from '../src/tools/local/release/download.ts';
 import { debianVersion, findSource } from '../src/tools/local/release/find.ts';
+import { detectJava } from '../src/tools/local/release/java.ts';
 import { newestVersionFor } from '../src/tools/local/release/versions.ts';
 import { supportsGuard } from '../src/zookeeper/guard.ts';
-import { findInstallation, readVersion } from '../src/zookeeper/installation.ts';
+import { readVersion } from '../src/zookeeper/installation.ts';
 
 const print = (text: string): void => console.error(`build: ${text}`);
 
@@ -29,10 +31,12 @@ export async function buildGuard(): Promise<void> {
 }
 
 async function zookeeperClassPath(): Promise<string> {
-  const java = findInstallation(undefined, process.env).java?.release;
+  const java = detectJava(process.env).java?.release;
   const source = findSource(undefined, process.env, java);
-  if (source.kind === 'debian' && supportsGuard(debianVersion())) return '/usr/share/java/zookeeper.jar';
-  if (source.kind === 'release' && supportsGuard(readVersion(join(source.home, 'bin/zkServer.sh'))))
+  const canCompileAgainst = (version: string | undefined): boolean =>
+    version !== undefined && supportsGuard(version) && minJavaRelease(version) <= (java ?? Infinity);
+  if (source.kind === 'debian' && canCompileAgainst(debianVersion())) return '/usr/share/java/zookeeper.jar';
+  if (source.kind === 'release' && canCompileAgainst(readVersion(join(source.home, 'bin/zkServer.sh'))))
     return join(source.home, 'lib/*');
   // The bundler defines this constant for the commands.
   Object.assign(globalThis, { DEFAULT_MIRROR: '' });

@@ -128,3 +128,11 @@ it.each([
   await machine.start(['--data-dir=ensemble']);
   expect(printedIds((await machine.zkLocal(['stop', target], variables)).stderr)).toEqual([id]);
 });
+
+it('queries a Java without a release file, and keeps the installed ZooKeeper', async () => {
+  using machine = createMachine();
+  writeFileSync(join(machine.path, 'bin/java'), `#!/bin/sh\necho 'openjdk version "11.0.30"' >&2\n`);
+  const { stderr } = await machine.start(['--zookeeper=3.10'], { HOME: machine.path });
+  expect(printedIds(stderr)).toEqual(['java-too-old']);
+  expect((await machine.start([])).stderr).toContain(`home=${machine.path}/release `);
+});

@@ -10,7 +10,7 @@ import { exitCodes, OperationalError } from '../../base/problem.ts';
 import { restoreBlockingStreams, writeStdout } from '../../base/streams.ts';
 import { checkJava } from '../../config/installation.ts';
 import { dispatch, type Invocation } from '../../settings/cli/dispatch.ts';
-import { findInstallation, readVersion } from '../../zookeeper/installation.ts';
+import { readVersion } from '../../zookeeper/installation.ts';
 import { subcommandNames, withSubcommands } from './control/subcommands.ts';
 import { isDetachedProcess, startDetached } from './detach.ts';
 import { flagDefinitions, type Options, parseOptions } from './options.ts';
@@ -18,6 +18,7 @@ import { checkPath } from './paths.ts';
 import { cacheVariable, findCache } from './release/cache.ts';
 import { ensureRelease } from './release/download.ts';
 import { debianVersion, findSource, layOutDebianPackage, type Source } from './release/find.ts';
+import { detectJava } from './release/java.ts';
 import { ensureShell } from './release/shell.ts';
 import { checkPinned } from './release/versions.ts';
 import type { EnsembleConfig } from './servers/ensemble.ts';
@@ -80,7 +81,7 @@ async function startEnsemble(
 
 /** Selects a ZooKeeper release, checks that this machine can run the servers, and downloads the release if necessary. */
 async function provideZooKeeper(options: Options): Promise<Pick<EnsembleConfig, 'version' | 'prepareHome'>> {
-  const { java, javaHome } = findInstallation(undefined, process.env);
+  const { java, javaHome } = detectJava(process.env);
   const source = findSource(options.zookeeper, process.env, java?.release);
   const version = findVersion(source);
   const problems = [
