@@ -14,7 +14,8 @@ const importMetaUrl = "const importMetaUrl = require('node:url').pathToFileURL(_
 const banner = [
   "if (typeof process.execve !== 'function') {",
   "  const msg = 'Node ' + process.version + ' (' + process.execPath + ') is too old; Node 22.15 or newer is needed';",
-  "  const fix = 'put a newer node first on PATH; for npx and npm scripts: npm install --save-dev node-' + process.platform + '-' + process.arch + '@24';",
+  "  const platform = (process.platform + '-' + process.arch).replace('darwin-arm64', 'bin-darwin-arm64');",
+  "  const fix = 'put a newer node first on PATH; for npx and npm scripts: npm install --save-dev node-' + platform + '@24';",
   "  const entry = { level: 'ERROR', time: new Date().toISOString(), program: 'zk-bootstrap', msg, fix };",
   '  process.stderr.write(/^json$/i.test(process.env.ZK_LOG_FORMAT)',
   "    ? JSON.stringify(entry) + '\\n' : 'zk-bootstrap: error: ' + msg + '\\n  fix: ' + fix + '\\n');",
