@@ -127,7 +127,7 @@ function stampExamples(text: string, plan: Plan): string {
       /version: .*(\n +repository: )file:\S+\/deploy\/helm\/zk-bootstrap$/gm,
       `version: ${version}$1oci://${chartPath}`,
     )
-    .replace(/^npm install --save-dev git\+file:.*/gm, installPackageCommands(plan).join('\n'));
+    .replace(/^npm pack .*\nnpm install .*/gm, installPackageCommands(plan).join('\n'));
 }
 
 /** Makes the Argo CD, Flux and k3s examples read the published chart instead of a Git repository or the user's registry. */

@@ -26,7 +26,7 @@ it('the package is built when it is installed globally from git', { timeout: 180
   // Commit the package, install it globally from that repository, and run its command, which the build has extended.
   const script = `git init -q && git add . && git -c user.name=test -c user.email=test@localhost commit --no-gpg-sign -qm test
     cd .. && npm install --offline --global --prefix "$PWD" "git+file://$PWD/repository" >&2 && bin/tool`;
-  const env = { PATH: process.env.PATH, HOME: scratch.path };
+  const env = { PATH: process.env.PATH, HOME: scratch.path, npm_config_allow_git: 'root' };
   expect((await execa('sh', ['-c', script], { cwd, env, extendEnv: false })).stdout).toContain('built');
 });
 

@@ -1,5 +1,5 @@
 // Tests the project as a new user gets it: from a clone, a tarball or a git URL, with an empty package cache.
-import { chmodSync, chownSync, copyFileSync, existsSync, globSync, mkdirSync, writeFileSync } from 'node:fs';
+import { chmodSync, chownSync, copyFileSync, existsSync, mkdirSync, writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -13,7 +13,7 @@ const checkout = fileURLToPath(new URL('../..', import.meta.url));
 const isRoot = process.getuid?.() === 0;
 
 /** The installation commands in README.md and docs/local.md. */
-const [readme = '', guide = ''] = examplesRunBy('test/server/installed.test.ts')
+const [readme = '', guide = '', fromGit = ''] = examplesRunBy('test/server/installed.test.ts')
   .filter(({ code }) => code.includes('npm install'))
   .map(({ code }) => code);
 
@@ -58,7 +58,7 @@ it('runs the quick start from the README in a new clone', { timeout: 360_000 }, 
 /** Runs the commands in a new project, whose test script passes only if an ensemble is serving. */
 async function expectServer(
   commands: string,
-  source: string,
+  clone: string,
   directory: string,
   user: { uid?: number; gid?: number } = {},
 ) {
@@ -72,9 +72,15 @@ async function expectServer(
   if (user.uid !== undefined)
     for (const path of [project, home, join(home, '.npmrc'), join(project, 'package.json')])
       if (existsSync(path)) chownSync(path, user.uid, user.gid ?? user.uid);
-  const address = 'git+file:///path/to/the/clone';
-  expect(commands).toContain(address);
-  const { exitCode, all } = await execa('bash', ['-euc', commands.replace(address, source)], {
+  const placeholder = '/path/to/the/clone';
+  expect(commands).toContain(placeholder);
+  // npm 12 is stricter than the npm that comes with Node.
+  const script = `npm install --prefix ~/tools npm@12.2.3
+    PATH=~/tools/node_modules/.bin:$PATH
+    ${commands.replace(placeholder, clone)}
+    npm ci
+    node_modules/.bin/zk-local --version`;
+  const { exitCode, all } = await execa('bash', ['-euc', script], {
     cwd: project,
     env: { HOME: home, npm_config_cache: join(home, 'cache'), TMPDIR: home },
     reject: false,
@@ -91,10 +97,8 @@ describe('the installed package', { timeout: 360_000 }, () => {
   it('runs an ensemble when installed from the tarball that npm pack creates in a new clone', async () => {
     using directory = temporaryDirectory();
     const clone = await cloneInto(directory.path);
-    // npm pack also installs the build dependencies.
-    await execa('npm', ['pack'], { cwd: clone, env: { npm_config_cache: join(directory.path, 'cache') } });
-    const [file = ''] = globSync('*.tgz', { cwd: clone });
-    await expectServer(guide, join(clone, file), directory.path);
+    expect(guide).toBe(readme);
+    await expectServer(readme, clone, directory.path);
   });
 
   it.skipIf(!isRoot)('runs an ensemble when a non-root user installs it from a git URL', async () => {
@@ -102,7 +106,7 @@ describe('the installed package', { timeout: 360_000 }, () => {
     chmodSync(directory.path, 0o755);
     const clone = await cloneInto(directory.path);
     await execa('chown', ['-R', '1000:1000', clone]);
-    await expectServer(readme, `git+file://${clone}`, directory.path, { uid: 1000, gid: 1000 });
+    await expectServer(fromGit, clone, directory.path, { uid: 1000, gid: 1000 });
   });
 });
 

@@ -56,7 +56,7 @@ describe('the released files', () => {
       pages.flatMap(
         (path) =>
           stamped(path).match(
-            /\b(?:helm |repository: ).*deploy\/helm.*|.*(?:git\+file:|registry\.example\/zk-bootstrap).*/g,
+            /\b(?:helm |repository: ).*deploy\/helm.*|.*(?:path\/to\/the\/clone|0\.1\.0\.tgz|git\+file:|registry\.example\/zk-bootstrap).*/g,
           ) ?? [],
       ),
     ).toEqual([]);
