@@ -5,6 +5,7 @@ import { type Block, readBlocks } from './blocks.ts';
 /** Runs examples against the image and three servers in containers. */
 const containers = 'test/container/documents.test.ts';
 const compose = 'test/container/compose.test.ts';
+const anonymousLogs = 'test/container/anonymous-logs.test.ts';
 const composeWithTls = 'test/container/compose-tls.test.ts';
 /** Runs examples in pods with a simulated API server. */
 const pods = 'test/container/kubernetes.test.ts';
@@ -84,12 +85,14 @@ export const exampleTests: Readonly<Record<string, Readonly<Record<string, reado
   },
   'docs/local.md': {
     '': [installed],
+    'Package managers': [installed],
     'Scale the ensemble': [scale],
     'Recover from a lost majority': ['test/server/zk-local-first-use.test.ts'],
     'In a container': ['test/container/local.test.ts'],
   },
   'docs/migrating.md': {
     'Replace the image': [containers, clientSide],
+    'On an anonymous volume': [anonymousLogs, anonymousLogs],
     'From another chart to this one': [otherChart],
     'From the incubator chart': [clientSide, clientSide, clientSide, clientSide],
     'From any other image': [containers],

@@ -1,0 +1,101 @@
+// Follows the migration guide for a Compose project whose transaction logs are on anonymous volumes. Plain ZooKeeper in the
+// compat image, which declares the same volumes, stands in for the official image.
+import { globSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { beforeAll, expect, it } from 'vitest';
+import { Writer } from '../support/client/clients.ts';
+import { Container, runLabels, uniqueName } from '../support/container/containers.ts';
+import { buildImage, imageName } from '../support/container/images.ts';
+import { readSectionCode } from '../support/documents/blocks.ts';
+import { printedIds, temporaryDirectory } from '../support/process/run.ts';
+
+const image = imageName('compat');
+const quickJvm = '-XX:+UseSerialGC -XX:TieredStopAtLevel=1';
+const [moveLogs = '', start = ''] = readSectionCode('docs/migrating.md', 'On an anonymous volume');
+
+beforeAll(async () => void (await buildImage('compat')), 900_000);
+
+function openProject(names: readonly string[]) {
+  const directory = temporaryDirectory();
+  const [name, labels] = [uniqueName(), runLabels()];
+  const members =
+    names.length > 1 ? names.map((host, index) => `server.${index + 1}=${host}:2888:3888;2181`) : [];
+  const zooCfg = `dataDir=/data dataLogDir=/datalog clientPort=2181 tickTime=2000 initLimit=5 syncLimit=2 ${members.join(' ')}`;
+  const plain = `echo $$ZOO_MY_ID >/data/myid; echo '${zooCfg}' | tr ' ' '\\n' >/tmp/zoo.cfg
+    exec java ${quickJvm} -cp '/opt/zookeeper/lib/*' org.apache.zookeeper.server.quorum.QuorumPeerMain /tmp/zoo.cfg`;
+  const shell = async (script: string) =>
+    (await execa('bash', ['-c', script], { cwd: directory.path, stdin: 'ignore' })).stdout;
+  const container = async (service: string) =>
+    new Container(await shell(`docker compose ps --all --quiet ${service}`));
+  return {
+    path: directory.path,
+    shell,
+    container,
+    /** Waits until the server serves, and returns its client address. */
+    async address(service: string) {
+      const server = await container(service);
+      await server.untilSucceeds(['zk-ok', '--ready', '--host', '127.0.0.1:2181']);
+      return `${Object.values((await server.inspect()).addresses)[0]}:2181`;
+    },
+    write(migrated: readonly string[]) {
+      const services = names.map((hostname, index) => {
+        const environment = {
+          ZOO_MY_ID: String(index + 1),
+          ZOO_SERVERS: members.join(' '),
+          JVMFLAGS: quickJvm,
+        };
+        const launch = migrated.includes(hostname)
+          ? { environment: { ...environment, ZOO_DATA_LOG_DIR: '/data' } }
+          : { environment, user: '1000:1000', entrypoint: ['sh', '-c', plain] };
+        return [hostname, { image, hostname, labels, volumes: [`${hostname}:/data`], ...launch }];
+      });
+      const volumes = Object.fromEntries(names.map((volume) => [volume, { labels }]));
+      const project = {
+        name,
+        services: Object.fromEntries(services),
+        volumes,
+        networks: { default: { labels } },
+      };
+      writeFileSync(join(directory.path, 'compose.yaml'), JSON.stringify(project));
+    },
+    async [Symbol.asyncDispose]() {
+      await shell('docker compose down --volumes --timeout 0');
+      directory[Symbol.dispose]();
+    },
+  };
+}
+
+it.each([1, 3])('keeps every write of %i servers', { timeout: 400_000 }, async (size) => {
+  const names = ['zoo1', 'zoo2', 'zoo3'].slice(0, size);
+  await using project = openProject(names);
+  const addresses = () => Promise.all(names.map(project.address));
+  project.write([]);
+  await project.shell('docker compose up --detach');
+  const writer = new Writer(await addresses(), '/writes', 20);
+  writer.start();
+  try {
+    await writer.untilWritten(20);
+    // The first server skips step 1, and must be repaired by it.
+    project.write(['zoo1']);
+    await project.shell('docker compose up --detach --no-deps zoo1');
+    const refused = await project.container('zoo1');
+    expect(await refused.untilExited()).toBe(78);
+    expect(printedIds(await refused.logs())).toContain('data-in-other-folder');
+
+    for (const [index, service] of names.entries()) {
+      await project.shell(moveLogs.replace('zoo1', service).replace('zk-bootstrap:compat', image));
+      const backup = globSync(`backup-${service}.*/*/version-2/*`, { cwd: project.path }).sort();
+      expect(backup.join()).toMatch(/data\/version-2\/snapshot\..*datalog\/version-2\/log\./);
+      project.write(names.slice(0, index + 1));
+      await project.shell(`service=${service}\n${start}`);
+      writer.moveTo(await addresses());
+      await writer.untilWritten(20);
+    }
+  } finally {
+    await writer.stop();
+  }
+
+  await project.shell('docker compose rm --stop --force --volumes && docker compose up --detach');
+  for (const address of await addresses()) expect(await writer.missingOn(address)).toEqual([]);
+});
