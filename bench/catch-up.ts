@@ -6,7 +6,7 @@ import { formatComparison, runInterleaved } from './compare.ts';
 import { Ensemble, type Launcher } from './ensemble.ts';
 import { withImage } from './image.ts';
 import { writeSection } from './readme.ts';
-import { startWithData, type Volume, volumes } from './volumes.ts';
+import { selectVolumes, startWithData, type Volume, volumes } from './volumes.ts';
 import { valueBytes, znodePath } from './workload.ts';
 
 const rounds = Number(process.env.ROUNDS ?? 5);
@@ -79,7 +79,7 @@ await withImage(async (image) => {
     '`zk-entrypoint` sync',
   ];
   const rows: (readonly string[])[] = [];
-  for (const volume of [volumes.small, volumes.large])
+  for (const volume of selectVolumes([volumes.small, volumes.large]))
     for (const mode of modes) {
       rows.push([volume.name, mode, ...(await measure(image, volume, mode))]);
       writeSection('catch-up', rounds, headers, rows);

@@ -1,5 +1,4 @@
-// Summarizes the rounds of the throughput benchmark in its table, and in one line of the project's README.
-import { readFileSync, writeFileSync } from 'node:fs';
+// Summarizes the rounds of the throughput benchmark in its table.
 import { formatRange } from './compare.ts';
 import { median } from './median.ts';
 import type { LoadResult } from './turns.ts';
@@ -43,28 +42,6 @@ export function formatRows(samples: readonly Sample[]): readonly (readonly strin
       }),
     ]),
   );
-}
-
-const headlinePatterns: Readonly<Record<string, RegExp>> = {
-  Warm: /(?<=#throughput\) of a warm server is )[\d.]+ to [\d.]+/,
-  Warming: /(?<=While the JVM warms up, it is )[\d.]+ to [\d.]+/,
-};
-
-/** States the lowest and highest median ratio of each phase, so that the README cannot pick a favorable case. */
-export function writeHeadline(samples: readonly Sample[]): void {
-  const path = new URL('../README.md', import.meta.url);
-  let readme = readFileSync(path, 'utf8');
-  for (const [phase, own] of Map.groupBy(samples, (sample) => sample.phase)) {
-    const ratios = groupByCase(own).map((group) => median(findRatios(group, 'toolkit', 'requestsPerSecond')));
-    const pattern = headlinePatterns[phase];
-    if (!pattern?.test(readme))
-      throw new Error(`README.md does not state the throughput of the phase ${phase}`);
-    readme = readme.replace(
-      pattern,
-      `${Math.min(...ratios).toFixed(2)} to ${Math.max(...ratios).toFixed(2)}`,
-    );
-  }
-  writeFileSync(path, readme);
 }
 
 function groupByCase(samples: readonly Sample[]): readonly (readonly Sample[])[] {

@@ -8,7 +8,7 @@ import { withImage } from './image.ts';
 import { mixedRequests } from './load.ts';
 import { writeSection } from './readme.ts';
 import { formatThreads, measureCompilerShare, readThreads } from './threads.ts';
-import { baseline, formatRows, headers, type Sample, writeHeadline } from './throughput-report.ts';
+import { baseline, formatRows, headers, type Sample } from './throughput-report.ts';
 import { loadInTurns } from './turns.ts';
 import { startWithData, volumes } from './volumes.ts';
 
@@ -62,7 +62,11 @@ const options = yargs(process.argv.slice(2))
     },
     samples: { string: true, describe: 'A file that collects the samples of several runs for one table' },
     threads: { boolean: true, describe: 'Print the CPU time and context switches of each thread pool' },
-    write: { boolean: true, default: true, describe: 'Update the pages; --no-write only prints the table' },
+    write: {
+      boolean: true,
+      default: true,
+      describe: 'Update bench/README.md; --no-write only prints the table',
+    },
   })
   .check(
     ({ rounds, warming, warm }) =>
@@ -162,7 +166,5 @@ await withImage(async (image) => {
 });
 
 const isComparison = [baseline, 'toolkit'].every((name) => samples.some(({ variant }) => variant === name));
-if (options.write && isComparison) {
-  writeSection('throughput', 'varying', headers, formatRows(samples));
-  writeHeadline(samples);
-} else console.log(formatTable(headers, formatRows(samples)));
+if (options.write && isComparison) writeSection('throughput', 'varying', headers, formatRows(samples));
+else console.log(formatTable(headers, formatRows(samples)));
