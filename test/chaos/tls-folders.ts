@@ -1,4 +1,4 @@
-// Usage: node test/chaos/tls-folders.ts [--folders 5000] [--seed 1] [--release 3.9.5]
+// Usage: node test/chaos/tls-folders.ts [--folders 5000] [--seed 1] [--release 3.9]
 //
 // Generates certificate directories with random mistakes and runs the startup checks on them. Each accepted directory is then
 // tried on a real ZooKeeper, and between two servers that query each other. Prints totals, and exits with code 1 if an
@@ -18,7 +18,7 @@ const { values } = parseArgs({
     release: { type: 'string', default: current },
   },
 });
-const release = releases.find((name) => name === values.release);
+const release = releases.find((name) => `${name}.`.startsWith(`${values.release}.`));
 if (release === undefined) throw new Error(`expected one of ${releases.join(', ')}, got ${values.release}`);
 
 const certificate = createAuthority('anybody', valid).issue({ commonName: 'zk', validity: valid });
