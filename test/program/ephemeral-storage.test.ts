@@ -1,6 +1,7 @@
 // Starts servers in simulated containers whose data or transaction logs would not be on their persistent volume.
 import { describe, expect, it } from 'vitest';
 import { bitnamiDirs, Deployment } from '../support/fixes/deployment.ts';
+import { findFix } from '../support/fixes/printed-fix.ts';
 import { printedIds } from '../support/process/run.ts';
 
 const compatImage = {
@@ -78,6 +79,23 @@ describe.runIf(process.getuid?.() === 0)('in a container', () => {
     server.mount(...volumes);
     server.mountTmpfs(...tmpfs);
     expect(await validate(server)).toEqual({ status, ids });
+  });
+
+  it.each([
+    [1, 'zk-restore'],
+    [2, 'zk-restore'],
+    [3, 'ZK_AUTO_RESYNC'],
+  ])('advises moving the logs of %i voters off a tmpfs with %s', async (voters, remedy) => {
+    using server = new Deployment();
+    server.environment = {
+      ZK_REPLICAS: String(voters),
+      ZK_HOST_NAME: 'zk-0.zk',
+      ZK_DATA_LOG_DIR: '/datalog',
+    };
+    server.mount('/var/lib/zookeeper');
+    server.mountTmpfs('/datalog');
+    const fix = findFix((await server.run('zk-gen-config --print')).stderr, 'logs-not-persistent');
+    expect(fix.match(/zk-restore|ZK_AUTO_RESYNC/g)).toEqual([remedy]);
   });
 
   it("warns that a user-supplied zoo.cfg's data directory is not on the volume", async () => {
