@@ -119,9 +119,10 @@ export function formatSetting(displayName: string, text: string): string {
   return `${name}${separator}${text}${container === undefined ? '' : ` in ${container}`}`;
 }
 
-/** Like `formatSetting`, but quotes the value for a shell if necessary. */
+/** Like `formatSetting`, but quotes the value for a shell if necessary. No shell reads an entry in a variable or file. */
 export function formatAssignment(displayName: string, text: string): string {
-  return formatSetting(displayName, quoteForShell(text));
+  const isEntry = splitDisplayName(displayName).container !== undefined;
+  return formatSetting(displayName, isEntry ? text : quoteForShell(text));
 }
 
 /** Returns the instruction that unsets a setting, or removes its entry from the enclosing variable or file. */

@@ -132,6 +132,9 @@ function suggestFix(definition: SettingDefinition, origin: Origin): string {
   const intended = definition.isSecret
     ? undefined
     : findIntendedValue(origin.text, definition.parser, definition.unit);
+  // Pasted into an env file or a manifest, an assignment with a shell's quotes would repeat the mistake.
+  if (intended !== undefined && /^["']/.test(origin.text) && assign(intended).endsWith("'"))
+    return `set ${origin.displayName} to ${intended} (quotes must not become part of the value)`;
   if (intended !== undefined) return assign(intended);
   if (definition === settingsTable.members) return `${correct}, in the form ${definition.example}`;
   return definition.default === undefined ? correct : `${correct}, or ${remove} for the default`;

@@ -137,3 +137,15 @@ it.each<readonly [Readonly<Record<string, string>>, string | undefined]>([
   );
   expect(note?.message.split(', ').find((change) => /heap/i.test(change))).toBe(heap);
 });
+
+it.each([
+  [
+    { KAFKA_OPTS: "-Dzookeeper.4lw.commands.whitelist='*'" },
+    '-Dzookeeper.4lw.commands.whitelist=* in KAFKA_OPTS',
+  ],
+  [{ ZK_4LW_COMMANDS_WHITELIST: "'*'" }, 'set ZK_4LW_COMMANDS_WHITELIST to * '],
+  [{ ZK_4LW_COMMANDS_WHITELIST: '"ruok, srvr"' }, 'set ZK_4LW_COMMANDS_WHITELIST to ruok, srvr '],
+])('does not repeat the quotes of %j in the fix', (variables, fix) => {
+  const { settings } = translateEnvironment({ ZOOKEEPER_CLIENT_PORT: '2181', ...variables });
+  expect(settings.problems).toMatchObject([{ id: 'invalid-value', fix: expect.stringContaining(fix) }]);
+});
