@@ -24,6 +24,7 @@ import { errorCode, exitCodes, OperationalError, type Problem } from './problem.
 
 /** The size limit for the files read here, such as setting values, myid, zoo.cfg and certificates. */
 const maxBytes = 1024 ** 2;
+export const tooLargeCode = 'larger than 1 MiB';
 /** All reads share one buffer, because startup reads dozens of small files. Its extra byte reveals a file that is too large. */
 const readBuffer = Buffer.allocUnsafeSlow(maxBytes + 1);
 
@@ -87,7 +88,7 @@ export function readBytes(path: string): Buffer {
     if (stats.isDirectory()) throw fileError('EISDIR');
     if (!stats.isFile()) throw fileError('not a regular file');
     const length = fillReadBuffer(file);
-    if (length > maxBytes) throw fileError('larger than 1 MiB');
+    if (length > maxBytes) throw fileError(tooLargeCode);
     return Buffer.from(readBuffer.subarray(0, length));
   } finally {
     closeSync(file);

@@ -36,12 +36,15 @@ function suggestAfterFailedChown({ path, owner, user }: AccessDenial): string {
     : `run the server as the owner, with ZK_USER=${formatOwner(owner)}; or ${chown}`;
 }
 
-/** Root itself was denied. ZK_USER cannot help, because root reads the volume before it switches to that user. */
+/**
+ * Root itself was denied. ZK_USER cannot help, because root reads the volume before it switches to that user. Group 0 can
+ * write the image's conf and log directories, on which the chart mounts volumes.
+ */
 function suggestForSquashedRoot({ path, owner }: AccessDenial): string {
   const cause = 'root has no privileges here, as on NFS with root_squash';
   return owner.uid === 0
-    ? `${cause}: chown ${path} to another user on the NFS server or the volume's host, and start the container as that user`
-    : `${cause}: start the container as the owner (runAsUser: ${owner.uid}; chart: security.enabled=true and security.runAsUser=${owner.uid})`;
+    ? `${cause}: chown ${path} to another user on the NFS server or the volume's host, and start the container as that user in group 0`
+    : `${cause}: start the container as the owner in group 0 (Docker: --user ${owner.uid}:0; Kubernetes: runAsUser: ${owner.uid} and runAsGroup: 0; chart: security.enabled=true and security.runAsUser=${owner.uid})`;
 }
 
 function formatOwner({ uid, gid }: Owner): string {

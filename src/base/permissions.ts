@@ -125,7 +125,10 @@ export function explainPermissions(
   const { path, uid: owner, gid: group, mode, isVolume } = nearest;
   const allows = (bits: number) => (mode & bits) === bits;
   const securityContextValues: string[] = [];
-  if (owner !== 0 && allows(ownerWriteAndSearch)) securityContextValues.push(`runAsUser: ${owner}`);
+  // Changing the user for a directory of the image could cost the access to the volume.
+  const needsOnlyGroup = !isVolume && allows(groupWriteAndSearch);
+  if (owner !== 0 && allows(ownerWriteAndSearch) && !needsOnlyGroup)
+    securityContextValues.push(`runAsUser: ${owner}`);
   // fsGroup adds the process to a group, which is enough if the directory's group can already write. On a volume, the
   // kubelet also grants the fsGroup write access, so any group works. It does not do that for files in the image.
   if (allows(groupWriteAndSearch)) securityContextValues.push(`fsGroup: ${group}`);
@@ -135,7 +138,7 @@ export function explainPermissions(
   if (securityContextValues.length > 0)
     fixes.push(`set ${securityContextValues.join(' or ')} in the pod's securityContext`);
   if (!isVolume) fixes.push(`mount a volume at ${directory} with fsGroup: ${user.gid}`);
-  const usualFix = `${fixes.join(', or ')}; outside Kubernetes, use chown`;
+  const usualFix = `${fixes.join(', or ')}; outside Kubernetes, use ${needsOnlyGroup ? `--user ${user.uid}:${group} with Docker, or ` : ''}chown`;
   return {
     reason: `: ${path} ${describeOwner(nearest)}`,
     fix: suggestOwnershipFix({ path, owner: nearest, user, isVolume }, usualFix),

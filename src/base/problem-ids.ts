@@ -171,6 +171,7 @@ export type ProblemId =
   | 'join-conflicts'
   | 'join-has-no-effect'
   | 'join-servers-left-over'
+  | 'jvm-flag-overridden'
   | 'jvm-flag-removed'
   | 'kafka-start-script-missing'
   | 'kept-members-differ'

@@ -24,6 +24,23 @@ export function findOwningSetting(key: string): SettingName | undefined {
   return settingByValueKey.get(key) ?? settingBySwitchKey.get(key);
 }
 
+/** Like `findOwningSetting`, but also searches the keys in each `location`. A later setting names them more exactly. */
+export function findWritingSetting(key: string): SettingName | undefined {
+  const matches = (word: string): boolean =>
+    word.endsWith('*') ? key.startsWith(word.slice(0, -1)) : key === word;
+  const listed = settingEntries.findLast(
+    ([, { writtenTo }]) =>
+      writtenTo && 'location' in writtenTo && writtenTo.location.split(/,? /).some(matches),
+  );
+  return findOwningSetting(key) ?? listed?.[0];
+}
+
+export function findImageVariable({ variables }: Dialect, key: string): string | undefined {
+  return Object.entries(variables).find(
+    ([, entry]) => entry.treatedAs === 'zoo.cfg value' && entry.key === key,
+  )?.[0];
+}
+
 /** Returns the setting that a variable configures. Lines without a dedicated setting belong to `extraConfig`. */
 export function findTargetSetting(
   { membersVariable }: Dialect,

@@ -2,7 +2,6 @@
 
 import type { Problem } from '../base/problem.ts';
 import { displayName, nativeName, type Settings } from '../settings/resolve.ts';
-import { settingsTable } from '../settings/table.ts';
 import type { Installation, Java, PackagedEnv } from '../zookeeper/installation.ts';
 import { isAtLeast } from '../zookeeper/version.ts';
 
@@ -60,7 +59,7 @@ function zooKeeperNotFound(settings: Settings): Problem {
       home === undefined
         ? `no ZooKeeper found: ${subject} is not on PATH`
         : `no ZooKeeper found: ${subject}, from ${displayName(settings, 'home')}, is not an executable file`,
-    fix: `set ${nativeName(settings, 'home')} to the ZooKeeper installation directory, such as ${settingsTable.home.example}`,
+    fix: `if a mount hides the installation, mount that volume at the data directory instead; otherwise, set ${nativeName(settings, 'home')} to the directory that contains bin/zkServer.sh`,
   };
 }
 

@@ -29,6 +29,7 @@ export interface JvmLaunch {
     readonly JMXHOSTNAME?: string | undefined;
     readonly authenticates?: boolean;
     readonly usesTls?: boolean;
+    readonly isTlsUnusable?: boolean;
     readonly overrides?: readonly string[];
   };
   /** The directory of the server guard, the Java add-on against data loss (docs/guard.md), if it is enabled. */
@@ -92,9 +93,10 @@ function launchCommands(launch: JvmLaunch): readonly string[] {
     prepend('CLIENT_JVMFLAGS', [`-D${thresholdProperty}=WARN`, ...clientFlags].join(' '), ' '),
     ...(jmx.JMXPORT ? [assignIfUnset('JMXPORT', jmx.JMXPORT)] : []),
     ...(jmx.JMXHOSTNAME ? [assignIfUnset('JMXHOSTNAME', jmx.JMXHOSTNAME)] : []),
-    // Never assign false, because the user's script may have enabled a protection.
+    // The user's script may have enabled a protection, so assign false only if every client is rejected.
     ...(jmx.authenticates ? [assign('JMXAUTH', 'true')] : []),
     ...(jmx.usesTls ? [assign('JMXSSL', 'true')] : []),
+    ...(jmx.isTlsUnusable ? [assign('JMXSSL', 'false')] : []),
     // JMX is off by default, because it opens a random port on all addresses. jcmd can enable it at any time.
     `[ -n "\${JMXPORT:-}" ] || ${assignIfUnset('JMXDISABLE', 'true')}`,
     // Unlike JVMFLAGS, this variable does not apply to clients. The user's flags stay last, and so take precedence.

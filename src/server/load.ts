@@ -8,9 +8,10 @@ import { fileURLToPath } from 'node:url';
 import { actAs, findAccount, type ServerAccount } from '../base/accounts.ts';
 import { readCpuLimit } from '../base/cpu-limit.ts';
 import { isExecutable } from '../base/exec.ts';
-import { ignoreErrors, readText } from '../base/files.ts';
+import { ignoreErrors, readText, tooLargeCode } from '../base/files.ts';
 import { randomId, readContainerMounts, readHost } from '../base/host.ts';
 import { readMemoryCeiling, readMemoryLimit } from '../base/memory-limit.ts';
+import { errorCode } from '../base/problem.ts';
 import { checkConfluentTemplate, unknownVariables } from '../compat/images/index.ts';
 import { findLoginModules, isKafkaModule } from '../config/jaas.ts';
 import { chooseJmx, type ReadJmxFile } from '../config/jvm/jmx.ts';
@@ -201,5 +202,11 @@ function readLoginModules(server: Server, environment: NodeJS.ProcessEnv) {
   return { loginModules, missingLoginModules, missingSaslProvider: isMissing ? provider : undefined };
 }
 
-const readJmxFile: ReadJmxFile = (path) =>
-  ignoreErrors(() => ({ text: readText(path), isPrivate: (statSync(path).mode & 0o066) === 0 }));
+const readJmxFile: ReadJmxFile = (path) => {
+  try {
+    return { text: readText(path), isPrivate: (statSync(path).mode & 0o066) === 0 };
+  } catch (error) {
+    // A key store or trust store can be large, and only has to be readable.
+    return errorCode(error) === tooLargeCode ? { text: '', isPrivate: false } : undefined;
+  }
+};

@@ -129,10 +129,10 @@ function listDirectories(server: Server, configFiles: readonly PlannedFile[]): r
   ];
 }
 
-function listZooCfgEntries(
+export function listZooCfgEntries(
   server: MemberServer,
   { initLimit, extra }: ServerConfiguration,
-  { listensOnAllAddresses }: RenderOptions,
+  { listensOnAllAddresses }: RenderOptions = {},
 ): readonly ConfigEntry[] {
   const { settings, ensemble, mode, version, allJvmFlags } = server;
   const values = { ...settings.values, initLimit };
@@ -165,7 +165,7 @@ function findStores({ settings, certificates }: Server, purpose: Purpose) {
 }
 
 /** A starting server sends these four-letter commands to learn which member list its peers use. */
-const peerCommands = ['srvr', 'conf', 'envi'];
+export const peerCommands: readonly string[] = ['srvr', 'conf', 'envi'];
 
 function withPeerCommands(whitelist: string): string {
   const commands = whitelist.split(', ');

@@ -40,6 +40,7 @@ const strictExemptIds: readonly ProblemId[] = [
   'admin-server-shows-secrets',
   'client-address-not-bound',
   'jmx-rejects-clients',
+  'jvm-flag-overridden',
   'logs-not-persistent',
   'sasl-provider-not-found',
   'sasl-provider-without-jaas',

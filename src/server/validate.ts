@@ -14,7 +14,8 @@ import { checkMembers } from '../volume/membership/check.ts';
 import type { VolumeProblem } from '../volume/problems.ts';
 import type { StartupOutcome } from '../zookeeper/startup-outcome.ts';
 import { type DerivedSettings, deriveSettings } from './derived-settings.ts';
-import { type Plan, type RenderOptions, renderPlan } from './render.ts';
+import { checkOverriddenFlags } from './overridden-flags.ts';
+import { listZooCfgEntries, type Plan, type RenderOptions, renderPlan } from './render.ts';
 import { hasEnsemble, type MemberServer, type Server } from './server.ts';
 
 /** All problems, and the plan unless one of them is an error. */
@@ -33,6 +34,8 @@ export function buildPlan(server: Server, outcome?: StartupOutcome, options?: Re
   const problems = [...findConfigurationProblems(server, configuration), ...findVolumeProblems(server)];
   const { heap } = configuration;
   const canRender = hasEnsemble(server) && heap !== undefined && !problems.some(isError);
+  if (canRender)
+    problems.push(...checkOverriddenFlags(server, listZooCfgEntries(server, configuration, options)));
   return {
     plan: canRender ? renderPlan(server, { ...configuration, heap }, outcome, options) : undefined,
     problems,

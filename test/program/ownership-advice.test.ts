@@ -12,8 +12,11 @@ const toolkit = copyToolkitForAllUsers();
 afterAll(() => toolkit[Symbol.dispose]());
 
 const squashedRoot = ['setpriv', '--bounding-set', '-chown,-dac_override,-dac_read_search,-fowner'] as const;
-const switchUser = (id: string): string =>
-  `data:text/javascript,process.setgroups([]);process.setgid(${id});process.setuid(${id})`;
+/** @param user UID or UID:GID */
+function switchUser(user: string): string {
+  const [uid, gid = uid] = user.split(':');
+  return `data:text/javascript,process.setgroups([]);process.setgid(${gid});process.setuid(${uid})`;
+}
 
 function createVolume(owner: string, mode: string, directories: readonly string[]) {
   const directory = temporaryDirectory();
@@ -35,6 +38,8 @@ function createVolume(owner: string, mode: string, directories: readonly string[
   function start(wrapper: readonly string[], userId?: string, overrides = {}) {
     // A new container has new directories outside the volume.
     execFileSync('rm', ['-rf', 'conf', 'logs'], { cwd: directory.path });
+    if (userId)
+      execFileSync('install', ['-d', '-o1000', '-g0', '-m775', 'conf', 'logs'], { cwd: directory.path });
     const node = [process.execPath, ...(userId ? ['--import', switchUser(userId)] : [])];
     const command = [...wrapper, ...node, join(toolkit.path, 'dist/zk-gen-config.cjs'), '--wait'];
     return run('', command, { ...environment, ...overrides }, ['env']);
@@ -72,7 +77,9 @@ describe.runIf(process.getuid?.() === 0)('on a volume that ignores fsGroup', () 
     const { start } = createVolume('1001:1001', '700', used);
     const { stderr } = await start(squashedRoot);
     expect(stderr).not.toMatch(/as root|fsGroup/);
-    const owner = extract(findFix(stderr, 'volume-unreadable'), /runAsUser: (\d+)/);
+    const fix = findFix(stderr, 'volume-unreadable');
+    const owner = `${extract(fix, /runAsUser: (\d+)/)}:${extract(fix, /runAsGroup: (\d+)/)}`;
+    expect(fix).toContain(`--user ${owner}`);
     expect(await start([], owner)).toMatchObject({ status: 0 });
   });
 

@@ -6,6 +6,7 @@ import { execa } from 'execa';
 import { expect, it } from 'vitest';
 import { saslProvider } from '../../src/zookeeper/zoo-cfg.ts';
 import { runSessions } from '../support/client/java-sessions.ts';
+import { extract, findFix } from '../support/fixes/printed-fix.ts';
 import { type NamespacedServer, NamespacedServers } from '../support/server/namespaced-servers.ts';
 import { current } from '../support/server/zookeeper-jars.ts';
 
@@ -39,6 +40,11 @@ function writePasswordFile({ directory }: NamespacedServer, mode: number): strin
   return `${jmx}.password.file=${path}`;
 }
 
+async function createKeyStore({ address }: NamespacedServer, path: string): Promise<void> {
+  const options = `-genkeypair -keyalg EC -dname CN=jmx -ext san=ip:${address} -storepass changeit`;
+  await execa('keytool', [...options.split(' '), '-keystore', path]);
+}
+
 it('serves JMX on one port, and requires the password that the flags configure', async () => {
   await using ensemble = await NamespacedServers.create(current, 1);
   const server = ensemble.server(1);
@@ -63,8 +69,7 @@ it('serves JMX with TLS, which JMXSSL enables without changing the registry', as
   await using ensemble = await NamespacedServers.create(current, 1);
   const server = ensemble.server(1);
   const store = join(server.directory, 'jmx.p12');
-  const options = `-genkeypair -keyalg EC -dname CN=jmx -ext san=ip:${server.address} -storepass changeit`;
-  await execa('keytool', [...options.split(' '), '-keystore', store]);
+  await createKeyStore(server, store);
   const storeFlags = (kind: string) => [
     `-Djavax.net.ssl.${kind}=${store}`,
     `-Djavax.net.ssl.${kind}Password=changeit`,
@@ -83,6 +88,34 @@ it('serves JMX with TLS, which JMXSSL enables without changing the registry', as
   expect(await connect(server, ...storeFlags('trustStore'), '-Dregistry.ssl=true')).toBe(
     'rejected rejected ok',
   );
+});
+
+it('starts without a usable key store, and serves JMX with TLS after the printed fixes', async () => {
+  await using ensemble = await NamespacedServers.create(current, 1);
+  const server = ensemble.server(1);
+  const [store, config] = [join(server.directory, 'jmx.p12'), join(server.directory, 'tls.properties')];
+  // With each of these options, Java loads the key store at startup.
+  const tls = `${jmx}.registry.ssl=true ${jmx}.ssl.enabled.protocols=TLSv1.2 ${writePasswordFile(server, 0o600)}`;
+  const startWith = (flag: string) =>
+    restart(server, { ...jmxPort(server), JMXSSL: 'true', KAFKA_JMX_OPTS: `${tls} ${flag}` });
+
+  await startWith('');
+  const flag = extract(findFix(server.output, 'jmx-rejects-clients'), /add (\S+=)FILE/) + config;
+  writeFileSync(config, `javax.net.ssl.keyStore=${store}\njavax.net.ssl.keyStorePassword=changeit\n`, {
+    mode: 0o400,
+  });
+
+  for (const withMissingStore of [`-Djavax.net.ssl.keyStore=${store}`, flag]) {
+    await startWith(withMissingStore);
+    expect(server.output).toContain(`mount the key store at ${store} `);
+    expect(await connect(server)).toBe('unreachable unreachable unreachable');
+  }
+
+  await createKeyStore(server, store);
+  await startWith(flag);
+  const trust = [`-Djavax.net.ssl.trustStore=${store}`, '-Djavax.net.ssl.trustStorePassword=changeit'];
+  expect(await connect(server, ...trust, '-Dregistry.ssl=true')).toBe('rejected rejected ok');
+  expect(server.output).not.toContain('admin-server-shows-secrets');
 });
 
 it("admits the owner of a SASL znode, with the user's JAAS file and with ZK_SASL_USERS", async () => {

@@ -54,7 +54,7 @@ function checkJmxPort({ JMX_PORT = '', KAFKA_JMX_PORT, JMXPORT }: Environment): 
       id: 'jmx-port-ignored',
       severity: 'warning',
       subject: 'JMX_PORT',
-      message: 'JMX_PORT has no effect; the port stays closed',
+      message: 'JMX_PORT has no effect; a jmxremote.port flag, if you set one, still opens its port',
       fix: `unset JMX_PORT, or set KAFKA_JMX_PORT=${quoteForShell(JMX_PORT.trim())}, which opens JMX without authentication unless KAFKA_JMX_OPTS enables it`,
     },
   ];

@@ -50,6 +50,16 @@ export function indirectJvmFlags(environment: JvmEnvironment): readonly JvmFlag[
   ];
 }
 
+/** Orders the flags as the JVM reads them, so that a later flag overrides an earlier one. The command line has rank 0. */
+export function sortByPrecedence(flags: readonly JvmFlag[]): readonly JvmFlag[] {
+  const ranks: Readonly<Record<string, number>> = {
+    JAVA_TOOL_OPTIONS: -2,
+    JDK_JAVA_OPTIONS: -1,
+    _JAVA_OPTIONS: 1,
+  };
+  return flags.toSorted((a, b) => (ranks[a.from] ?? 0) - (ranks[b.from] ?? 0));
+}
+
 export function splitFlags(from: string, text = ''): readonly JvmFlag[] {
   return text
     .split(/\s+/)

@@ -5,12 +5,21 @@
 import type { Problem } from '../../base/problem.ts';
 import type { Settings } from '../../settings/resolve.ts';
 import { parseProperties } from '../../zookeeper/zoo-cfg.ts';
-import { findProperty, findPropertyValue, type JvmEnvironment, type JvmFlag, splitFlags } from './flags.ts';
+import {
+  findProperty,
+  findPropertyValue,
+  type JvmEnvironment,
+  type JvmFlag,
+  sortByPrecedence,
+  splitFlags,
+} from './flags.ts';
 import { findScript, type Script } from './scripts.ts';
 
 export interface JmxChoice {
   readonly authenticates: boolean;
   readonly usesTls: boolean;
+  /** True if Java cannot read a TLS file, so TLS must be off even if JMXSSL requests it. */
+  readonly isTlsUnusable: boolean;
   /** The JVM flags that override the user's flags. */
   readonly overrides: readonly string[];
   readonly problems: readonly Problem[];
@@ -31,7 +40,14 @@ export type ReadJmxFile = (
 /** Looks up a property by the part of its name that follows `prefix`. */
 type Properties = (name: string) => string | undefined;
 
+/** A reason why JMX cannot admit a client. */
+interface Obstacle {
+  readonly reason: string;
+  readonly fix: string;
+}
+
 const prefix = 'com.sun.management.jmxremote.';
+const keyStoreProperty = 'javax.net.ssl.keyStore';
 const tlsOptions = [
   'ssl.config.file',
   'ssl.need.client.auth',
@@ -41,6 +57,9 @@ const tlsOptions = [
 
 /** With a login configuration, Java opens no password file. An empty access file then admits no user. */
 const rejectAllFlags = [`-D${prefix}login.config=none`, `-D${prefix}access.file=/dev/null`];
+
+/** Java opens the TLS files only with TLS. Binding to loopback keeps remote clients from sending a password in plaintext. */
+const withoutTlsFlags = [`-D${prefix}registry.ssl=false`, `-D${prefix}host=127.0.0.1`];
 
 /** Returns undefined if the Confluent image's variables are not read, or if no JMX port opens. */
 export function chooseJmx(inputs: JmxInputs, readFile: ReadJmxFile): JmxChoice | undefined {
@@ -55,7 +74,7 @@ export function chooseJmx(inputs: JmxInputs, readFile: ReadJmxFile): JmxChoice |
 
   // Java enables both protections by default. The Confluent image turns them off only if KAFKA_JMX_OPTS is empty.
   const namesFile = Boolean(configPath) || ['password.file', 'access.file', 'login.config'].some(get);
-  const hasKeyStore = Boolean(findProperty(flags, 'javax.net.ssl.keyStore') ?? get('ssl.config.file'));
+  const hasKeyStore = Boolean(findProperty(flags, keyStoreProperty) ?? get('ssl.config.file'));
   const hasTlsOption = isTrue(get('registry.ssl')) || tlsOptions.some(get);
   // JMXAUTH with a password file works in zkServer.sh, and TLS without a key store would only lock its clients out.
   const expectsTls =
@@ -63,28 +82,23 @@ export function chooseJmx(inputs: JmxInputs, readFile: ReadJmxFile): JmxChoice |
   const authenticates = isTrue(JMXAUTH) || isTrue(get('authenticate') ?? String(namesFile));
   const requestsTls = isTrue(JMXSSL) || isTrue(get('ssl') ?? String(expectsTls));
 
-  const tlsObstacle = requestsTls ? checkFile(get('ssl.config.file'), readFile, 'private') : undefined;
-  const obstacle =
-    tlsObstacle ?? (authenticates ? checkLoginFiles(get, readFile, isTrue(JMXAUTH)) : undefined);
-  // Java opens the TLS configuration file only with TLS.
-  const usesTls = requestsTls && tlsObstacle === undefined;
+  const tls = requestsTls || isTrue(get('registry.ssl')) ? inspectTlsFiles(flags, get, readFile) : {};
+  const loginObstacle = authenticates ? checkLoginFiles(get, readFile, isTrue(JMXAUTH)) : undefined;
+  const rejectsAll = Boolean(tls.obstacle ?? loginObstacle);
+  const usesTls = requestsTls && !tls.obstacle;
   return {
-    authenticates: authenticates || obstacle !== undefined,
+    authenticates: authenticates || rejectsAll,
     usesTls,
-    overrides: [...choosePortFlags(inputs, flags, get, usesTls), ...(obstacle ? rejectAllFlags : [])],
-    problems: [
-      ...(obstacle ? [rejectsClients(JMXPORT, obstacle, fileFix)] : []),
-      ...(usesTls && !hasKeyStore
-        ? [rejectsClients(JMXPORT, 'TLS is on, but no key store is set', keyStoreFix)]
-        : []),
+    isTlsUnusable: tls.obstacle !== undefined,
+    overrides: [
+      ...choosePortFlags(inputs, flags, get, usesTls),
+      ...(tls.obstacle ? withoutTlsFlags : []),
+      ...(rejectsAll ? rejectAllFlags : []),
     ],
+    problems: [tls.obstacle, loginObstacle, tls.lacksKeyStore && noKeyStore].flatMap((obstacle) =>
+      obstacle ? rejectsClients(JMXPORT, obstacle) : [],
+    ),
   };
-}
-
-/** The command line overrides two of the variables that the JVM reads itself. */
-function sortByPrecedence(flags: readonly JvmFlag[]): readonly JvmFlag[] {
-  const isWeak = ({ from }: JvmFlag): boolean => from === 'JAVA_TOOL_OPTIONS' || from === 'JDK_JAVA_OPTIONS';
-  return [...flags.filter(isWeak), ...flags.filter((flag) => !isWeak(flag))];
 }
 
 /** Replaces a flag that names a file of flags with those flags. */
@@ -124,34 +138,69 @@ function choosePortFlags(
   return [`-D${prefix}rmi.port=${JMXPORT}`, ...(registryUsesTls ? [`-D${prefix}registry.ssl=true`] : [])];
 }
 
+/** With a TLS configuration file, Java ignores the stores in the flags, and treats even NONE as a path. */
+function inspectTlsFiles(
+  flags: readonly JvmFlag[],
+  get: Properties,
+  readFile: ReadJmxFile,
+): { readonly obstacle?: Obstacle | undefined; readonly lacksKeyStore?: boolean } {
+  const configPath = get('ssl.config.file');
+  if (!configPath) {
+    // The JVM removes quotes from the variables that it reads itself.
+    const path = findPropertyValue(flags, keyStoreProperty)?.replace(/^(["'])(.*)\1$|^["'].*/, '$2');
+    const obstacle = path === 'NONE' ? undefined : checkFile('key store', path, readFile, 'readable');
+    return { obstacle, lacksKeyStore: (path ?? configPath) === undefined };
+  }
+  const text = readFile(configPath)?.text;
+  const stores = new Map(parseProperties(text ?? ''));
+  const obstacle =
+    checkFile('TLS configuration file', configPath, readFile, 'private') ??
+    checkFile('key store', stores.get(keyStoreProperty), readFile, 'readable') ??
+    checkFile('trust store', stores.get('javax.net.ssl.trustStore'), readFile, 'readable');
+  return { obstacle, lacksKeyStore: text !== undefined && !stores.has(keyStoreProperty) };
+}
+
 /** Describes why the JVM would exit instead of enabling authentication. */
 function checkLoginFiles(
   get: Properties,
   readFile: ReadJmxFile,
   mayUseDefaultFile: boolean,
-): string | undefined {
-  const accessObstacle = checkFile(get('access.file'), readFile, 'readable');
+): Obstacle | undefined {
+  const accessObstacle = checkFile('access file', get('access.file'), readFile, 'readable');
   if (accessObstacle !== undefined || get('login.config')) return accessObstacle;
-  if (!get('password.file') && !mayUseDefaultFile) return 'authentication is on, but no password file is set';
-  return checkFile(get('password.file'), readFile, 'private');
+  if (!get('password.file') && !mayUseDefaultFile) return noPasswordFile;
+  return checkFile('password file', get('password.file'), readFile, 'private');
 }
 
 function checkFile(
+  title: string,
   path: string | undefined,
   readFile: ReadJmxFile,
   requirement: 'readable' | 'private',
-): string | undefined {
+): Obstacle | undefined {
   // A path that a script computes is unknown until the script runs.
   if (!path || /[$`]/.test(path)) return undefined;
   const file = readFile(path);
-  if (file === undefined) return `the server's user cannot read ${path}`;
-  return requirement === 'private' && !file.isPrivate ? `other users can access ${path}` : undefined;
+  const fix = `mount the ${title} at ${path} ${asPrivateFile}`;
+  if (file === undefined) return { reason: `the server's user cannot read ${path}`, fix };
+  return requirement === 'private' && !file.isPrivate
+    ? { reason: `other users can access ${path}`, fix }
+    : undefined;
 }
 
-const fileFix = `mount each JMX file with mode 0400 and the server's user as its owner, and name the password file in KAFKA_JMX_OPTS with the property ${prefix}password.file`;
-const keyStoreFix = `add -Djavax.net.ssl.keyStore=FILE and its password to KAFKA_JMX_OPTS; or, to send JMX traffic in plaintext, set -D${prefix}ssl=false there, and unset any JMXSSL`;
+const flagVariable = 'KAFKA_JMX_OPTS (or ZK_JVM_FLAGS, if that is set)';
+const asPrivateFile = "with mode 0400 and the server's user as its owner";
+const noPasswordFile: Obstacle = {
+  reason: 'authentication is on, but no password file is set',
+  fix: `mount a password file ${asPrivateFile}, and name it in ${flagVariable} with the property ${prefix}password.file`,
+};
+/** The AdminServer would show a password in a flag. */
+const noKeyStore: Obstacle = {
+  reason: 'TLS is on, but no key store is set',
+  fix: `set ${keyStoreProperty} and ${keyStoreProperty}Password in a properties file ${asPrivateFile}, and add -D${prefix}ssl.config.file=FILE to ${flagVariable}; or, to send JMX traffic in plaintext, set -D${prefix}ssl=false there, and remove any JMXSSL or registry.ssl`,
+};
 
-function rejectsClients(port: string, reason: string, fix: string): Problem {
+function rejectsClients(port: string, { reason, fix }: Obstacle): Problem {
   const message = `JMX on port ${port} rejects every client, because ${reason}`;
   return { id: 'jmx-rejects-clients', severity: 'warning', subject: 'JMX', message, fix };
 }

@@ -121,6 +121,13 @@ export const compatProblems: readonly ProblemCase[] = [
     }),
   },
   {
+    id: 'jvm-flag-overridden',
+    problems: fromPlan({
+      ZOOKEEPER_CLIENT_PORT: '2181',
+      KAFKA_JMX_OPTS: '-Dzookeeper.admin.enableServer=false',
+    }),
+  },
+  {
     id: 'sasl-provider-without-jaas',
     problems: fromPlan({ ZOOKEEPER_AUTH_PROVIDER_SASL: 'com.example.Sasl' }),
   },

@@ -7,7 +7,7 @@ import { explainPermissions, explainWriteFailure } from '../../../src/base/permi
 import { temporaryDirectory } from '../../support/process/run.ts';
 
 /** Returns the securityContext values, paths and chown command that a fix mentions, in order. */
-const extractSuggestions = (fix: string) => fix.match(/(?:runAsUser|fsGroup): \d+|\/\w+|chown/g);
+const extractSuggestions = (fix: string) => fix.match(/(?:runAsUser|fsGroup): \d+|--user \S+|\/\w+|chown/g);
 
 const userWithId = (id: number) => ({ uid: id, gid: id, startedAsRoot: false });
 
@@ -34,7 +34,12 @@ describe('explainPermissions', () => {
     [
       '/conf',
       { path: '/conf', uid: 1000, gid: 0, mode: 0o775 },
-      ['runAsUser: 1000', 'fsGroup: 0', '/conf', 'fsGroup: 1001'],
+      ['fsGroup: 0', '/conf', 'fsGroup: 1001', '--user 1001:0'],
+    ],
+    [
+      '/conf',
+      { path: '/conf', uid: 1000, gid: 0, mode: 0o755 },
+      ['runAsUser: 1000', '/conf', 'fsGroup: 1001'],
     ],
   ])('suggests mounting a volume over the image directory %s', (path, nearest, suggestions) => {
     const { fix } = explainPermissions(path, { ...nearest, isVolume: false }, userWithId(1001));

@@ -10,11 +10,17 @@ type Variables = Readonly<Record<string, string | undefined>>;
 const J = '-Dcom.sun.management.jmxremote';
 const passwords = `${J}.password.file=/passwords`;
 const keyStore = '-Djavax.net.ssl.keyStore=/store';
+const missingStore = '-Djavax.net.ssl.keyStore=/missing';
 const config = '-Dcom.sun.management.config.file';
 const files = Object.fromEntries(
   Object.entries({
     '/passwords': '',
     '/shared': '',
+    '/store': '',
+    '/tls': 'javax.net.ssl.keyStore=/shared',
+    '/tls-missing': 'javax.net.ssl.keyStore=/missing',
+    '/tls-none': 'javax.net.ssl.keyStore=NONE',
+    '/tls-trust': 'javax.net.ssl.keyStore=/store\njavax.net.ssl.trustStore=/missing',
     '/empty.properties': '',
     '/flags': `# ${J}.ssl=true\n"${passwords}"\n${J}.ssl=false`,
     '/plain.properties':
@@ -155,6 +161,29 @@ it('warns about TLS only without a key store', () => {
   expect(launch(options(`${passwords} ${keyStore}`)).warning).toBe('');
 });
 
+it('warns about a TLS configuration file without a key store, despite the flag', () => {
+  expect(launch(options(`${J}.ssl.config.file=/empty.properties ${keyStore}`)).warning).toContain(
+    'no key store',
+  );
+});
+
+it.each([
+  ['that other users can read', options(`${J}.ssl=true -Djavax.net.ssl.keyStore=/shared`)],
+  ['named NONE', options(`${J}.ssl=true -Djavax.net.ssl.keyStore=NONE`)],
+  [
+    'in quotes that the JVM removes',
+    { JAVA_TOOL_OPTIONS: `${J}.ssl=true -Djavax.net.ssl.keyStore="/store"` },
+  ],
+  ['that is missing, without TLS', options(`${J}.ssl=false ${missingStore}`)],
+  [
+    'that is missing, if the TLS configuration names another',
+    options(`${J}.ssl.config.file=/tls ${missingStore}`),
+  ],
+])('accepts a key store %s', (_title, variables) => {
+  const { warning, last } = launch(variables);
+  expect([warning, last('access.file'), last('host')]).toEqual(['', undefined, undefined]);
+});
+
 it('leaves TLS off if Java would exit on its configuration file', () => {
   expect(launch(options(`${J}.ssl.config.file=/shared`)).protections).toBe('AUTH');
 });
@@ -165,6 +194,11 @@ it.each([
   [`${J}.password.file=/shared`, 'other users can access /shared'],
   [`${J}.login.config=Jmx ${J}.access.file=/missing`, "the server's user cannot read /missing"],
   [`${J}.authenticate=false ${J}.ssl.config.file=/shared`, 'other users can access /shared'],
+  [`${J}.ssl=true ${missingStore}`, 'cannot read /missing'],
+  [`${J}.ssl=false ${J}.registry.ssl=true ${missingStore}`, 'cannot read /missing'],
+  [`${J}.ssl.config.file=/tls-missing ${keyStore}`, 'cannot read /missing'],
+  [`${J}.ssl.config.file=/tls-none`, 'cannot read NONE'],
+  [`${J}.ssl.config.file=/tls-trust`, 'cannot read /missing'],
 ])('rejects every client instead of exiting with %s', (flags, reason) => {
   const { protections, last, warning } = launch(options(flags));
   expect(warning).toContain(reason);
