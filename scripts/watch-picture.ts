@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { renderWindow } from './picture.ts';
 
 const picture = 'docs/zk-ok-watch.svg';
-const columns = 124;
+const columns = 140;
 const timeoutMs = 60_000;
 
 /** Splits the output of `zk-ok --watch` into frames, one per redraw. */
