@@ -4,7 +4,7 @@
 import { isAtLeast } from '../zookeeper/version.ts';
 import { parseProperties } from '../zookeeper/zoo-cfg.ts';
 import type { ConfigContext } from './context.ts';
-import { findPropertyValue, type JvmFlag, sortByPrecedence } from './jvm/flags.ts';
+import { findPropertyValue, type JvmFlag } from './jvm/flags.ts';
 
 /** Returns undefined if the AdminServer is disabled, and 0 if it binds any free port. */
 export function findAdminPort(
@@ -31,7 +31,11 @@ function findValue(
   key: string,
 ): string | undefined {
   const entries = customConfig ? parseProperties(customConfig.text) : settings.values.extraConfig;
+  // The command line overrides these two variables.
+  const overriding = jvmFlags.filter(
+    ({ from }) => from !== 'JAVA_TOOL_OPTIONS' && from !== 'JDK_JAVA_OPTIONS',
+  );
   return (
-    new Map(entries).get(key)?.trim() ?? findPropertyValue(sortByPrecedence(jvmFlags), `zookeeper.${key}`)
+    new Map(entries).get(key)?.trim() ?? findPropertyValue([...jvmFlags, ...overriding], `zookeeper.${key}`)
   );
 }

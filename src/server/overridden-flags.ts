@@ -4,8 +4,8 @@
 import type { Problem } from '../base/problem.ts';
 import { dialects } from '../compat/images/index.ts';
 import { findImageVariable, findWritingSetting } from '../compat/setting-keys.ts';
-import { findProperty, type JvmFlag, sortByPrecedence } from '../config/jvm/flags.ts';
-import { findOverwritingScript, findScript } from '../config/jvm/scripts.ts';
+import { asReadByJvm, findProperty, type JvmFlag } from '../config/jvm/flags.ts';
+import { findOverwritingScript, findScript, isDecidedByScript } from '../config/jvm/scripts.ts';
 import { displayName, nativeName, type Settings } from '../settings/resolve.ts';
 import type { ConfigEntry } from '../zookeeper/zoo-cfg.ts';
 import { peerCommands } from './render.ts';
@@ -16,7 +16,7 @@ export function checkOverriddenFlags(server: Server, zooCfg: readonly ConfigEntr
   const flags = listEffectiveFlags(server);
   return [...new Map(zooCfg)].flatMap(([key, generated]): readonly Problem[] => {
     const jvmFlag = findProperty(flags, `zookeeper.${key}`);
-    if (!jvmFlag || isDecidedByScript(server, jvmFlag)) return [];
+    if (!jvmFlag || isDecidedByScript(server.userScripts, jvmFlag)) return [];
     const source = findSource(server, jvmFlag);
     const subject = `-Dzookeeper.${key} in ${source}`;
     const isTranslated = Object.values(server.settings.origins).some(
@@ -32,23 +32,18 @@ export function checkOverriddenFlags(server: Server, zooCfg: readonly ConfigEntr
   });
 }
 
-function listEffectiveFlags({ allJvmFlags, userScripts, installation }: Server): readonly JvmFlag[] {
+function listEffectiveFlags({
+  jvmFlags,
+  jvmEnvironment,
+  userScripts,
+  installation,
+}: Server): readonly JvmFlag[] {
   const unused = ['SERVER_JVMFLAGS', 'JVMFLAGS'].filter((name) => findOverwritingScript(userScripts, name));
   if ((installation.java?.release ?? 9) < 9) unused.push('JDK_JAVA_OPTIONS');
-  const flags = allJvmFlags.filter(({ from }) => !unused.includes(from));
   // zkServer.sh puts JVMFLAGS after the flags that a script adds to SERVER_JVMFLAGS.
-  const last = findScript(userScripts, /\bJVMFLAGS\+?=/)
-    ? []
-    : flags.filter(({ from }) => from === 'JVMFLAGS');
-  return sortByPrecedence([...flags, ...last]);
-}
-
-/** True if the flag is conditional, or its value is computed. The flags of a script end at their first quote. */
-function isDecidedByScript({ userScripts, certainJvmFlags }: Server, { flag, from }: JvmFlag): boolean {
-  const script = userScripts.find(({ path }) => path === from);
-  if (!script) return false;
-  const isCertain = certainJvmFlags.some((certain) => certain.from === from && certain.flag === flag);
-  return !isCertain || /=$|[$`}\\]/.test(flag) || script.text.includes(`${flag}"$`);
+  const isEdited = findScript(userScripts, /\bJVMFLAGS\+?=/) !== undefined;
+  const last = jvmFlags.filter(({ from }) => from === 'JVMFLAGS' && !isEdited);
+  return asReadByJvm([...jvmFlags, ...last], jvmEnvironment).filter(({ from }) => !unused.includes(from));
 }
 
 /** Confluent's variables are merged into one setting, whose name lists them all. */
@@ -79,8 +74,10 @@ function findSettingName(settings: Settings, key: string): string | undefined {
   const name = new Map(values.extraConfig).has(key) ? 'extraConfig' : findWritingSetting(key);
   if (name === undefined) return undefined;
   const { source = 'default', image } = origins[name] ?? {};
-  if (source !== 'default' && image === undefined) return displayName(settings, name);
+  const current = displayName(settings, name);
+  // A ZK_ setting and the raw lines in ZOO_CFG_EXTRA both override the image's variable.
+  if (source !== 'default' && (image === undefined || current.startsWith('ZOO_CFG_'))) return current;
   const dialect = dialects.find((candidate) => candidate.name === values.dialect);
-  const settingName = name === 'extraConfig' ? displayName(settings, name) : nativeName(settings, name);
+  const settingName = name === 'extraConfig' ? current : nativeName(settings, name);
   return (dialect && findImageVariable(dialect, key)) ?? settingName;
 }

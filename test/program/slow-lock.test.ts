@@ -70,6 +70,6 @@ it.runIf(process.getuid?.() === 0)(
       namespace,
     );
     expect(status, stderr).toBe(0);
-    expect(stderr).not.toMatch(/lock request|volume-not-locked/);
+    expect(stderr).not.toMatch(/\/dev\/fd|lock request|volume-not-locked/);
   },
 );

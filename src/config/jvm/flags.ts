@@ -50,14 +50,13 @@ export function indirectJvmFlags(environment: JvmEnvironment): readonly JvmFlag[
   ];
 }
 
-/** Orders the flags as the JVM reads them, so that a later flag overrides an earlier one. The command line has rank 0. */
-export function sortByPrecedence(flags: readonly JvmFlag[]): readonly JvmFlag[] {
-  const ranks: Readonly<Record<string, number>> = {
-    JAVA_TOOL_OPTIONS: -2,
-    JDK_JAVA_OPTIONS: -1,
-    _JAVA_OPTIONS: 1,
+/** Adds the JVM's own variables to the command-line flags, so that the last flag wins. The JVM removes their quotes. */
+export function asReadByJvm(flags: readonly JvmFlag[], environment: JvmEnvironment): readonly JvmFlag[] {
+  const parse = (from: keyof JvmEnvironment): readonly JvmFlag[] => {
+    const words = environment[from]?.match(/(?:"[^"]*"|'[^']*'|\S)+/g) ?? [];
+    return words.map((word) => ({ flag: word.replace(/(["'])(.*?)\1/g, '$2'), from }));
   };
-  return flags.toSorted((a, b) => (ranks[a.from] ?? 0) - (ranks[b.from] ?? 0));
+  return [...parse('JAVA_TOOL_OPTIONS'), ...parse('JDK_JAVA_OPTIONS'), ...flags, ...parse('_JAVA_OPTIONS')];
 }
 
 export function splitFlags(from: string, text = ''): readonly JvmFlag[] {

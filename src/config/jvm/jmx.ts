@@ -6,14 +6,14 @@ import type { Problem } from '../../base/problem.ts';
 import type { Settings } from '../../settings/resolve.ts';
 import { parseProperties } from '../../zookeeper/zoo-cfg.ts';
 import {
+  asReadByJvm,
   findProperty,
   findPropertyValue,
   type JvmEnvironment,
   type JvmFlag,
-  sortByPrecedence,
   splitFlags,
 } from './flags.ts';
-import { findScript, type Script } from './scripts.ts';
+import { findScript, isDecidedByScript, type Script } from './scripts.ts';
 
 export interface JmxChoice {
   readonly authenticates: boolean;
@@ -28,7 +28,7 @@ export interface JmxChoice {
 interface JmxInputs {
   readonly settings: Settings;
   readonly jvmEnvironment: JvmEnvironment;
-  readonly allJvmFlags: readonly JvmFlag[];
+  readonly jvmFlags: readonly JvmFlag[];
   readonly userScripts: readonly Script[];
 }
 
@@ -67,7 +67,9 @@ export function chooseJmx(inputs: JmxInputs, readFile: ReadJmxFile): JmxChoice |
   const { JMXPORT, JMXDISABLE, JMXAUTH, JMXSSL, KAFKA_JMX_OPTS } = jvmEnvironment;
   if (settings.values.dialect !== 'confluent' || !JMXPORT || (JMXDISABLE && JMXDISABLE !== 'false'))
     return undefined;
-  const flags = sortByPrecedence(inputs.allJvmFlags).flatMap((flag) => expandFlagFile(flag, readFile));
+  const flags = asReadByJvm(inputs.jvmFlags, jvmEnvironment).flatMap((flag) =>
+    expandFlagFile(flag, readFile),
+  );
   const configPath = findPropertyValue(flags, 'com.sun.management.config.file');
   const fromFile = new Map(configPath ? parseProperties(readFile(configPath)?.text ?? '') : []);
   const get: Properties = (name) => findPropertyValue(flags, prefix + name) ?? fromFile.get(prefix + name);
@@ -82,7 +84,7 @@ export function chooseJmx(inputs: JmxInputs, readFile: ReadJmxFile): JmxChoice |
   const authenticates = isTrue(JMXAUTH) || isTrue(get('authenticate') ?? String(namesFile));
   const requestsTls = isTrue(JMXSSL) || isTrue(get('ssl') ?? String(expectsTls));
 
-  const tls = requestsTls || isTrue(get('registry.ssl')) ? inspectTlsFiles(flags, get, readFile) : {};
+  const tls = requestsTls || isTrue(get('registry.ssl')) ? inspectTlsFiles(inputs, flags, get, readFile) : {};
   const loginObstacle = authenticates ? checkLoginFiles(get, readFile, isTrue(JMXAUTH)) : undefined;
   const rejectsAll = Boolean(tls.obstacle ?? loginObstacle);
   const usesTls = requestsTls && !tls.obstacle;
@@ -95,7 +97,7 @@ export function chooseJmx(inputs: JmxInputs, readFile: ReadJmxFile): JmxChoice |
       ...(tls.obstacle ? withoutTlsFlags : []),
       ...(rejectsAll ? rejectAllFlags : []),
     ],
-    problems: [tls.obstacle, loginObstacle, tls.lacksKeyStore && noKeyStore].flatMap((obstacle) =>
+    problems: [tls.obstacle, loginObstacle, tls.warning].flatMap((obstacle) =>
       obstacle ? rejectsClients(JMXPORT, obstacle) : [],
     ),
   };
@@ -138,26 +140,41 @@ function choosePortFlags(
   return [`-D${prefix}rmi.port=${JMXPORT}`, ...(registryUsesTls ? [`-D${prefix}registry.ssl=true`] : [])];
 }
 
-/** With a TLS configuration file, Java ignores the stores in the flags, and treats even NONE as a path. */
+/** Returns an `obstacle` if TLS must be turned off, and a `warning` if it stays on although no handshake can succeed. */
 function inspectTlsFiles(
+  { jvmEnvironment, userScripts }: JmxInputs,
   flags: readonly JvmFlag[],
   get: Properties,
   readFile: ReadJmxFile,
-): { readonly obstacle?: Obstacle | undefined; readonly lacksKeyStore?: boolean } {
+): Partial<Record<'obstacle' | 'warning', Obstacle | undefined>> {
+  // These two variables follow the flags that turn TLS off and reject the clients, and could undo them.
+  const hasLaterFlags =
+    jvmEnvironment._JAVA_OPTIONS?.includes(prefix) || findScript(userScripts, /\bJVMFLAGS\+?=.*jmxremote/s);
+  const result = hasLaterFlags ? 'warning' : 'obstacle';
+  const checkStore = (title: string, path = ''): Obstacle | undefined =>
+    mayCreateStore(userScripts, path) ? undefined : checkFile(title, path, readFile, 'readable');
+
   const configPath = get('ssl.config.file');
-  if (!configPath) {
-    // The JVM removes quotes from the variables that it reads itself.
-    const path = findPropertyValue(flags, keyStoreProperty)?.replace(/^(["'])(.*)\1$|^["'].*/, '$2');
-    const obstacle = path === 'NONE' ? undefined : checkFile('key store', path, readFile, 'readable');
-    return { obstacle, lacksKeyStore: (path ?? configPath) === undefined };
+  if (configPath === undefined) {
+    const [flag, path] = [findProperty(flags, keyStoreProperty), findPropertyValue(flags, keyStoreProperty)];
+    if (path === 'NONE' || (flag && isDecidedByScript(userScripts, flag))) return {};
+    return path ? { [result]: checkStore('key store', path) } : { warning: noKeyStore };
   }
+
+  // With this file, Java ignores the stores in the flags, and opens even NONE or an empty value as a path.
+  const obstacle = checkFile('TLS configuration file', configPath, readFile, 'private');
   const text = readFile(configPath)?.text;
-  const stores = new Map(parseProperties(text ?? ''));
-  const obstacle =
-    checkFile('TLS configuration file', configPath, readFile, 'private') ??
-    checkFile('key store', stores.get(keyStoreProperty), readFile, 'readable') ??
-    checkFile('trust store', stores.get('javax.net.ssl.trustStore'), readFile, 'readable');
-  return { obstacle, lacksKeyStore: text !== undefined && !stores.has(keyStoreProperty) };
+  if (obstacle || text === undefined) return { obstacle };
+  const stores = new Map(parseProperties(text));
+  const keyStore = stores.get(keyStoreProperty);
+  const keyObstacle = keyStore ? checkStore('key store', keyStore) : noKeyStore;
+  return { [result]: keyObstacle ?? checkStore('trust store', stores.get('javax.net.ssl.trustStore')) };
+}
+
+/** The scripts run after this check, so a script that names the file outside its flag may still create it. */
+function mayCreateStore(scripts: readonly Script[], path: string): boolean {
+  const name = path.slice(path.lastIndexOf('/') + 1);
+  return scripts.some(({ text }) => text.replace(/-D\S+/g, '').includes(name));
 }
 
 /** Describes why the JVM would exit instead of enabling authentication. */

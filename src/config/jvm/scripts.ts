@@ -40,6 +40,14 @@ export function certainFlags(script: Script): readonly JvmFlag[] {
   return branching.test(code) ? [] : extractFlags(script.path, code.match(serverAssignment)?.join(' ') ?? '');
 }
 
+/** True if a script may skip the flag, or computes its value. An extracted flag ends at its first quote. */
+export function isDecidedByScript(scripts: readonly Script[], { flag, from }: JvmFlag): boolean {
+  const script = scripts.find(({ path }) => path === from);
+  if (!script) return false;
+  const isCertain = certainFlags(script).some((certain) => certain.flag === flag);
+  return !isCertain || /=$|[$`}\\]/.test(flag) || script.text.includes(`${flag}"$`);
+}
+
 /** Returns the path of the first script whose code, without comments, matches the pattern. */
 export function findScript(scripts: readonly Script[], pattern: RegExp): string | undefined {
   return scripts.find((script) => pattern.test(readCode(script)))?.path;

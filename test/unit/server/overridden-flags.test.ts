@@ -70,6 +70,8 @@ it.each<readonly [string, string, string | undefined, Variables]>([
     { ZOO_MY_ID: '1', ZOO_4LW_COMMANDS_WHITELIST: 'stat' },
   ],
   ['KAFKA_JMX_OPTS', off, 'ZOOKEEPER_ADMIN_ENABLE_SERVER', { ...confluent, KAFKA_OPTS: '-Da=1' }],
+  ['JVMFLAGS', off, 'ZOO_CFG_EXTRA', { ZOO_MY_ID: '1', ZOO_CFG_EXTRA: 'admin.enableServer=true' }],
+  ['JAVA_TOOL_OPTIONS', `"${on}"`, 'ZK_ADMIN_PORT', native],
   ['KAFKA_OPTS', off, 'ZK_ADMIN_PORT', { ...confluent, ZK_ADMIN_PORT: '8081' }],
   [
     '_JAVA_OPTIONS',
@@ -94,7 +96,10 @@ it.each<readonly [string, Variables]>([
   ['a translated switch in another spelling', { ...confluent, KAFKA_OPTS: `${admin}=1` }],
   ['a variable that the image ignores', { ...confluent, JVMFLAGS: off }],
   ['another case', { ...native, ZK_ADMIN_PORT: '8080', JVMFLAGS: `${admin}=TRUE` }],
-  ['quotes that the JVM removes', { ...native, JAVA_TOOL_OPTIONS: `${admin}="false"` }],
+  [
+    'quotes that the JVM removes',
+    { ...native, JAVA_TOOL_OPTIONS: `${whitelist}="ruok, srvr, mntr, conf, envi, stat, isro"` },
+  ],
   ['another notation', { ...native, ZK_MAX_CNXNS: '256', JVMFLAGS: '-Dzookeeper.maxCnxns=0x100' }],
   [
     "the setting's commands in another order",

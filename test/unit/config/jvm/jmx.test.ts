@@ -158,6 +158,7 @@ it('accepts a path that a script computes', () => {
 
 it('warns about TLS only without a key store', () => {
   expect(launch(options(passwords)).warning).toContain('no key store');
+  expect(launch(options(`${passwords} -Djavax.net.ssl.keyStore=`)).warning).toContain('no key store');
   expect(launch(options(`${passwords} ${keyStore}`)).warning).toBe('');
 });
 
@@ -182,6 +183,27 @@ it.each([
 ])('accepts a key store %s', (_title, variables) => {
   const { warning, last } = launch(variables);
   expect([warning, last('access.file'), last('host')]).toEqual(['', undefined, undefined]);
+});
+
+it.each([
+  [false, 'SERVER_JVMFLAGS=-Djavax.net.ssl.keyStore=/jmx-"$NAME".jks'],
+  [false, `SERVER_JVMFLAGS="\${SERVER_JVMFLAGS:--Da=1 ${keyStore}}"`],
+  [false, `[ -z "$TLS" ] || SERVER_JVMFLAGS=${missingStore}`],
+  [false, 'keytool -genkeypair -keystore /missing'],
+  [true, `SERVER_JVMFLAGS=${missingStore}`],
+])('rejects the key store only if a script cannot supply it (%s): %s', (isRejected, script) => {
+  const { protections } = launch(options(`${J}.ssl=true ${missingStore}`), script);
+  expect(protections).toBe(isRejected ? 'AUTH' : 'SSL');
+});
+
+it.each([
+  [{ _JAVA_OPTIONS: `${J}.authenticate=false` }, ''],
+  [{ _JAVA_OPTIONS: `${J}.ssl=true` }, ''],
+  [{}, `JVMFLAGS=${J}.registry.ssl=true`],
+])('keeps TLS on if a later flag could undo the rejection: %j %s', (variables, script) => {
+  const { protections, last, warning } = launch({ ...variables, ...options(missingStore) }, script);
+  expect([protections, last('registry.ssl')]).toEqual(['SSL', 'true']);
+  expect(warning).toContain('cannot read /missing');
 });
 
 it('leaves TLS off if Java would exit on its configuration file', () => {
