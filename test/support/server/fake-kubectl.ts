@@ -46,7 +46,8 @@ export class FakeKubectl implements AsyncDisposable {
     this.#replicas = replicas;
     this.#template = { revision: 1, replicas, environment: {} };
     this.#server = createServer({ allowHalfOpen: true }, async (socket) => {
-      const args = JSON.parse(await text(socket));
+      // The default iterator destroys the socket at the end of the request, before the reply.
+      const args = JSON.parse(await text(socket.iterator({ destroyOnReturn: false })));
       const reply = await this.#kubectl(args).then(
         (command) => ({ command }),
         (error) => ({ error: String(error) }),
