@@ -36,6 +36,7 @@ export const volumeCommits = [
   'b95209c2',
   'ed53bfc4',
   'a6bf3292',
+  '8a678c05',
 ] as const;
 
 /** The recorded releases that support dynamic membership and backups. */
@@ -53,6 +54,7 @@ export const dynamicCommits = [
   'b95209c2',
   'ed53bfc4',
   'a6bf3292',
+  '8a678c05',
 ] as const;
 
 export type Scenario = 'served' | 'start-failed' | 'dynamic';
