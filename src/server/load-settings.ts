@@ -26,6 +26,7 @@ import { fullNameOf, resolveHostname, withSingleServer } from '../settings/hostn
 import { resolveSettings, type Settings } from '../settings/resolve.ts';
 import type { SettingSources } from '../settings/sources.ts';
 import { isReplaceable } from '../zookeeper/zoo-cfg.ts';
+import { isSearchable } from './local-ensemble.ts';
 import { checkServedData, wasOverwrittenByEarlierBuilds } from './overwritten-config.ts';
 import { type CustomConfigFile, readCustomConfig } from './read-custom-config.ts';
 import { readSettingFiles } from './read-setting-files.ts';
@@ -51,7 +52,16 @@ export function readSettings(
   host: Host,
 ): LoadedSettings {
   const sources = { flags, environment, files: readSettingFiles(environment) };
-  const storage = createStorageReader();
+  const inspect = createStorageReader();
+  const storage: Storage = (path) => (isSearchable(path, environment) ? inspect(path) : emptyStorage(path));
+  const loadWithoutFile = (): LoadedSettings =>
+    translateAndResolve(
+      sources,
+      { image: readVariables(sources, host, storage), zooCfg: undefined },
+      host,
+      storage,
+    );
+  if (ignoresZooCfg) return loadWithoutFile();
   const foreign = findForeignConfiguration(sources, host, storage);
   const loaded = translateAndResolve(sources, foreign, host, storage);
   if (!foreign.zooCfg || !wasOverwrittenByEarlierBuilds(foreign.zooCfg)) return loaded;

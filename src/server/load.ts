@@ -32,6 +32,7 @@ import { readClassArchive } from '../zookeeper/read-class-archive.ts';
 import { saslProvider } from '../zookeeper/zoo-cfg.ts';
 import { readSettings } from './load-settings.ts';
 import { readVolumeInputs, sharesDevice } from './load-volume.ts';
+import { isSearchable } from './local-ensemble.ts';
 import { readConfFiles } from './read-conf-files.ts';
 import { resolveLayout } from './read-storage.ts';
 import { generateSuperUser, noSuperUser } from './runtime-files.ts';
@@ -112,6 +113,7 @@ function readInputs(
   const account = uid === 0 ? findAccount(values.user) : undefined;
   const volumeInputs = readVolumeInputs(settings, inspection);
   const containerMounts = readContainerMounts(host);
+  const maySearch = (path: string): boolean => isSearchable(path, environment);
   return {
     settings,
     customConfig,
@@ -138,8 +140,8 @@ function readInputs(
     resolvedDirs: resolveLayout(values),
     sharesDevice: sharesDevice(values.dataDir, values.dataLogDir),
     otherDirectoriesWithData: findOtherData(
-      listOtherDirectories(settings, untranslatedSettings),
-      listSearchRoots(volumeInputs.volume, containerMounts, settings),
+      listOtherDirectories(settings, untranslatedSettings).filter(maySearch),
+      listSearchRoots(volumeInputs.volume, containerMounts, settings).filter(maySearch),
       values,
     ),
     saslUsersInAcls: inspection === 'contents' ? readSaslUsers(values.dataDir) : [],

@@ -5,6 +5,7 @@ import { closeSync, openSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { findExecutable } from '../../../base/exec.ts';
+import { localEnsembleVariable } from '../../../server/local-ensemble.ts';
 import { settingsTable } from '../../../settings/table.ts';
 import { supervisedChildOptions } from '../command.ts';
 import { type Credentials, credentialSettings } from '../credentials/access.ts';
@@ -160,6 +161,7 @@ function ownSettings(index: number, config: LaunchConfig): NodeJS.ProcessEnv {
     [settingsTable.confDir.env]: join(directory, 'conf'),
     [settingsTable.user.env]: `${process.geteuid?.()}:${process.getegid?.()}`,
     [settingsTable.home.env]: config.home,
+    [localEnsembleVariable]: config.directory,
   };
 }
 
