@@ -45,12 +45,13 @@ it('configures, starts, probes, scales, backs up and restores a three-server ens
   const [first] = servers;
   expect.assert(first);
   expect((await run('zk-metrics', [String(first.ports.client)])).stdout).toContain('zk_server_state');
-  const volumeFlags = ['--data-dir', scratch.path, '--data-log-dir', scratch.path];
+  // With --for-ordinal and --conf-dir, the machine's own data and zoo.cfg have no effect.
   const preview = await run('zk-gen-config', [
     '--print',
     '--replicas=3',
     '--host-name=zk-0.zk',
-    ...volumeFlags,
+    '--for-ordinal=0',
+    `--conf-dir=${scratch.path}`,
   ]);
   expect(preview.stdout, preview.stderr).toContain('server.3=zk-2.zk:2888:3888');
   await create(ensemble.connect, '/before', 'kept');
