@@ -118,6 +118,7 @@ export type ProblemId =
   | 'ensemble-has-served'
   | 'ensemble-identity-mismatch'
   | 'ensemble-not-running'
+  | 'ensemble-request-failed'
   | 'entrypoint-does-not-return'
   | 'epoch-file-corrupt'
   | 'even-voters'

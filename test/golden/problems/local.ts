@@ -6,7 +6,7 @@ import { readTextIfExists } from '../../../src/base/files.ts';
 import type { Problem } from '../../../src/base/problem.ts';
 import { dispatch } from '../../../src/settings/cli/dispatch.ts';
 import { applyFault, findServer } from '../../../src/tools/local/control/faults.ts';
-import { sendRequest } from '../../../src/tools/local/control/socket.ts';
+import { openControlSocket, sendRequest } from '../../../src/tools/local/control/socket.ts';
 import { withSubcommands } from '../../../src/tools/local/control/subcommands.ts';
 import { claimDirectory, releaseDirectory } from '../../../src/tools/local/directory.ts';
 import type { Ports } from '../../../src/tools/local/document.ts';
@@ -82,6 +82,7 @@ export const localProblems: readonly ProblemCase[] = [
     problems: () => problemsThrown(() => sendRequest('/nowhere', { command: 'stop' })),
   },
   { id: 'ensemble-not-running', problems: stoppedEnsemble },
+  { id: 'ensemble-request-failed', problems: failedRequest },
   {
     id: 'server-ended',
     problems: () => startWithEntrypoint('echo "JAVA_HOME is not set and java could not be found"; exit 1'),
@@ -221,6 +222,15 @@ function stoppedEnsemble(): Promise<readonly Problem[]> {
     using directory = temporaryDirectory();
     releaseDirectory(claimDirectory(directory.path), { keep: true });
     await sendRequest(directory.path, { command: 'status' });
+  });
+}
+
+function failedRequest(): Promise<readonly Problem[]> {
+  return problemsThrown(async () => {
+    using directory = temporaryDirectory();
+    releaseDirectory(claimDirectory(directory.path), { keep: true });
+    const close = await openControlSocket(directory.path, async () => writeFileSync(directory.path, ''));
+    await sendRequest(directory.path, { command: 'start' }).finally(close);
   });
 }
 

@@ -2,7 +2,7 @@
 // each a line of JSON. Other releases use the same messages, so field names such as `waits` and `status` must not change.
 import { chmodSync } from 'node:fs';
 import { connect, createServer, type Socket } from 'node:net';
-import { errorCode, exitCodes, OperationalError, type Problem } from '../../../base/problem.ts';
+import { errorCode, errorPath, exitCodes, OperationalError, type Problem } from '../../../base/problem.ts';
 import { controlSocketPath, isEnsembleDirectory } from '../directory.ts';
 
 export interface ControlRequest {
@@ -24,17 +24,19 @@ type ControlReply =
 const maxLineLength = 64 * 1024;
 /** The client's timeout, which must exceed the duration of the slowest request. */
 const replyTimeoutMs = 120_000;
+/** The socket errors which show that zk-local has exited. */
+const stoppedCodes = ['ENOENT', 'ECONNREFUSED', 'ECONNRESET', 'EPIPE'];
 
 /**
- * Listens on the control socket, and replies to each request with the handler's result. If the handler throws an
- * OperationalError, the reply has that error's exit code and problems (each a message with a suggested fix).
+ * Listens on the control socket, and replies to each request with the handler's result. If the handler throws,
+ * the reply has an exit code and problems (each a message with a suggested fix).
  * Returns a function that closes the socket and resolves when all pending requests have been answered.
  */
 export async function openControlSocket(
   directory: string,
   handle: (request: ControlRequest) => Promise<unknown>,
 ): Promise<() => Promise<void>> {
-  const server = createServer((socket) => void serveConnection(socket, handle));
+  const server = createServer((socket) => void serveConnection(directory, socket, handle));
   // Set the umask first, so that the socket is never accessible to other users, even briefly.
   const umask = process.umask(0o177);
   const listening = new Promise<void>((resolve, reject) => {
@@ -49,26 +51,29 @@ export async function openControlSocket(
 }
 
 async function serveConnection(
+  directory: string,
   socket: Socket,
   handle: (request: ControlRequest) => Promise<unknown>,
 ): Promise<void> {
   // Ignore errors from a client that has disconnected.
   socket.on('error', () => {});
-  const reply = await buildReply(await readLine(socket), handle);
-  if (reply === undefined) socket.destroy();
-  else socket.end(`${JSON.stringify(reply)}\n`);
+  const line = await readLine(socket);
+  if (line === undefined) socket.destroy();
+  else socket.end(`${JSON.stringify(await buildReply(directory, line, handle))}\n`);
 }
 
-/** Returns the reply, or undefined if the line is not a valid request or the handler fails unexpectedly. */
 async function buildReply(
-  line: string | undefined,
+  directory: string,
+  line: string,
   handle: (request: ControlRequest) => Promise<unknown>,
-): Promise<ControlReply | undefined> {
+): Promise<ControlReply> {
   try {
-    return { result: await handle(JSON.parse(line ?? '') as ControlRequest) };
+    return { result: await handle(JSON.parse(line) as ControlRequest) };
   } catch (error) {
-    if (error instanceof OperationalError) return { status: error.status, problems: error.problems };
-    return undefined;
+    const exitCode = errorPath(error) === undefined ? exitCodes.bug : exitCodes.files;
+    const { status, problems } =
+      error instanceof OperationalError ? error : requestFailed(directory, error, exitCode);
+    return { status, problems };
   }
 }
 
@@ -79,14 +84,17 @@ async function buildReply(
 export async function sendRequest(directory: string, request: ControlRequest): Promise<unknown> {
   if (!isEnsembleDirectory(directory)) throw notAnEnsembleDirectory(directory);
   const socket = connect(controlSocketPath(directory));
-  socket.setTimeout(replyTimeoutMs, () => socket.destroy(new Error('ETIMEDOUT')));
+  socket.setTimeout(replyTimeoutMs, () =>
+    socket.destroy(new Error(`no reply within ${replyTimeoutMs / 1000} s`)),
+  );
   const failed = new Promise<never>((_, reject) => socket.once('error', reject));
   let line: string | undefined;
   try {
     socket.write(`${JSON.stringify(request)}\n`);
     line = await Promise.race([readLine(socket), failed]);
   } catch (error) {
-    throw notRunning(directory, errorCode(error));
+    if (stoppedCodes.includes(errorCode(error))) throw notRunning(directory, errorCode(error));
+    throw requestFailed(directory, error, exitCodes.unavailable);
   } finally {
     socket.destroy();
   }
@@ -118,6 +126,16 @@ function notAnEnsembleDirectory(directory: string): OperationalError {
     subject: directory,
     message: `${directory} is not a zk-local directory: it does not contain zk-local.json`,
     fix: 'pass the directory printed by zk-local --detach or --json',
+  });
+}
+
+function requestFailed(directory: string, cause: unknown, exitCode: number): OperationalError {
+  return new OperationalError(exitCode, {
+    id: 'ensemble-request-failed',
+    severity: 'error',
+    subject: directory,
+    message: `the request to the ensemble in ${directory} failed: ${cause instanceof Error ? cause.message : cause}`,
+    fix: `check ${errorPath(cause) ?? "that the ensemble's zk-local is not suspended, and has this command's user and version"}, and repeat the command`,
   });
 }
 
