@@ -6,7 +6,8 @@ import { describe, expect, it } from 'vitest';
 import { copyToolkitForAllUsers, printedIds, run } from '../support/process/run.ts';
 
 const scripts = {
-  'bin/zk-entrypoint': 'echo "user=$ZK_USER home=$ZK_HOME heap=$ZK_HEAP_SIZE"',
+  'bin/zk-entrypoint':
+    'echo "user=$ZK_USER home=$ZK_HOME heap=$ZK_HEAP_SIZE version=$ZK_VERSION$ZK_VERSION_FILE;"',
   'bin/mvn': 'echo "[ERROR] $MAVEN_OPTS"; exit 1',
   'bin/java': '',
   'release/bin/zkServer.sh': '',
@@ -135,4 +136,17 @@ it('queries a Java without a release file, and keeps the installed ZooKeeper', a
   const { stderr } = await machine.start(['--zookeeper=3.10'], { HOME: machine.path });
   expect(printedIds(stderr)).toEqual(['java-too-old']);
   expect((await machine.start([])).stderr).toContain(`home=${machine.path}/release `);
+});
+
+it.each([
+  ['zookeeper-3.9.7.jar', { ZK_VERSION: '3.4.14' }, ''],
+  ['zookeeper-3.9.7.jar', { ZK_VERSION_FILE: '/version' }, ''],
+  ['zookeeper-3.9.7.jar', { ZK_VERSION: '3.9.7' }, '3.9.7'],
+  ['zookeeper.jar', { ZK_VERSION: '3.4.14' }, '3.4.14'],
+])('passes on only a version that %s does not contradict: %j', async (jar, variables, passed) => {
+  using machine = createMachine();
+  writeFileSync(join(machine.path, 'release', jar), '');
+  const { stderr } = await machine.start([], variables);
+  expect(stderr).toContain(`version=${passed};`);
+  expect(printedIds(stderr).includes('setting-ignored')).toBe(passed === '');
 });

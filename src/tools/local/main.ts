@@ -23,7 +23,7 @@ import { ensureShell } from './release/shell.ts';
 import { checkPinned } from './release/versions.ts';
 import type { EnsembleConfig } from './servers/ensemble.ts';
 import { checkMemory } from './servers/memory.ts';
-import { checkOverriddenVariables } from './servers/overridden.ts';
+import { checkOverriddenVariables, checkVersionOverrides } from './servers/overridden.ts';
 import { readSavedPorts } from './servers/saved-ports.ts';
 import { supervise } from './supervise.ts';
 
@@ -69,6 +69,7 @@ async function startEnsemble(
     if (options.isDetached) return detach(argv, options);
   }
   const zookeeper = await provideZooKeeper(options);
+  logProblems(name, checkVersionOverrides(zookeeper.version, process.env));
   return supervise({
     ...zookeeper,
     options,

@@ -7,6 +7,7 @@ import { settingsTable } from '../../../settings/table.ts';
 import { type Credentials, ensureCredentials, saslDocument, tlsDocument } from '../credentials/access.ts';
 import type { EnsembleDocument, Ports } from '../document.ts';
 import type { Shutdown } from '../shutdown.ts';
+import { findVersionOverrides } from './overridden.ts';
 import { choosePorts } from './ports.ts';
 import { savePorts } from './saved-ports.ts';
 import { createScale, type Scale, sizeIsFixed } from './scale.ts';
@@ -63,7 +64,7 @@ export function createEnsemble(
   const { observers, listen } = options;
   const home = config.prepareHome(directory);
   const credentials = ensureCredentials(directory, options);
-  const environment = sharedEnvironment(config.environment, options);
+  const environment = sharedEnvironment(config);
   // Every server refers to this array through `launchConfig`, so the array is created first and filled below.
   const servers: LocalServer[] = [];
   const launchConfig = { servers, observers, listen, credentials, directory, home, bin, environment };
@@ -108,13 +109,18 @@ export function createEnsemble(
   };
 }
 
-/** Returns the environment that all servers share, without the variables that belong to zk-local itself. */
-function sharedEnvironment(environment: NodeJS.ProcessEnv, { membership }: ServerOptions): NodeJS.ProcessEnv {
+/** Returns the environment that all servers share, without zk-local's own variables and any wrong version. */
+function sharedEnvironment({
+  environment,
+  version,
+  options: { membership },
+}: EnsembleConfig): NodeJS.ProcessEnv {
   const membershipVariable = settingsTable.membership.env;
-  const isZkLocalVariable = (variable: string) =>
-    variable === 'ZK_CONNECT' || variable.startsWith('ZK_LOCAL_');
+  const dropped = ['ZK_CONNECT', ...findVersionOverrides(version, environment)];
+  const isDropped = (variable: string): boolean =>
+    dropped.includes(variable) || variable.startsWith('ZK_LOCAL_');
   return {
-    ...Object.fromEntries(Object.entries(environment).filter(([variable]) => !isZkLocalVariable(variable))),
+    ...Object.fromEntries(Object.entries(environment).filter(([variable]) => !isDropped(variable))),
     [membershipVariable]: membership ?? environment[membershipVariable]?.trim().toLowerCase(),
   };
 }

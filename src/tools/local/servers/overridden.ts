@@ -1,4 +1,4 @@
-// Warns of the user's variables that do not reach the servers, because process.ts sets or drops them.
+// Warns of the user's variables that do not reach the servers, because zk-local sets or drops them.
 
 import type { Problem } from '../../../base/problem.ts';
 import { settingIgnored } from '../../../settings/cli/used-settings.ts';
@@ -46,6 +46,29 @@ export function checkOverriddenVariables(
       ),
   );
   return hasSasl ? [...problems, ...checkSaslVariables(environment)] : problems;
+}
+
+/** Lists the variables that would configure the servers for another version than they run. */
+export function findVersionOverrides(
+  version: string | undefined,
+  environment: NodeJS.ProcessEnv,
+): readonly string[] {
+  if (version === undefined) return [];
+  const { env } = settingsTable.version;
+  return [env, `${env}_FILE`].filter((variable) => (environment[variable]?.trim() || version) !== version);
+}
+
+export function checkVersionOverrides(
+  version: string | undefined,
+  environment: NodeJS.ProcessEnv,
+): readonly Problem[] {
+  return findVersionOverrides(version, environment).map((variable) =>
+    settingIgnored(
+      variable,
+      `the servers run ZooKeeper ${version}`,
+      `unset ${variable}; to run another version, use --zookeeper`,
+    ),
+  );
 }
 
 /** --sasl sets the NAME_FILE variables, over which NAME takes precedence. */
