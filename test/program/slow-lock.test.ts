@@ -73,3 +73,14 @@ it.runIf(process.getuid?.() === 0)(
     expect(stderr).not.toMatch(/\/dev\/fd|lock request|volume-not-locked/);
   },
 );
+
+it('starts the server with both locks if BASHOPTS has lastpipe', async ({ expect }) => {
+  using directory = temporaryDirectory();
+  const { status, stderr } = await run('zk-entrypoint', [], {
+    ...serverEnvironment(directory.path),
+    ZK_HOME: createFakeHome(directory.path, `${fakeServer.trim()} && ! flock -n "$ZK_DATA_LOG_DIR" true\n`),
+    ZK_CLIENT_PORT: String(await freePort()),
+    BASHOPTS: 'lastpipe',
+  });
+  expect(status, stderr).toBe(0);
+});
