@@ -1,5 +1,5 @@
 // Wraps the AWS SDK's S3 client in the few operations that a store needs. This file, its imports and the SDK form a separate
-// bundle. They must not import src/base, because the bundle would get its own copy of OperationalError.
+// bundle. They must not import base/problem.ts, because the bundle would get its own copy of OperationalError.
 import { IncomingMessage } from 'node:http';
 import { DeleteObjectCommand, GetObjectCommand, ListObjectsV2Command } from '@aws-sdk/client-s3';
 import { type Connection, connect, idleTimeoutMs } from './s3-connection.ts';

@@ -1,7 +1,7 @@
 // Configures the AWS SDK's client, and sends each request to the bucket's region, with retries.
 import { Agent as PlainAgent } from 'node:http';
-import { Agent as TlsAgent } from 'node:https';
 import { S3Client, type S3ClientConfig } from '@aws-sdk/client-s3';
+import { HttpsAgent } from '../../../base/https-agent.ts';
 import type { S3Options } from './s3-environment.ts';
 import { asSdkError, Retrier } from './s3-retry.ts';
 
@@ -65,7 +65,7 @@ function buildConfig({ forcePathStyle, ca, proxyEnv }: S3Options, socketTimeout:
       connectionTimeout: connectionTimeoutMs,
       socketTimeout,
       httpAgent: new PlainAgent(agentOptions),
-      httpsAgent: new TlsAgent({ ...agentOptions, ca }),
+      httpsAgent: new HttpsAgent({ ...agentOptions, ca }),
     },
   };
 }

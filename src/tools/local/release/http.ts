@@ -1,8 +1,9 @@
 // Downloads files from a Maven repository over HTTP or HTTPS, honoring the proxy variables.
 
 import { get as getPlain, type IncomingMessage, Agent as PlainAgent } from 'node:http';
-import { get as getTls, Agent as TlsAgent } from 'node:https';
+import { get as getTls } from 'node:https';
 import { buffer } from 'node:stream/consumers';
+import { HttpsAgent } from '../../../base/https-agent.ts';
 import { errorCode, exitCodes, OperationalError } from '../../../base/problem.ts';
 import { mirrorVariable } from './maven.ts';
 
@@ -11,7 +12,7 @@ const maxRedirects = 5;
 
 interface Agents {
   readonly plain: PlainAgent;
-  readonly tls: TlsAgent;
+  readonly tls: HttpsAgent;
 }
 
 /**
@@ -21,7 +22,7 @@ interface Agents {
 export function openAgents(proxyEnv: NodeJS.ProcessEnv): Agents {
   const options = { proxyEnv, maxSockets: 4 };
   try {
-    return { plain: new PlainAgent(options), tls: new TlsAgent(options) };
+    return { plain: new PlainAgent(options), tls: new HttpsAgent(options) };
   } catch {
     // Node's error quotes the URL, which may contain a password.
     throw new OperationalError(exitCodes.unavailable, {
