@@ -209,6 +209,6 @@ const readJmxFile: ReadJmxFile = (path) => {
     return { text: readText(path), isPrivate: (statSync(path).mode & 0o066) === 0 };
   } catch (error) {
     // A key store or trust store can be large, and only has to be readable.
-    return errorCode(error) === tooLargeCode ? { text: '', isPrivate: false } : undefined;
+    return errorCode(error) === tooLargeCode ? { text: '' } : { isAbsent: errorCode(error) === 'ENOENT' };
   }
 };

@@ -1,5 +1,5 @@
 // Tests with real clients that the JMX and SASL variables of the Confluent image protect a server.
-import { writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
@@ -40,6 +40,11 @@ function writePasswordFile({ directory }: NamespacedServer, mode: number): strin
   return `${jmx}.password.file=${path}`;
 }
 
+const storeFlags = (kind: string, path: string) => [
+  `-Djavax.net.ssl.${kind}=${path}`,
+  `-Djavax.net.ssl.${kind}Password=changeit`,
+];
+
 async function createKeyStore({ address }: NamespacedServer, path: string): Promise<void> {
   const options = `-genkeypair -keyalg EC -dname CN=jmx -ext san=ip:${address} -storepass changeit`;
   await execa('keytool', [...options.split(' '), '-keystore', path]);
@@ -70,14 +75,10 @@ it('serves JMX with TLS, which JMXSSL enables without changing the registry', as
   const server = ensemble.server(1);
   const store = join(server.directory, 'jmx.p12');
   await createKeyStore(server, store);
-  const storeFlags = (kind: string) => [
-    `-Djavax.net.ssl.${kind}=${store}`,
-    `-Djavax.net.ssl.${kind}Password=changeit`,
-  ];
-  const keyStore = storeFlags('keyStore').join(' ');
+  const keyStore = storeFlags('keyStore', store).join(' ');
 
   await restart(server, { ...jmxPort(server), JMXSSL: 'true', KAFKA_OPTS: keyStore });
-  expect(await connect(server, ...storeFlags('trustStore'))).toBe('ok ok ok');
+  expect(await connect(server, ...storeFlags('trustStore', store))).toBe('ok ok ok');
 
   await publishOnlyJmxPort(server);
   await restart(server, {
@@ -85,7 +86,26 @@ it('serves JMX with TLS, which JMXSSL enables without changing the registry', as
     KAFKA_JMX_OPTS: `${keyStore} ${writePasswordFile(server, 0o600)}`,
   });
   expect(await connect(server)).toBe('unreachable unreachable unreachable');
-  expect(await connect(server, ...storeFlags('trustStore'), '-Dregistry.ssl=true')).toBe(
+  expect(await connect(server, ...storeFlags('trustStore', store), '-Dregistry.ssl=true')).toBe(
+    'rejected rejected ok',
+  );
+});
+
+it("serves JMX with a key store that a script's helper creates, and starts if it creates none", async () => {
+  await using ensemble = await NamespacedServers.create(current, 1);
+  const server = ensemble.server(1);
+  const file = (name: string) => join(server.directory, name);
+  const [source, store, helper, conf] = [file('source'), file('jmx.p12'), file('helper.sh'), file('scripts')];
+  await createKeyStore(server, source);
+  mkdirSync(conf);
+  writeFileSync(join(conf, 'zookeeper-env.sh'), `sh ${helper}\n`);
+  const KAFKA_JMX_OPTS = [...storeFlags('keyStore', store), writePasswordFile(server, 0o600)].join(' ');
+  for (const code of ['', `cp ${source} ${store}`]) {
+    writeFileSync(helper, code);
+    await restart(server, { ...jmxPort(server), ZK_CONF_DIR: conf, KAFKA_JMX_OPTS });
+    expect(server.output).toContain('warning[jmx-rejects-clients]');
+  }
+  expect(await connect(server, ...storeFlags('trustStore', store), '-Dregistry.ssl=true')).toBe(
     'rejected rejected ok',
   );
 });

@@ -32,10 +32,12 @@ interface JmxInputs {
   readonly userScripts: readonly Script[];
 }
 
-/** Returns undefined if the server's user cannot read the file. A private file has no permissions for other users. */
-export type ReadJmxFile = (
-  path: string,
-) => { readonly text: string; readonly isPrivate: boolean } | undefined;
+/** Returns no text if the server's user cannot read the file. A private file has no permissions for other users. */
+export type ReadJmxFile = (path: string) => {
+  readonly text?: string;
+  readonly isPrivate?: boolean;
+  readonly isAbsent?: boolean;
+};
 
 /** Looks up a property by the part of its name that follows `prefix`. */
 type Properties = (name: string) => string | undefined;
@@ -48,12 +50,9 @@ interface Obstacle {
 
 const prefix = 'com.sun.management.jmxremote.';
 const keyStoreProperty = 'javax.net.ssl.keyStore';
-const tlsOptions = [
-  'ssl.config.file',
-  'ssl.need.client.auth',
-  'ssl.enabled.protocols',
-  'ssl.enabled.cipher.suites',
-];
+/** With one of these options, Java opens the stores at startup, and exits if it cannot. */
+const eagerTlsOptions = ['ssl.config.file', 'ssl.enabled.protocols', 'ssl.enabled.cipher.suites'];
+const tlsOptions = [...eagerTlsOptions, 'ssl.need.client.auth'];
 
 /** With a login configuration, Java opens no password file. An empty access file then admits no user. */
 const rejectAllFlags = [`-D${prefix}login.config=none`, `-D${prefix}access.file=/dev/null`];
@@ -71,7 +70,7 @@ export function chooseJmx(inputs: JmxInputs, readFile: ReadJmxFile): JmxChoice |
     expandFlagFile(flag, readFile),
   );
   const configPath = findPropertyValue(flags, 'com.sun.management.config.file');
-  const fromFile = new Map(configPath ? parseProperties(readFile(configPath)?.text ?? '') : []);
+  const fromFile = new Map(configPath ? parseProperties(readFile(configPath).text ?? '') : []);
   const get: Properties = (name) => findPropertyValue(flags, prefix + name) ?? fromFile.get(prefix + name);
 
   // Java enables both protections by default. The Confluent image turns them off only if KAFKA_JMX_OPTS is empty.
@@ -108,7 +107,7 @@ function expandFlagFile(jvmFlag: JvmFlag, readFile: ReadJmxFile): readonly JvmFl
   const path = /^(?:@|-XX:VMOptionsFile=)(.+)/.exec(jvmFlag.flag)?.[1];
   return path === undefined
     ? [jvmFlag]
-    : splitFlags(path, readFile(path)?.text.replace(/(?<!\S)#.*|["']/g, ''));
+    : splitFlags(path, readFile(path).text?.replace(/(?<!\S)#.*|["']/g, ''));
 }
 
 function isTrue(text: string | undefined): boolean {
@@ -140,35 +139,45 @@ function choosePortFlags(
   return [`-D${prefix}rmi.port=${JMXPORT}`, ...(registryUsesTls ? [`-D${prefix}registry.ssl=true`] : [])];
 }
 
-/** Returns an `obstacle` if TLS must be turned off, and a `warning` if it stays on although no handshake can succeed. */
+/** Has an `obstacle` if TLS must be turned off, and a `warning` if it stays on although every handshake may fail. */
+type TlsFinding = Partial<Record<'obstacle' | 'warning', Obstacle | undefined>>;
+
 function inspectTlsFiles(
   { jvmEnvironment, userScripts }: JmxInputs,
   flags: readonly JvmFlag[],
   get: Properties,
   readFile: ReadJmxFile,
-): Partial<Record<'obstacle' | 'warning', Obstacle | undefined>> {
+): TlsFinding {
   // These two variables follow the flags that turn TLS off and reject the clients, and could undo them.
   const hasLaterFlags =
     jvmEnvironment._JAVA_OPTIONS?.includes(prefix) || findScript(userScripts, /\bJVMFLAGS\+?=.*jmxremote/s);
   const result = hasLaterFlags ? 'warning' : 'obstacle';
-  const checkStore = (title: string, path = ''): Obstacle | undefined =>
-    mayCreateStore(userScripts, path) ? undefined : checkFile(title, path, readFile, 'readable');
+  const checkStore = (title: string, path = ''): TlsFinding | undefined => {
+    const obstacle = checkFile(title, path, readFile, 'readable');
+    if (!obstacle || mayCreateStore(userScripts, path)) return undefined;
+    const [script] = userScripts;
+    if (!script || !readFile(path).isAbsent) return { [result]: obstacle };
+    // Any script may call a helper that creates the store.
+    const fix = `${obstacle.fix}; or, if a script creates it, name the file in ${script.path}, such as in a comment`;
+    if (eagerTlsOptions.some((name) => get(name) !== undefined)) return { [result]: { ...obstacle, fix } };
+    return { warning: { reason: `${obstacle.reason}, unless a script creates it`, fix } };
+  };
 
   const configPath = get('ssl.config.file');
   if (configPath === undefined) {
     const [flag, path] = [findProperty(flags, keyStoreProperty), findPropertyValue(flags, keyStoreProperty)];
     if (path === 'NONE' || (flag && isDecidedByScript(userScripts, flag))) return {};
-    return path ? { [result]: checkStore('key store', path) } : { warning: noKeyStore };
+    return path ? (checkStore('key store', path) ?? {}) : { warning: noKeyStore };
   }
 
   // With this file, Java ignores the stores in the flags, and opens even NONE or an empty value as a path.
   const obstacle = checkFile('TLS configuration file', configPath, readFile, 'private');
-  const text = readFile(configPath)?.text;
+  const text = readFile(configPath).text;
   if (obstacle || text === undefined) return { obstacle };
   const stores = new Map(parseProperties(text));
   const keyStore = stores.get(keyStoreProperty);
-  const keyObstacle = keyStore ? checkStore('key store', keyStore) : noKeyStore;
-  return { [result]: keyObstacle ?? checkStore('trust store', stores.get('javax.net.ssl.trustStore')) };
+  const keyFinding = keyStore ? checkStore('key store', keyStore) : { [result]: noKeyStore };
+  return keyFinding ?? checkStore('trust store', stores.get('javax.net.ssl.trustStore')) ?? {};
 }
 
 /** The scripts run after this check, so a script that names the file outside its flag may still create it. */
@@ -199,7 +208,7 @@ function checkFile(
   if (!path || /[$`]/.test(path)) return undefined;
   const file = readFile(path);
   const fix = `mount the ${title} at ${path} ${asPrivateFile}`;
-  if (file === undefined) return { reason: `the server's user cannot read ${path}`, fix };
+  if (file.text === undefined) return { reason: `the server's user cannot read ${path}`, fix };
   return requirement === 'private' && !file.isPrivate
     ? { reason: `other users can access ${path}`, fix }
     : undefined;

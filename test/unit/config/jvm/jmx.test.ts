@@ -33,7 +33,7 @@ const options = (KAFKA_JMX_OPTS: string): Variables => ({ KAFKA_JMX_OPTS });
 function launch(variables: Variables, script?: string) {
   const server = buildImageServer(
     { ZOOKEEPER_CLIENT_PORT: '2181', KAFKA_JMX_PORT: '9101', ZK_STRICT: 'true', ...variables },
-    { files },
+    { files: { ...files, '/denied': { path: '/denied', code: 'EACCES' } } },
     { confFiles: userFiles(script === undefined ? {} : { 'zookeeper-env.sh': script }) },
   );
   const { plan, problems } = buildPlan(server);
@@ -192,8 +192,23 @@ it.each([
   [false, 'keytool -genkeypair -keystore /missing'],
   [true, `SERVER_JVMFLAGS=${missingStore}`],
 ])('rejects the key store only if a script cannot supply it (%s): %s', (isRejected, script) => {
-  const { protections } = launch(options(`${J}.ssl=true ${missingStore}`), script);
+  const { protections } = launch(options(`${J}.ssl.enabled.protocols=TLSv1.3 ${missingStore}`), script);
   expect(protections).toBe(isRejected ? 'AUTH' : 'SSL');
+});
+
+it.each([
+  ['SSL', missingStore],
+  ['SSL', `${missingStore} ${J}.ssl.need.client.auth=true`],
+  ['AUTH', '-Djavax.net.ssl.keyStore=/denied'],
+  ['AUTH', `${missingStore} ${J}.ssl.enabled.protocols=TLSv1.3`],
+  ['AUTH', `${missingStore} ${J}.ssl.enabled.cipher.suites=TLS_AES_128_GCM_SHA256`],
+  ['AUTH', `${J}.ssl.config.file=/tls-missing`],
+  ['AUTH', `${J}.ssl.config.file=/tls-trust`],
+])("warns, and selects %s, if a script's helper may create the store in %s", (protections, flags) => {
+  expect(launch(options(flags), 'sh /helper.sh')).toMatchObject({
+    protections,
+    warning: expect.stringContaining('cannot read'),
+  });
 });
 
 it.each([
