@@ -60,10 +60,12 @@ export const machineRules = {
     reads: [],
     withCustomConfig: 'unchanged',
     find({ startsServer, installation: { java }, certainJvmFlags, userScripts }) {
-      // Only zk-entrypoint starts the server; other commands may see a different Java.
       // A script that sets JAVA_HOME may select a runtime that still has the flags.
-      const isRuntimeKnown = startsServer && findJavaHomeScript(userScripts) === undefined;
-      return isRuntimeKnown ? findRemovedFlags(java, certainJvmFlags) : [];
+      if (findJavaHomeScript(userScripts) !== undefined) return [];
+      // Only zk-entrypoint starts the server; other commands may see a different Java.
+      return findRemovedFlags(java, certainJvmFlags).map((finding) =>
+        startsServer ? finding : { ...finding, severity: 'warning', isExemptFromStrict: true },
+      );
     },
   },
 } as const satisfies Rules;

@@ -17,8 +17,8 @@ export interface HeapContext extends ConfigContext {
   readonly heap: ServerHeap;
 }
 
-/** A problem without its ID and severity, which come from the rule. */
-export type Finding = Omit<Problem, 'id' | 'severity'>;
+/** A problem whose ID and default severity come from the rule. */
+export type Finding = Omit<Problem, 'id' | 'severity'> & { readonly severity?: Severity };
 
 export interface Rule<S extends ConfigContext> {
   readonly severity: Severity;

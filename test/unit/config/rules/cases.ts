@@ -477,7 +477,6 @@ export const ruleCases: Readonly<Record<keyof typeof rules, RuleCase>> = {
   'jvm-flag-removed': {
     failing: { ZK_JVM_FLAGS: '-XX:+UseConcMarkSweepGC' },
     subject: '-XX:+UseConcMarkSweepGC',
-    passing: { ZK_JVM_FLAGS: '-XX:+UseConcMarkSweepGC' },
-    passingMachine: { startsServer: false },
+    passing: { ZK_JVM_FLAGS: '-XX:+UseG1GC' },
   },
 };
