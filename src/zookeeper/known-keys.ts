@@ -225,7 +225,8 @@ function lookUpUnderPrefix(
 ): KeyLookUp {
   // A prefix alone is not a valid key.
   if (key === prefix) return { kind: 'unknown', nearest: undefined };
-  const nearest = suggest ? nearestKey(key, prefix, version) : undefined;
+  // A provider's suffix is only a label, so it cannot be misspelled.
+  const nearest = suggest && prefix !== 'authProvider.' ? nearestKey(key, prefix, version) : undefined;
   if (nearest !== undefined) return { kind: 'unknown', nearest };
   return classifyKey(rowsByKey.get(prefix) ?? [], key, version);
 }

@@ -1,6 +1,7 @@
 // Lists the ZooKeeper images that zk-bootstrap can replace. Each has a dialect, which defines its environment variables.
 // The functions here search all dialects, to find the variables that belong to any image, or to none.
 
+import { distance } from 'fastest-levenshtein';
 import { isServiceLink } from '../../base/parsers.ts';
 import type { Problem } from '../../base/problem.ts';
 import { closestMatch } from '../../base/suggest.ts';
@@ -90,7 +91,8 @@ function suggestForSettingVariable(
 ): string | undefined {
   const imageVariable = imageVariables.find((other) => other.replace(/^ZOO(?:KEEPER)?_/, 'ZK_') === name);
   const fix = imageVariable && suggestForImageVariable(imageVariable, text, activeDialect);
-  return fix ?? suggestSettingVariable(closestMatch(name, settingAndFileVariables), text);
+  const closest = closestMatch(name, settingAndFileVariables);
+  return fix ?? suggestSettingVariable(preferAllWords(name, closest, settingVariables), text);
 }
 
 /** Suggests a ZK_ variable, and describes its expected value if it would reject `text`. */
@@ -116,7 +118,10 @@ function suggestForImageVariable(
 ): string | undefined {
   const baseName = name.replace(/_FILE$/, '');
   const fileSuffix = name.slice(baseName.length);
-  const closest = findClosestImageVariable(baseName);
+  const effective = imageVariables.filter((other) =>
+    findInAllDialects(other).some(({ definition }) => configuresSomething(definition)),
+  );
+  const closest = preferAllWords(baseName, findClosestImageVariable(baseName), effective);
   const securityFix = `remove it, and configure TLS or authentication with ${securitySettings}`;
   if (closest === undefined) return /_(?:SSL|TLS|SASL|AUTH)/.test(name) ? securityFix : undefined;
   const matches = findInAllDialects(closest).filter(({ definition }) => configuresSomething(definition));
@@ -147,6 +152,20 @@ function findClosestImageVariable(name: string): string | undefined {
       imageVariables.filter((other) => sharesMostWords(name, other)),
     )
   );
+}
+
+/** A similar name that lacks a word can mean something else, as SNAP_COUNT does for SNAP_RETAIN_COUNT. */
+function preferAllWords(
+  name: string,
+  closest: string | undefined,
+  known: readonly string[],
+): string | undefined {
+  const [prefix, ...words] = name.split('_');
+  const hasAllWords = (other: string): boolean =>
+    words.every((word) => other.replaceAll('_', '').includes(word));
+  if (closest === undefined || hasAllWords(closest) || distance(name, closest) === 1) return closest;
+  const complete = known.filter(hasAllWords).sort((a, b) => a.length - b.length);
+  return complete.find((other) => other.startsWith(`${prefix}_`)) ?? complete[0] ?? closest;
 }
 
 function sharesMostWords(name: string, other: string): boolean {

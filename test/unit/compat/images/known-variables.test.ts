@@ -88,3 +88,16 @@ it.each([
 ])('suggests only a related replacement for %s', (name, fix) => {
   expect(unknownVariables({ [name]: '1' }, 'confluent')).toMatchObject([{ fix }]);
 });
+
+it.each([
+  ['ZOOKEEPER_SNAP_RETAIN_COUNT', 'confluent', 'use ZOOKEEPER_AUTOPURGE_SNAP_RETAIN_COUNT instead'],
+  ['ZOO_ADMIN_PORT_NUMBER', 'bitnami', 'use ZOO_ADMIN_SERVER_PORT_NUMBER instead'],
+  ['ZK_SECURE_PORT', undefined, 'use ZK_SECURE_CLIENT_PORT instead'],
+  ['ZOOKEEPER_SERVES', 'confluent', 'use ZOOKEEPER_SERVERS instead'],
+  ['ZOO_TLS_QUORUM_AUTH', 'bitnami', 'configure TLS or authentication'],
+] as const)(
+  'prefers an effective name with all words of %s, except for a one-letter typo',
+  (name, dialect, fix) => {
+    expect(unknownVariables({ [name]: '5' }, dialect)[0]?.fix).toContain(fix);
+  },
+);
