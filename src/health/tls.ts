@@ -51,8 +51,7 @@ export function readTls(
     return {
       // As in Java, trusting an intermediate CA is enough.
       secureContext: tls.createSecureContext({ ...options, allowPartialTrustChain: true }),
-      // Server Name Indication (SNI) accepts only a hostname, not an IP address.
-      servername: [name, host].find((candidate) => candidate && isIP(candidate) === 0),
+      servername: toServerName(name) ?? toServerName(host),
       checkServerIdentity: flags['skip-name-check'] ? () => undefined : checkName,
     };
   } catch (error) {
@@ -63,6 +62,12 @@ export function readTls(
       'check the passphrase, and that the private key is present and matches the certificate',
     );
   }
+}
+
+/** Server Name Indication (SNI) accepts no IP address, and Java aborts the handshake on a trailing dot or an underscore. */
+function toServerName(host = ''): string | undefined {
+  const name = host.replace(/\.$/, '');
+  return name === '' || name.includes('_') || isIP(name) !== 0 ? undefined : name;
 }
 
 /** True if these files have the certificate and its key. Node extracts it from a PKCS12 store only for a socket. */

@@ -151,3 +151,12 @@ it("accepts the key store's own certificate from a local server that has no name
   await createCredentials(directory.path);
   expect(check({})).toBeDefined();
 });
+
+it.each([
+  [undefined, 'zk-0.zk.', 'zk-0.zk'],
+  ['zk.example.', '127.0.0.1', 'zk.example'],
+  ['127.0.0.1', 'zk-0', 'zk-0'],
+  [undefined, 'project_zk_1', undefined],
+])('sends only an SNI that Java accepts for the name %s and the host %s', (name, host, servername) => {
+  expect(readTls(name ? { 'server-name': name } : {}, host, new Map()).servername).toBe(servername);
+});
