@@ -5,7 +5,13 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { beforeAll, expect, it } from 'vitest';
 import { Writer } from '../support/client/clients.ts';
-import { Container, runLabels, uniqueName } from '../support/container/containers.ts';
+import {
+  Container,
+  createVolume,
+  runLabels,
+  startContainer,
+  uniqueName,
+} from '../support/container/containers.ts';
 import { buildImage, imageName } from '../support/container/images.ts';
 import { readSectionCode } from '../support/documents/blocks.ts';
 import { printedIds, temporaryDirectory } from '../support/process/run.ts';
@@ -16,28 +22,36 @@ const [moveLogs = '', start = ''] = readSectionCode('docs/migrating.md', 'On an 
 
 beforeAll(async () => void (await buildImage('compat')), 900_000);
 
-function openProject(names: readonly string[]) {
+/** Returns the server's client address. */
+async function untilServing(server: Container) {
+  await server.untilSucceeds(['zk-ok', '--ready', '--host', '127.0.0.1:2181']);
+  return `${Object.values((await server.inspect()).addresses)[0]}:2181`;
+}
+
+async function writeSeveralLogs(address: string, path = '/writes') {
+  const writer = new Writer([address], path, 1);
+  writer.start();
+  await writer.untilWritten(200).finally(() => writer.stop());
+  return writer;
+}
+
+function openProject(names: readonly string[], volumeOptions = {}) {
   const directory = temporaryDirectory();
   const [name, labels] = [uniqueName(), runLabels()];
   const members =
     names.length > 1 ? names.map((host, index) => `server.${index + 1}=${host}:2888:3888;2181`) : [];
-  const zooCfg = `dataDir=/data dataLogDir=/datalog clientPort=2181 tickTime=2000 initLimit=5 syncLimit=2 ${members.join(' ')}`;
+  const zooCfg = `dataDir=/data dataLogDir=/datalog clientPort=2181 tickTime=2000 initLimit=5 syncLimit=2 snapCount=50 preAllocSize=64 ${members.join(' ')}`;
   const plain = `echo $$ZOO_MY_ID >/data/myid; echo '${zooCfg}' | tr ' ' '\\n' >/tmp/zoo.cfg
     exec java ${quickJvm} -cp '/opt/zookeeper/lib/*' org.apache.zookeeper.server.quorum.QuorumPeerMain /tmp/zoo.cfg`;
   const shell = async (script: string) =>
     (await execa('bash', ['-c', script], { cwd: directory.path, stdin: 'ignore' })).stdout;
   const container = async (service: string) =>
-    new Container(await shell(`docker compose ps --all --quiet ${service}`));
+    new Container(await shell(`docker inspect --format '{{.Id}}' ${name}-${service}-1`));
   return {
     path: directory.path,
     shell,
     container,
-    /** Waits until the server serves, and returns its client address. */
-    async address(service: string) {
-      const server = await container(service);
-      await server.untilSucceeds(['zk-ok', '--ready', '--host', '127.0.0.1:2181']);
-      return `${Object.values((await server.inspect()).addresses)[0]}:2181`;
-    },
+    address: async (service: string) => untilServing(await container(service)),
     write(migrated: readonly string[]) {
       const services = names.map((hostname, index) => {
         const environment = {
@@ -50,7 +64,7 @@ function openProject(names: readonly string[]) {
           : { environment, user: '1000:1000', entrypoint: ['sh', '-c', plain] };
         return [hostname, { image, hostname, labels, volumes: [`${hostname}:/data`], ...launch }];
       });
-      const volumes = Object.fromEntries(names.map((volume) => [volume, { labels }]));
+      const volumes = Object.fromEntries(names.map((volume) => [volume, { labels, ...volumeOptions }]));
       const project = {
         name,
         services: Object.fromEntries(services),
@@ -60,7 +74,7 @@ function openProject(names: readonly string[]) {
       writeFileSync(join(directory.path, 'compose.yaml'), JSON.stringify(project));
     },
     async [Symbol.asyncDispose]() {
-      await shell('docker compose down --volumes --timeout 0');
+      await shell('docker compose down --remove-orphans --volumes --timeout 0');
       directory[Symbol.dispose]();
     },
   };
@@ -98,4 +112,74 @@ it.each([1, 3])('keeps every write of %i servers', { timeout: 400_000 }, async (
 
   await project.shell('docker compose rm --stop --force --volumes && docker compose up --detach');
   for (const address of await addresses()) expect(await writer.missingOn(address)).toEqual([]);
+});
+
+it('serves nothing after step 1 has failed, and every write after its repetition', async () => {
+  await using project = openProject(['zoo1'], {
+    driver_opts: { type: 'tmpfs', device: 'tmpfs', o: 'size=32m,uid=1000' },
+  });
+  project.write([]);
+  await project.shell('docker compose up --detach');
+  const writer = await writeSeveralLogs(await project.address('zoo1'));
+  // This container keeps the tmpfs mounted.
+  await using holder = await startContainer({
+    image,
+    entrypoint: 'tail',
+    command: ['-f', '/dev/null'],
+    flags: ['--volumes-from', (await project.container('zoo1')).id],
+  });
+  await project.shell('docker compose run -T --entrypoint true zoo1');
+  project.write(['zoo1']);
+  const step1 = (fault = '') =>
+    project.shell(moveLogs.replace('zk-bootstrap:compat', image).replace('cd /data', `${fault}\ncd /data`));
+  const expectRefusal = async () => {
+    await project.shell('docker compose up --detach');
+    expect(await (await project.container('zoo1')).untilExited()).toBe(78);
+  };
+
+  await holder.exec(['sh', '-c', 'cat /dev/zero >/data/ballast; truncate --size=-16K /data/ballast']);
+  await expect(step1()).rejects.toThrow('No space left on device');
+  await holder.exec(['rm', '/data/ballast']);
+  await expectRefusal();
+
+  const afterFirstLog =
+    'mv() { case $1 in */log.*) command mv $1 version-2.merging; exit 9; esac; command mv "$@"; }';
+  await expect(step1(afterFirstLog)).rejects.toMatchObject({ exitCode: 9 });
+  await expectRefusal();
+
+  // The logs are complete, so the server may start, although the originals remain.
+  const beforeRetiring = 'mv() { case $2 in /datalog/*) exit 9; esac; command mv "$@"; }';
+  await expect(step1(beforeRetiring)).rejects.toMatchObject({ exitCode: 9 });
+  await project.shell(`service=zoo1\n${start}`);
+  const laterWriter = await writeSeveralLogs(await project.address('zoo1'), '/later');
+  for (const _ of [1, 2]) expect(await step1()).toBe('the logs are in /data');
+
+  await holder.exec(['cp', '-a', '/datalog/version-2.moved', '/datalog/version-2']);
+  await expect(step1()).rejects.toMatchObject({ stderr: expect.stringContaining('already has other logs') });
+  await project.shell(`service=zoo1\n${start}`);
+  for (const each of [writer, laterWriter])
+    expect(await each.missingOn(await project.address('zoo1'))).toEqual([]);
+});
+
+it('keeps every write of a container that was started with --rm', async () => {
+  await using project = openProject(['zoo1']);
+  await using volume = await createVolume();
+  project.write([]);
+  await using old = new Container(await project.shell('docker compose run --rm --detach zoo1'));
+  const writer = await writeSeveralLogs(await untilServing(old));
+  const steps = readSectionCode('docs/migrating.md', 'In a pod, on a tmpfs or in a temporary container').join(
+    '\n',
+  );
+  await project.shell(
+    steps
+      .replace('zoo1-migrated', volume.name)
+      .replaceAll('zoo1', old.id)
+      .replace('zk-bootstrap:compat', image),
+  );
+  await using server = await startContainer({
+    image,
+    volumes: [`${volume.name}:/data`],
+    env: { ZOO_DATA_LOG_DIR: '/data', JVMFLAGS: quickJvm },
+  });
+  expect(await writer.missingOn(await untilServing(server))).toEqual([]);
 });

@@ -93,6 +93,7 @@ export const exampleTests: Readonly<Record<string, Readonly<Record<string, reado
   'docs/migrating.md': {
     'Replace the image': [containers, clientSide],
     'On an anonymous volume': [anonymousLogs, anonymousLogs],
+    'In a pod, on a tmpfs or in a temporary container': [anonymousLogs, anonymousLogs],
     'From another chart to this one': [otherChart],
     'From the incubator chart': [clientSide, clientSide, clientSide, clientSide],
     'From any other image': [containers],
