@@ -35,6 +35,10 @@ export function disablesStandalone(entries: readonly ConfigEntry[]): boolean {
   return new Map(entries).get('standaloneEnabled')?.toLowerCase() === 'false';
 }
 
+export function enablesReconfig(entries: readonly ConfigEntry[] = []): boolean {
+  return new Map(entries).get('reconfigEnabled')?.toLowerCase() === 'true';
+}
+
 /** A single server normally has no server line. With standaloneEnabled=false, ZooKeeper exits unless it has one. */
 function serverEntries(ensemble: Ensemble, extra: readonly ConfigEntry[]): readonly ConfigEntry[] {
   const isSingleQuorumServer = ensemble.members.length < 2 && disablesStandalone(extra);

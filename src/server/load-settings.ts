@@ -50,6 +50,7 @@ export function readSettings(
   flags: ReadonlyMap<string, readonly string[]>,
   environment: NodeJS.ProcessEnv,
   host: Host,
+  { ignoresZooCfg = false }: { readonly ignoresZooCfg?: boolean } = {},
 ): LoadedSettings {
   const sources = { flags, environment, files: readSettingFiles(environment) };
   const inspect = createStorageReader();
@@ -67,8 +68,7 @@ export function readSettings(
   if (!foreign.zooCfg || !wasOverwrittenByEarlierBuilds(foreign.zooCfg)) return loaded;
 
   const { settings } = loaded;
-  const variablesOnly = { image: readVariables(sources, host, storage), zooCfg: undefined };
-  const withoutFile = translateAndResolve(sources, variablesOnly, host, storage).settings;
+  const withoutFile = loadWithoutFile().settings;
   const errors = checkServedData(foreign.zooCfg.path, settings.values, withoutFile.values, storage);
   return { ...loaded, settings: { ...settings, problems: [...errors, ...settings.problems] } };
 }

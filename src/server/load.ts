@@ -19,6 +19,7 @@ import { findScript } from '../config/jvm/scripts.ts';
 import { findMetricsProvider } from '../config/rules/platform.ts';
 import { describeExtraConfig } from '../config/rules/rule.ts';
 import { findSaslProvider } from '../config/security.ts';
+import { enablesReconfig } from '../config/zoo-cfg.ts';
 import type { Settings } from '../settings/resolve.ts';
 import type { Certificates, Purpose } from '../tls/certificate.ts';
 import { readCertificateBundle } from '../tls/read.ts';
@@ -35,6 +36,7 @@ import { readVolumeInputs, sharesDevice } from './load-volume.ts';
 import { isSearchable } from './local-ensemble.ts';
 import { readConfFiles } from './read-conf-files.ts';
 import { resolveLayout } from './read-storage.ts';
+import { mustRegenerate, readRetainedVersion } from './rewritten-config.ts';
 import { generateSuperUser, noSuperUser } from './runtime-files.ts';
 import { resolveServer, type Server, type ServerInputs } from './server.ts';
 
@@ -45,12 +47,20 @@ interface LoadOptions {
   readonly startsServer?: boolean;
   /** With `names`, snapshots and transaction logs are only listed by file name. With `contents`, they are parsed. */
   readonly inspection?: Inspection;
+  readonly ignoresZooCfg?: boolean;
 }
 
 /** The values of each setting flag on the command line. */
 type Flags = ReadonlyMap<string, readonly string[]>;
 
 export function loadServer(flags: Flags, environment: NodeJS.ProcessEnv, options: LoadOptions = {}): Server {
+  const server = readServer(flags, environment, options);
+  return mustRegenerate(server)
+    ? readServer(flags, environment, { ...options, ignoresZooCfg: true })
+    : server;
+}
+
+function readServer(flags: Flags, environment: NodeJS.ProcessEnv, options: LoadOptions): Server {
   const server = resolveServer(readInputs(flags, environment, options));
   // These inputs depend on the JVM flags, so they are added after those are resolved.
   return {
@@ -99,13 +109,14 @@ export function reloadCertificates(server: Server): Server {
 function readInputs(
   flags: Flags,
   environment: NodeJS.ProcessEnv,
-  { startsServer = false, inspection = 'contents' }: LoadOptions,
+  { startsServer = false, inspection = 'contents', ignoresZooCfg = false }: LoadOptions,
 ): ServerInputs {
   const host = readHost(environment);
   const { settings, untranslatedSettings, translation, customConfig } = readSettings(
     flags,
     environment,
     host,
+    { ignoresZooCfg },
   );
   const { values } = settings;
   const uid = process.getuid?.();
@@ -117,6 +128,9 @@ function readInputs(
   return {
     settings,
     customConfig,
+    retainedListVersion: enablesReconfig(values.extraConfig)
+      ? readRetainedVersion(join(values.confDir, 'zoo.cfg'))
+      : undefined,
     variableProblems: [
       ...translation.problems,
       ...unknownVariables(environment, translation.dialectName),

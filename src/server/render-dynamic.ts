@@ -11,7 +11,7 @@ import {
 } from '../volume/membership/client-addresses.ts';
 import { toDynamicServer } from '../volume/membership/format.ts';
 import { planReplacement, planStartFiles, withoutAbandonedList } from '../volume/membership/plan.ts';
-import { chooseStartList, type StartList } from '../volume/membership/start-list.ts';
+import { chooseStartList, type StartList, withReachablePeers } from '../volume/membership/start-list.ts';
 import {
   indexById,
   type ListedServer,
@@ -142,7 +142,8 @@ function chooseList(
 ): StartList {
   const myServer = localServerLine(server.ensemble, server.settings);
   const configured = configuredWithKnownClientAddresses(server);
-  return chooseStartList({ myServer, storedList, configured, outcome });
+  const list = chooseStartList({ myServer, storedList, configured, outcome });
+  return server.mode === 'kept' ? withReachablePeers(list, myServer.id, configured) : list;
 }
 
 /**

@@ -134,17 +134,18 @@ export function listZooCfgEntries(
   { initLimit, extra }: ServerConfiguration,
   { listensOnAllAddresses }: RenderOptions = {},
 ): readonly ConfigEntry[] {
-  const { settings, ensemble, mode, version, allJvmFlags } = server;
+  const { settings, ensemble, mode, version, allJvmFlags, retainedListVersion } = server;
   const values = { ...settings.values, initLimit };
   if (listensOnAllAddresses) values.quorumListenOnAllIPs = true;
   // Without a snapshot, ZooKeeper replays its logs only if this key is set. It applies to this startup only.
   if (canReplayWithoutSnapshot(server.volume)) values.snapshotTrustEmpty = true;
   if (!server.isStandalone) values.commandWhitelist = withPeerCommands(values.commandWhitelist);
 
+  const listVersion: ConfigEntry[] = retainedListVersion ? [['version', retainedListVersion]] : [];
   const additionalEntries = [
     ...securityEntries(server, (purpose) => findStores(server, purpose)),
     ...extra.lines,
-    ...(mode === 'static' ? [] : membershipEntries(mode, server.superUser.digest)),
+    ...(mode === 'static' ? listVersion : membershipEntries(mode, server.superUser.digest)),
   ];
   // Unless membership is static, the server lines go in the dynamic configuration file.
   const listedEnsemble = mode === 'static' ? ensemble : { ...ensemble, members: [] };

@@ -33,6 +33,8 @@ export interface ServerInputs extends MachineInputs {
   readonly volume: Volume;
   /** The member list that ZooKeeper stores on the volume. */
   readonly dynamicConfig: DynamicConfigState;
+  /** The version of a static member list, in hexadecimal (rewritten-config.ts). */
+  readonly retainedListVersion?: string | undefined;
   /** The paths on the volume that exist but cannot be read. */
   readonly unreadable: readonly UnreadablePath[];
   /** Empty outside a container. */
@@ -113,7 +115,7 @@ export function withEnsemble(server: Server, ensemble: Ensemble): MemberServer {
 }
 
 function resolveModes(contextWithoutMode: ServerInputs & Omit<ConfigContext, 'mode'>): ModeChoices {
-  const { settings, volume, startsServer, customConfig } = contextWithoutMode;
+  const { settings, volume, startsServer, customConfig, retainedListVersion } = contextWithoutMode;
   const { membership, joinServers } = settings.values;
   // A server that joins another deployment's ensemble needs a stored list, even if that ensemble is static.
   if (membership === 'auto' && joinServers !== undefined) return { initial: 'dynamic' };
@@ -122,7 +124,8 @@ function resolveModes(contextWithoutMode: ServerInputs & Omit<ConfigContext, 'mo
   // The members are not known yet, so the volume is evaluated without them.
   const choices = findModeChoices(membership, resolveVolumeState(volume), { otherSettingsRequireStatic });
   // Switching modes can move zoo.cfg to the volume, which works only if this process generates it and starts the server.
-  const canSwitchModes = startsServer && !customConfig;
+  // A list that retains its version already has the peers' format.
+  const canSwitchModes = startsServer && !customConfig && !retainedListVersion;
   return canSwitchModes ? choices : { initial: choices.initial };
 }
 

@@ -141,7 +141,7 @@ it.each(problemIds)('documents %s with a title, complete sentences and a fix', (
   const { title, paragraphs = [] } = findEntry(id) ?? {};
   expect(title).toMatch(/^(?:[A-Z]|[\w-]+[.-]\w).*[^.]$/);
   // A list belongs to the paragraph that introduces it.
-  const blocks = paragraphs.join('\n\n').split(/\n\n(?!- )/);
+  const blocks = paragraphs.join('\n\n').split(/\n\n(?!- |1\. )/);
   expect(blocks.at(-1)).toMatch(/^Fix: /);
   for (const text of blocks) expect(text).toMatch(/^(?:[A-Z]|[\w-]+[.-]\w).*\S\.$/s);
   expect(id).toMatch(/^[a-z0-9]+(-[a-z0-9]+)*$/);

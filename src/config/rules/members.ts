@@ -5,6 +5,7 @@ import { settingsTable } from '../../settings/table.ts';
 import { addressText, isWildcard } from '../../zookeeper/address.ts';
 import { findAdminPort } from '../admin-server.ts';
 import type { ConfigContext } from '../context.ts';
+import { enablesReconfig } from '../zoo-cfg.ts';
 import { dynamicRules } from './dynamic.ts';
 import {
   duplicates,
@@ -118,14 +119,11 @@ export const memberSettingRules = {
     find(context) {
       const { settings } = context;
       const subject = displayName(settings, 'extraConfig');
-      const isEnabled = settings.values.extraConfig?.some(
-        ([key, value]) => key === 'reconfigEnabled' && value.toLowerCase() === 'true',
-      );
-      if (!isEnabled || context.mode === 'dynamic') return undefined;
+      if (!enablesReconfig(settings.values.extraConfig) || context.mode === 'dynamic') return undefined;
       return {
         subject,
-        message: `reconfigEnabled=true in ${subject} allows membership changes that the next restart reverts`,
-        fix: `remove it, and change the member list with a rolling restart${suggestDynamic(context)}`,
+        message: `reconfigEnabled=true in ${subject} allows membership changes, but a restart may revert a change, keep it or fail, and a member that restarted alone can ignore later changes while it stays ready`,
+        fix: `remove it, and change the member list with a rolling restart${suggestDynamic(context)}; if the ensemble has run with it, follow zk-gen-config --explain-problem reconfig-enabled instead`,
       };
     },
   },

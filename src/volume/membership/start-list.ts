@@ -4,6 +4,8 @@
 import { zxidOf } from '../../zookeeper/data/zxid.ts';
 import {
   buildMemberList,
+  hasWildcardHost,
+  hasWildcardPeer,
   type ListedServer,
   type MemberList,
   type Servers,
@@ -36,6 +38,17 @@ export function chooseStartList(inputs: StartInputs): StartList {
   if (newest === undefined) return newList(configured.values(), outcome.keptVersion ?? 0n);
   const list = newest.configuration;
   return list.servers.has(myServer.id) ? newest : addAsObserver(myServer, list);
+}
+
+/** A peer's list can name that peer as 0.0.0.0, where this server would reach only itself. The settings then place the wildcard. */
+export function withReachablePeers(list: StartList, myId: number, configured: Servers): StartList {
+  const { servers, version } = list.configuration;
+  if (!hasWildcardPeer(servers, myId)) return list;
+  const corrected = [...servers.values()].map((server) => {
+    const line = configured.get(server.id);
+    return line && [server, line].some(hasWildcardHost) ? withRole(line, server.role) : server;
+  });
+  return newList(corrected, version);
 }
 
 /**
