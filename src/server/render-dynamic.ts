@@ -13,6 +13,7 @@ import { toDynamicServer } from '../volume/membership/format.ts';
 import { planReplacement, planStartFiles, withoutAbandonedList } from '../volume/membership/plan.ts';
 import { chooseStartList, type StartList, withReachablePeers } from '../volume/membership/start-list.ts';
 import {
+  hasWildcardHost,
   indexById,
   type ListedServer,
   type MemberList,
@@ -143,7 +144,8 @@ function chooseList(
   const myServer = localServerLine(server.ensemble, server.settings);
   const configured = configuredWithKnownClientAddresses(server);
   const list = chooseStartList({ myServer, storedList, configured, outcome });
-  return server.mode === 'kept' ? withReachablePeers(list, myServer.id, configured) : list;
+  // With dynamic membership, a reconfiguration would spread this server's own wildcard.
+  return server.mode === 'dynamic' && hasWildcardHost(myServer) ? list : withReachablePeers(list, configured);
 }
 
 /**

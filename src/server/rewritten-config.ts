@@ -2,12 +2,7 @@
 // file to zoo.cfg.bak, removes its header, and replaces its members with a reference to the first leader's list.
 
 import { ignoreErrors, readText } from '../base/files.ts';
-import {
-  hasWildcardHost,
-  hasWildcardPeer,
-  type MemberList,
-  parseMemberList,
-} from '../zookeeper/member-list.ts';
+import { hasWildcardHost, type MemberList, parseMemberList } from '../zookeeper/member-list.ts';
 import { isGenerated, parseProperties } from '../zookeeper/zoo-cfg.ts';
 import type { Server } from './server.ts';
 import { hasConfigurationErrors } from './validate.ts';
@@ -18,10 +13,11 @@ const read = (path: string): string => ignoreErrors(() => readText(path)) ?? '';
 export function mustRegenerate(server: Server): boolean {
   const list = server.customConfig && readUnchangedList(server.customConfig.path);
   if (!list) return false;
-  return hasWildcardPeer(list.servers, server.ensemble?.myId) || hasConfigurationErrors(server);
+  const peers = [...list.servers.values()].filter(({ id }) => id !== server.ensemble?.myId);
+  return peers.some(hasWildcardHost) || hasConfigurationErrors(server);
 }
 
-/** Returns the leader's list, only if generating the file again would revert neither an edit nor a reconfiguration. */
+/** Returns the leader's list, only if zoo.cfg is unedited and the members were never reconfigured. */
 function readUnchangedList(path: string): MemberList | undefined {
   const [text, original] = [read(path), read(`${path}.bak`)];
   // The suffix is the list's version. The first leader assigns a zxid with the counter 0, which no transaction has.
@@ -31,6 +27,7 @@ function readUnchangedList(path: string): MemberList | undefined {
   const lines = parseProperties(original).map((entry) => entry.join('='));
   const isUnedited = text.split('\n').every((line) => ['', reference, ...lines].includes(line));
   const list = parseMemberList(read(listPath).split('\n'), BigInt(`0x${version}`));
+  // Addresses are not compared, because each member can have its own names for the others.
   const formatIds = ({ servers }: MemberList): string => [...servers.keys()].sort().join();
   return isUnedited && formatIds(list) === formatIds(parseMemberList(lines)) ? list : undefined;
 }

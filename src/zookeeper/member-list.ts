@@ -129,10 +129,6 @@ export function hasWildcardHost({ endpoints }: ListedServer): boolean {
   return isWildcard(canonicalHost(endpoints?.host ?? ''));
 }
 
-export function hasWildcardPeer(servers: Servers, myId: number | undefined): boolean {
-  return [...servers.values()].some((server) => server.id !== myId && hasWildcardHost(server));
-}
-
 export function hasClientAddress({ endpoints }: ListedServer): boolean {
   return endpoints?.client !== undefined;
 }

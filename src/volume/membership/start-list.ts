@@ -5,7 +5,6 @@ import { zxidOf } from '../../zookeeper/data/zxid.ts';
 import {
   buildMemberList,
   hasWildcardHost,
-  hasWildcardPeer,
   type ListedServer,
   type MemberList,
   type Servers,
@@ -40,10 +39,12 @@ export function chooseStartList(inputs: StartInputs): StartList {
   return list.servers.has(myServer.id) ? newest : addAsObserver(myServer, list);
 }
 
-/** A peer's list can name that peer as 0.0.0.0, where this server would reach only itself. The settings then place the wildcard. */
-export function withReachablePeers(list: StartList, myId: number, configured: Servers): StartList {
+/** A peer's list can name that peer as 0.0.0.0, where this server would reach only itself. The configured lines then apply. */
+export function withReachablePeers(list: StartList, configured: Servers): StartList {
   const { servers, version } = list.configuration;
-  if (!hasWildcardPeer(servers, myId)) return list;
+  const isMisplaced = (server: ListedServer): boolean =>
+    hasWildcardHost(server) && !hasWildcardHost(configured.get(server.id) ?? server);
+  if (list.isOnVolume || ![...servers.values()].some(isMisplaced)) return list;
   const corrected = [...servers.values()].map((server) => {
     const line = configured.get(server.id);
     return line && [server, line].some(hasWildcardHost) ? withRole(line, server.role) : server;

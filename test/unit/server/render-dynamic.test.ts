@@ -255,3 +255,12 @@ describe('buildPlan and the client addresses in the server lines', () => {
     expect([1, 2].map((id) => configuration.get(`server.${id}`)?.split(';')[1])).toEqual(['2181', '2182']);
   });
 });
+
+it.each([
+  ["a peer's wildcard", 'zk-2.zk'],
+  ["this server's former wildcard", 'zk-0.zk'],
+])('replaces %s in a reported list, and keeps the version', (_title, host) => {
+  const configuration = parseDynamicConfig(listWithoutClientPorts.replace(host, '0.0.0.0'), 9n);
+  const { written } = planStartup({ outcome: { kind: 'joined', configuration } });
+  expect(written.get('membership/zoo.cfg.dynamic.9')).toBe(listWithoutClientPorts);
+});
