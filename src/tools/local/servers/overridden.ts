@@ -48,7 +48,7 @@ export function checkOverriddenVariables(
   return hasSasl ? [...problems, ...checkSaslVariables(environment)] : problems;
 }
 
-/** Lists the variables that would configure the servers for another version than they run. */
+/** Lists the variables that would configure the servers for the wrong version. */
 export function findVersionOverrides(
   version: string | undefined,
   environment: NodeJS.ProcessEnv,
