@@ -12,7 +12,7 @@ const blocks = examplesRunBy('test/program/documents.test.ts');
 function installOtherServer(path: string) {
   writeData({ dataDir: path, dataLogDir: path });
   writeFileSync(`${path}/zoo.cfg`, `dataDir=${path}\nclientPort=2181\n`);
-  return { ZK_CONF_DIR: path };
+  return { ZK_CONF_DIR: path, ZK_VERSION: '3.4.14' };
 }
 
 it.each(blocks)('runs the example in $page under "$heading"', async (block) => {

@@ -11,6 +11,13 @@ import { temporaryDirectory } from '../../support/process/run.ts';
 
 const loopback = { host: undefined, port: 2181, mayTryZooCfgPort: true };
 
+/** Without a configuration directory, the machine's own zoo.cfg would apply. */
+const localTargets = (
+  port: string | undefined,
+  isTls: boolean,
+  environment: Record<string, string | undefined>,
+) => readTargets(undefined, port, isTls, { ZK_CONF_DIR: '/nowhere', ...environment });
+
 describe('readTargets for the local server', () => {
   it.each<[title: string, port: string | undefined, environment: Record<string, string>, target: object]>([
     ['defaults to port 2181 on loopback', undefined, {}, loopback],
@@ -34,14 +41,12 @@ describe('readTargets for the local server', () => {
     ],
     ['ignores a blank ZK_CLIENT_PORT', undefined, { ZK_CLIENT_PORT: ' ' }, loopback],
   ])('%s', (_, port, environment, target) => {
-    expect(readTargets(undefined, port, false, environment)).toEqual([target]);
+    expect(localTargets(port, false, environment)).toEqual([target]);
   });
 
   it('uses ZK_SECURE_CLIENT_PORT or 2281 with TLS', () => {
-    expect(readTargets(undefined, undefined, true, { ZK_CLIENT_PORT: '1' })).toEqual([
-      { ...loopback, port: 2281 },
-    ]);
-    expect(readTargets(undefined, undefined, true, { ZK_SECURE_CLIENT_PORT: '2' })[0]?.port).toBe(2);
+    expect(localTargets(undefined, true, { ZK_CLIENT_PORT: '1' })).toEqual([{ ...loopback, port: 2281 }]);
+    expect(localTargets(undefined, true, { ZK_SECURE_CLIENT_PORT: '2' })[0]?.port).toBe(2);
   });
 
   it.each([
@@ -55,7 +60,7 @@ describe('readTargets for the local server', () => {
     [' 0.0.0.0 ', undefined],
     ['', undefined],
   ])('maps the bind address %j to the host %s', (address, host) => {
-    expect(readTargets(undefined, undefined, false, { ZK_CLIENT_PORT_ADDRESS: address })[0]?.host).toBe(host);
+    expect(localTargets(undefined, false, { ZK_CLIENT_PORT_ADDRESS: address })[0]?.host).toBe(host);
   });
 });
 
@@ -70,7 +75,7 @@ it.each([
   },
 ])('queries a server with ZK_TLS_DIR on $title', ({ isTls, variables, host }) => {
   const environment = { ZK_TLS_DIR: '/tls', ZK_CLIENT_PORT_ADDRESS: '10.0.0.1', ...variables };
-  expect(readTargets(undefined, undefined, isTls, environment)).toMatchObject([{ host }]);
+  expect(localTargets(undefined, isTls, environment)).toMatchObject([{ host }]);
 });
 
 describe('readTargets with --host', () => {
