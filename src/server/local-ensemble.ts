@@ -1,5 +1,5 @@
-// Confines a server of zk-local to its ensemble's directory. Data elsewhere on the machine belongs to other servers, so it is no
-// sign of a wrong mount, as it would be in a server's own container.
+// Confines a server of zk-local to its ensemble's directory. Data elsewhere on the machine belongs to other servers, so it does not
+// indicate a wrong mount, as it would in a server's own container.
 
 /** Holds the ensemble's directory. It is internal, and unlike ZK_LOCAL_DIR, the user's command does not receive it. */
 export const localEnsembleVariable = 'STARTED_IN_LOCAL_ENSEMBLE';
