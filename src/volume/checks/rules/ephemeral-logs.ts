@@ -31,7 +31,7 @@ function logsOnAnonymousVolume({ settings }: VolumeRuleInput): VolumeProblem {
     severity: 'warning',
     subject: dataLogDir,
     message: `${dataLogDir} is on an anonymous volume, unlike ${dataDir}; every write since the last snapshot is lost when the container is removed`,
-    fix: `if the container was started with --rm, stopping it deletes the logs, so follow docs/migrating.md; otherwise, before you remove it, stop it and set ${suggestSetting(settings, 'dataLogDir', dataDir)}, and start it only after this has succeeded in another container (docker run --volumes-from): ${move}`,
+    fix: `unless the container was started with --rm (stopping it then deletes the logs; follow docs/migrating.md), stop it without removing it, set ${suggestSetting(settings, 'dataLogDir', dataDir)}, and start it only after this has succeeded in another container (docker run --volumes-from): ${move}`,
   };
 }
 
