@@ -37,6 +37,7 @@ export const volumeCommits = [
   'ed53bfc4',
   'a6bf3292',
   '8a678c05',
+  '05f91172',
 ] as const;
 
 /** The recorded releases that support dynamic membership and backups. */
@@ -55,6 +56,7 @@ export const dynamicCommits = [
   'ed53bfc4',
   'a6bf3292',
   '8a678c05',
+  '05f91172',
 ] as const;
 
 export type Scenario = 'served' | 'start-failed' | 'dynamic';
