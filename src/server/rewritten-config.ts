@@ -13,8 +13,9 @@ const read = (path: string): string => ignoreErrors(() => readText(path)) ?? '';
 export function mustRegenerate(server: Server): boolean {
   const list = server.customConfig && readUnchangedList(server.customConfig.path);
   if (!list) return false;
-  const peers = [...list.servers.values()].filter(({ id }) => id !== server.ensemble?.myId);
-  return peers.some(hasWildcardHost) || hasConfigurationErrors(server);
+  // The leader regenerates its file with its followers, or only they would apply a changed list. A single server has none.
+  const servers = [...list.servers.values()];
+  return (servers.length > 1 && servers.some(hasWildcardHost)) || hasConfigurationErrors(server);
 }
 
 /** Returns the leader's list, only if zoo.cfg is unedited and the members were never reconfigured. */

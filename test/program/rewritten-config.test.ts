@@ -82,3 +82,26 @@ it.each([
     expect((await server.generate({ ZOO_RECONFIG_ENABLED: 'no' })).text).not.toContain('version=');
   },
 );
+
+it.each([
+  ['the first leader', ['0.0.0.0', 'z2', 'z3']],
+  ['a follower', ['z1', 'z2', '0.0.0.0']],
+])('applies a longer list with a wildcard on %s', async (_title, hosts) => {
+  using server = await rewrite(wildcard, { hosts });
+  const { status, text } = await server.generate({
+    ZOO_SERVERS: `${wildcard.ZOO_SERVERS},z4:2888:3888,z5:2888:3888`,
+  });
+  expect([status, text.match(/^server\./gm)?.length]).toEqual([0, 5]);
+});
+
+it('keeps the file of a single server with a wildcard when its list grows', async () => {
+  const single = {
+    ZK_DIALECT: 'official',
+    ZOO_MY_ID: '1',
+    ZOO_SERVERS: 'server.1=0.0.0.0:2888:3888',
+    ZOO_CFG_EXTRA: 'clientPort=2181 standaloneEnabled=false reconfigEnabled=true',
+  };
+  using server = await rewrite(single, { hosts: ['0.0.0.0'] });
+  const three = { ZOO_SERVERS: `${single.ZOO_SERVERS} server.2=z2:2888:3888 server.3=z3:2888:3888` };
+  expect(await server.generate(three)).toMatchObject({ status: 0, text: server.rewritten });
+});
