@@ -25,6 +25,14 @@ describe('resolveServer', () => {
     });
   });
 
+  it("does not adopt the peers' mode if the static list retains its version", () => {
+    const server = buildServer({ ZK_REPLICAS: '3' }, pod);
+    expect(server.modes).toEqual({ initial: 'static', withVersionedPeers: 'kept' });
+    expect(resolveServer({ ...server, retainedListVersion: '100000000' }).modes).toEqual({
+      initial: 'static',
+    });
+  });
+
   // In `kept` mode, a static ensemble keeps the member list that ZooKeeper stored while it was dynamic.
   it.each([
     { replicas: '1', mode: 'static', isStandalone: true },

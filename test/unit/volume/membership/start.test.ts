@@ -4,7 +4,11 @@ import { describe, expect, it } from 'vitest';
 import { noDynamicConfig } from '../../../../src/volume/membership/directory.ts';
 import { parseDynamicConfig } from '../../../../src/volume/membership/format.ts';
 import { choosePendingListAction, withoutAbandonedList } from '../../../../src/volume/membership/plan.ts';
-import { chooseStartList, type StartInputs } from '../../../../src/volume/membership/start-list.ts';
+import {
+  chooseStartList,
+  type StartInputs,
+  withReachablePeers,
+} from '../../../../src/volume/membership/start-list.ts';
 import {
   buildMemberList,
   type MemberList,
@@ -118,4 +122,14 @@ it.each([
   const stored = { ...noDynamicConfig, pendingList: 'server.11=zk-0:2888:3888\nversion=200000005' };
   const reported = { servers: new Map(), quorumLines: [], version, leaderEpoch };
   expect(withoutAbandonedList(stored, reported).isPendingListDiscarded).toBe(expected);
+});
+
+it("replaces a peer's wildcard only in a list that is not on the volume yet", () => {
+  const configuration = parseDynamicConfig(
+    `server.1=${line(1)}\nserver.2=${line(2).replace('zk-2', '0.0.0.0')}\n`,
+    9n,
+  );
+  const correct = (isOnVolume: boolean) => withReachablePeers({ configuration, isOnVolume }, first.servers);
+  expect(correct(false).configuration).toEqual(voters([1, 2], 9n));
+  expect(correct(true)).toEqual({ configuration, isOnVolume: true });
 });
