@@ -93,6 +93,8 @@ function classifyReply(request: CheckRequest, reply: Reply): Outcome {
     case 'tls-failed':
       return fail('unexpected', `failed the TLS handshake (${reply.code}): ${suggestTlsFix(reply.code)}`);
     case 'answer':
+      if (reply.exceededLimit)
+        return fail('unexpected', `sent a reply to ${command} above the limit of ${reply.exceededLimit}`);
       return classifyAnswer(request, reply.text) ?? unexpectedAnswer(command, reply.text);
   }
 }

@@ -18,9 +18,6 @@ export interface CommandRequest {
   readonly lookup?: LookupFunction | undefined;
 }
 
-/** Real replies are a few kB, so a longer one does not come from ZooKeeper. */
-const maxBytes = 1024 ** 2;
-
 /**
  * Sends a command and reads the reply until the server closes the connection or the timeout expires.
  *
@@ -39,6 +36,8 @@ export function sendCommand({
   tls,
   lookup,
 }: CommandRequest): Promise<Reply> {
+  // Most replies are a few kB, but mntr has metrics for each top-level znode.
+  const maxMebibytes = word === 'mntr' ? 16 : 1;
   return new Promise((resolve) => {
     const chunks: Buffer[] = [];
     let length = 0;
@@ -73,7 +72,8 @@ export function sendCommand({
     socket.on('data', (chunk) => {
       chunks.push(chunk);
       length += chunk.length;
-      if (length > maxBytes) onClose();
+      if (length > maxMebibytes * 1024 ** 2)
+        finish({ kind: 'answer', text: text(), exceededLimit: `${maxMebibytes} MiB` });
     });
     socket.on('end', onClose);
     socket.on('error', (error: NodeJS.ErrnoException) => {

@@ -2,7 +2,8 @@
 
 /** The reply to a command, or the reason why there is none. */
 export type Reply =
-  | { readonly kind: 'answer'; readonly text: string }
+  /** With `exceededLimit`, such as `1 MiB`, the text is only the start of the reply. */
+  | { readonly kind: 'answer'; readonly text: string; readonly exceededLimit?: string }
   /** No process listens on the port. */
   | { readonly kind: 'refused' }
   /** The server accepted the connection, then closed or reset it without sending a byte. */

@@ -47,7 +47,9 @@ async function main(argv: readonly string[]): Promise<number> {
   const format = values.prometheus ? toPrometheusText : toPlainText;
   // A reply has one character per byte, but the per-namespace metrics contain znode names in UTF-8.
   const metricsText =
-    reply.kind === 'answer' ? format(Buffer.from(reply.text, 'latin1').toString()) : undefined;
+    reply.kind === 'answer' && !reply.exceededLimit
+      ? format(Buffer.from(reply.text, 'latin1').toString())
+      : undefined;
   if (metricsText !== undefined) return print(metricsText);
 
   if (values.prometheus) print(serverDownText);
