@@ -64,10 +64,11 @@ export function readTls(
   }
 }
 
-/** Server Name Indication (SNI) accepts no IP address, and Java aborts the handshake on a trailing dot or an underscore. */
+/** Server Name Indication (SNI) accepts no IP address, and Java aborts the handshake on anything but an RFC 1123 host name. */
 function toServerName(host = ''): string | undefined {
   const name = host.replace(/\.$/, '');
-  return name === '' || name.includes('_') || isIP(name) !== 0 ? undefined : name;
+  const isHostName = name.split('.').every((label) => /^(?!-)[a-z\d-]{1,63}(?<!-)$/i.test(label));
+  return isHostName && isIP(name) === 0 ? name : undefined;
 }
 
 /** True if these files have the certificate and its key. Node extracts it from a PKCS12 store only for a socket. */

@@ -3,6 +3,7 @@
 import { X509Certificate } from 'node:crypto';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { PeerCertificate } from 'node:tls';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import { readTls } from '../../../src/health/tls.ts';
@@ -157,6 +158,18 @@ it.each([
   ['zk.example.', '127.0.0.1', 'zk.example'],
   ['127.0.0.1', 'zk-0', 'zk-0'],
   [undefined, 'project_zk_1', undefined],
+  ['*.zk.example', 'zk-0', 'zk-0'],
+  ['My Server', '127.0.0.1', undefined],
+  ['zk-', '::1', undefined],
+  ['zk.-a', 'zk..example', undefined],
+  ['a'.repeat(64), 'a'.repeat(63), 'a'.repeat(63)],
+  ['0.ZK--a.example', 'zk-0', '0.ZK--a.example'],
 ])('sends only an SNI that Java accepts for the name %s and the host %s', (name, host, servername) => {
   expect(readTls(name ? { 'server-name': name } : {}, host, new Map()).servername).toBe(servername);
+});
+
+it('checks the certificate against a name that it cannot send', () => {
+  const { checkServerIdentity } = readTls({ 'server-name': 'My Server' }, 'zk-0', new Map());
+  const certificate = { subject: { CN: 'zk-0' } } as PeerCertificate;
+  expect(checkServerIdentity?.('zk-0', certificate)).toMatchObject({ host: 'My Server' });
 });
