@@ -49,7 +49,10 @@ const zooCfgVariables: VariableTable = {
     (text) => parseEntries(text, expectedMembers),
     'server.1=zoo1:2888:3888;2181 server.2=zoo2:2888:3888;2181 server.3=zoo3:2888:3888;2181',
   ),
-  ZOO_4LW_COMMANDS_WHITELIST: zooCfgValue('4lw.commands.whitelist'),
+  ZOO_4LW_COMMANDS_WHITELIST: zooCfgValue('4lw.commands.whitelist', {
+    // Users escape the asterisk for YAML, and Java removes the backslash when it reads zoo.cfg.
+    convert: (text) => ({ ok: true, value: text === '\\*' ? '*' : text }),
+  }),
   ZOO_CFG_EXTRA: zooCfgLines(
     (text) => parseEntries(text, 'key=value pairs separated by spaces'),
     'KEY=VALUE KEY=VALUE',

@@ -12,6 +12,7 @@ it.each<[string, Variables, object]>([
   ['official', { ZOO_LOG4J_PROP: 'WARN,CONSOLE' }, { logLevel: 'WARN' }],
   ['official', { ZOO_CFG_EXTRA: 'a=b\\:c' }, { extraConfig: [['a', 'b:c']] }],
   ['official', { ZOO_4LW_COMMANDS_WHITELIST: '*' }, { commandWhitelist: '*' }],
+  ['official', { ZOO_4LW_COMMANDS_WHITELIST: '\\*' }, { commandWhitelist: '*' }],
   ['official', { ZOO_CFG_EXTRA: 'clientPortAddress=stat' }, { clientPortAddress: 'stat' }],
   [
     'bitnami',
@@ -64,6 +65,7 @@ it.each([
   ['official', 'ZOO_CFG_EXTRA', 'weight.1=x', ''],
   ['official', 'ZOO_STANDALONE_ENABLED', 'yes', 'true or false'],
   ['official', 'ZOO_4LW_COMMANDS_WHITELIST', 'everything', ''],
+  ['official', 'ZOO_4LW_COMMANDS_WHITELIST', '\\stat', ''],
   ['bitnami', 'ZOO_SERVERS', 'a:1:2::1x,b:1:2::2', 'members separated by commas'],
   ['bitnami', 'ZOO_SERVERS', 'a,b', 'members separated by commas'],
   ['confluent', 'ZOOKEEPER_SERVERS', 'a b:1:2;c:1:2', 'members separated by semicolons'],
