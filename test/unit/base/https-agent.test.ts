@@ -1,7 +1,8 @@
-// Tests both users of the agent with a proxy that leaves a byte unread at the end of the TLS handshake.
+// Tests the agent with a proxy that leaves a byte unread at the end of the TLS handshake, and with a slow server.
 import { readFileSync } from 'node:fs';
 import { createServer } from 'node:https';
 import { connect, type Socket } from 'node:net';
+import { pipeline } from 'node:stream';
 import tls from 'node:tls';
 import { expect, it, vi } from 'vitest';
 import { Bucket } from '../../../src/tools/backup/store/s3-client.ts';
@@ -61,3 +62,26 @@ it.each([
   ).toBe(result);
   expect([check.mock.calls.length, proxy.connections()]).toEqual([1, 1]);
 });
+
+it.each(['a direct connection', 'a tunnel'])(
+  'lets a download over %s outlast the connection timeout',
+  async (route) => {
+    using directory = temporaryDirectory();
+    const pem = readFileSync((await createCertificate(directory.path, 'IP:127.0.0.1')).pem, 'utf8');
+    const slowServer = createServer({ key: pem, cert: pem }, (_, response) => {
+      vi.advanceTimersByTime(600_000);
+      response.end(body);
+    });
+    await using server = await fakeServer(() => {}, { make: (track) => slowServer.on('connection', track) });
+    await using proxy = await fakeServer((client) =>
+      client.once('data', () => {
+        client.write('HTTP/1.1 200 OK\r\n\r\n');
+        pipeline(client, connect(server.port, '127.0.0.1'), client, () => {});
+      }),
+    );
+    const proxyEnv = route === 'a tunnel' ? { HTTPS_PROXY: `http://127.0.0.1:${proxy.port}` } : {};
+    vi.useFakeTimers({ toFake: ['setTimeout', 'clearTimeout'] });
+    const result = downloadRelease(`https://127.0.0.1:${server.port}`, pem, proxyEnv);
+    expect(await result.finally(() => vi.useRealTimers())).toBe(body);
+  },
+);

@@ -19,8 +19,14 @@ interface Agents {
  * Creates agents that honor HTTPS_PROXY, HTTP_PROXY and NO_PROXY. fetch() is unsuitable because it also tunnels http URLs
  * with CONNECT, which proxies usually reject for ports other than 443.
  */
-export function openAgents(proxyEnv: NodeJS.ProcessEnv): Agents {
-  const options = { proxyEnv, maxSockets: 4 };
+export function openAgents(environment: NodeJS.ProcessEnv): Agents {
+  const proxyEnv = { ...environment };
+  // Node would ignore a proxy without a scheme.
+  for (const [name, text] of Object.entries(environment))
+    if (/^https?_proxy$/i.test(name) && text?.trim() && !text.includes('://'))
+      proxyEnv[name] = `http://${text.trim()}`;
+  // A request's timeout starts only once it has a socket. The agent's timeout covers connecting, but not the queue.
+  const options = { proxyEnv, maxSockets: 4, timeout: idleTimeoutMs };
   try {
     return { plain: new PlainAgent(options), tls: new HttpsAgent(options) };
   } catch {
