@@ -5,44 +5,28 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { beforeAll, expect, it } from 'vitest';
 import { Writer } from '../support/client/clients.ts';
-import {
-  Container,
-  createVolume,
-  runLabels,
-  startContainer,
-  uniqueName,
-} from '../support/container/containers.ts';
+import { Container, runLabels, startContainer, uniqueName } from '../support/container/containers.ts';
 import { buildImage, imageName } from '../support/container/images.ts';
+import {
+  plainServerScript,
+  quickJvm,
+  untilServing,
+  writeSeveralLogs,
+} from '../support/container/plain-server.ts';
 import { readSectionCode } from '../support/documents/blocks.ts';
 import { printedIds, temporaryDirectory } from '../support/process/run.ts';
 
 const image = imageName('compat');
-const quickJvm = '-XX:+UseSerialGC -XX:TieredStopAtLevel=1';
 const [moveLogs = '', start = ''] = readSectionCode('docs/migrating.md', 'On an anonymous volume');
 
 beforeAll(async () => void (await buildImage('compat')), 900_000);
-
-/** Returns the server's client address. */
-async function untilServing(server: Container) {
-  await server.untilSucceeds(['zk-ok', '--ready', '--host', '127.0.0.1:2181']);
-  return `${Object.values((await server.inspect()).addresses)[0]}:2181`;
-}
-
-async function writeSeveralLogs(address: string, path = '/writes') {
-  const writer = new Writer([address], path, 1);
-  writer.start();
-  await writer.untilWritten(200).finally(() => writer.stop());
-  return writer;
-}
 
 function openProject(names: readonly string[], volumeOptions = {}) {
   const directory = temporaryDirectory();
   const [name, labels] = [uniqueName(), runLabels()];
   const members =
     names.length > 1 ? names.map((host, index) => `server.${index + 1}=${host}:2888:3888;2181`) : [];
-  const zooCfg = `dataDir=/data dataLogDir=/datalog clientPort=2181 tickTime=2000 initLimit=5 syncLimit=2 snapCount=50 preAllocSize=64 ${members.join(' ')}`;
-  const plain = `echo $$ZOO_MY_ID >/data/myid; echo '${zooCfg}' | tr ' ' '\\n' >/tmp/zoo.cfg
-    exec java ${quickJvm} -cp '/opt/zookeeper/lib/*' org.apache.zookeeper.server.quorum.QuorumPeerMain /tmp/zoo.cfg`;
+  const plain = plainServerScript(members).replaceAll('$', () => '$$');
   const shell = async (script: string) =>
     (await execa('bash', ['-c', script], { cwd: directory.path, stdin: 'ignore' })).stdout;
   const container = async (service: string) =>
@@ -159,27 +143,4 @@ it('serves nothing after step 1 has failed, and every write after its repetition
   await project.shell(`service=zoo1\n${start}`);
   for (const each of [writer, laterWriter])
     expect(await each.missingOn(await project.address('zoo1'))).toEqual([]);
-});
-
-it('keeps every write of a container that was started with --rm', async () => {
-  await using project = openProject(['zoo1']);
-  await using volume = await createVolume();
-  project.write([]);
-  await using old = new Container(await project.shell('docker compose run --rm --detach zoo1'));
-  const writer = await writeSeveralLogs(await untilServing(old));
-  const steps = readSectionCode('docs/migrating.md', 'In a pod, on a tmpfs or in a temporary container').join(
-    '\n',
-  );
-  await project.shell(
-    steps
-      .replace('zoo1-migrated', volume.name)
-      .replaceAll('zoo1', old.id)
-      .replace('zk-bootstrap:compat', image),
-  );
-  await using server = await startContainer({
-    image,
-    volumes: [`${volume.name}:/data`],
-    env: { ZOO_DATA_LOG_DIR: '/data', JVMFLAGS: quickJvm },
-  });
-  expect(await writer.missingOn(await untilServing(server))).toEqual([]);
 });

@@ -147,8 +147,23 @@ describe('a three-server Compose ensemble', () => {
   it('restores a backup after losing all volumes, using the commands in docs/backup.md', async () => {
     await create(project.address(0), '/app', 'up');
     const [, drill = ''] = readSectionCode('docs/backup.md', 'Test a backup');
-    await project.runDocumented(drill);
+    await project.runDocumented(`${drill.trim()} && mv drill.tar earlier.tar`);
     for (const address of addresses) await untilRead(address, '/app', 'up');
+  });
+
+  it('keeps the data if that drill fails before or after it deletes the volumes', async () => {
+    await create(project.address(0), '/drill', 'kept');
+    const [, drill = ''] = readSectionCode('docs/backup.md', 'Test a backup');
+    const expectFailure = (commands: string, error: string) =>
+      expect(project.runDocumented(commands)).rejects.toMatchObject({
+        stderr: expect.stringContaining(error),
+      });
+    await expectFailure(drill.replace('> drill.tar', '| head -c 4096 > drill.tar'), 'zk-backup: error[');
+    await project.runDocumented('mv drill.tar truncated.tar');
+    await expectFailure(drill.replace('zk-restore', 'zk-restore --wrong'), 'unknown-flag');
+    await expectFailure(drill, 'cannot overwrite existing file');
+    await project.runDocumented(drill.split('\n').slice(2).join('\n'));
+    for (const address of addresses) await untilRead(address, '/drill', 'kept');
   });
 
   it('scales to five servers and keeps its data', async () => {

@@ -159,13 +159,15 @@ it('restores volume snapshots, then puts set-aside data back into service', {
   const { setAside } = JSON.parse((await run('zk-member', ['status', '--json'], third.environment())).stdout);
   // The first block is a dry run, which exits with code 78.
   const [, ...restore] = readSectionCode('docs/restore.md', 'Restore over a serving ensemble');
-  await set.run(
-    [
-      `cd ${pods.directory}; COPY=${basename(setAside[0])}`,
-      ...blocks('Put set-aside data back into service', 1, 'recovery'),
-      ...restore.map((block) => block.replace('3f9c2a7b5d1e4c08', recovered)),
-    ].join('\n'),
+  const [archive = ''] = blocks('Put set-aside data back into service', 1, 'recovery');
+  const runWithCopy = (commands: string) =>
+    set.run(`cd ${pods.directory}; COPY=${basename(setAside[0])}\n${commands}`);
+  const [, file = ''] = /archived in (.*)/.exec(await runWithCopy(archive)) ?? [];
+  // A truncated repetition fails, and leaves the first archive intact.
+  await expect(runWithCopy(archive.replace('> "$file"', '| head -c -1 > "$file"'))).rejects.toThrow(
+    'unexpected end of file',
   );
+  await runWithCopy(restore.join('\n').replace('3f9c2a7b5d1e4c08', recovered).replace('zookeeper.tar', file));
   await expectFoo(pods.all);
   expect(await read(second.address, '/after-resync')).toBeUndefined();
   expect(await ensembleId(pods)).not.toBe(recovered);
@@ -174,7 +176,7 @@ it('restores volume snapshots, then puts set-aside data back into service', {
   const listCopies = async () =>
     (await set.run(list)).split('\n').filter((path) => path.startsWith(third.directory));
   expect(await listCopies()).toEqual(expect.arrayContaining(setAside));
-  for (const path of await listCopies()) await set.run(`COPY=${path}\n${remove}`);
+  for (const path of await listCopies()) await set.run(`COPY_PATH=${path}\n${remove}`);
   expect(await listCopies()).toEqual([]);
 });
 

@@ -153,7 +153,7 @@ function checkStrayVariables(
 }
 
 function suggestVolumes({ dataDir, dataLogDir }: Layout): string {
-  return `save any data with zk-backup, mount volumes at ${[...new Set([dataDir, dataLogDir])].join(' and ')}, then run zk-restore`;
+  return `stop the clients, save any data outside the container with zk-backup, and continue only if zk-backup verify accepts that file (docs/backup.md); mount volumes at ${[...new Set([dataDir, dataLogDir])].join(' and ')}, then run zk-restore`;
 }
 
 /** A variable that has moved the data must not be called removable, even if it configures nothing. */

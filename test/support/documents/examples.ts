@@ -6,6 +6,7 @@ import { type Block, readBlocks } from './blocks.ts';
 const containers = 'test/container/documents.test.ts';
 const compose = 'test/container/compose.test.ts';
 const anonymousLogs = 'test/container/anonymous-logs.test.ts';
+const temporaryLogs = 'test/container/temporary-logs.test.ts';
 const composeWithTls = 'test/container/compose-tls.test.ts';
 /** Runs examples in pods with a simulated API server. */
 const pods = 'test/container/kubernetes.test.ts';
@@ -50,6 +51,7 @@ export const exampleTests: Readonly<Record<string, Readonly<Record<string, reado
   },
   'docs/backup.md': {
     'Back up': [plain],
+    'Before you remove a container': [temporaryLogs],
     'Schedule backups': [backupJob, backupJob, backupJob],
     'Trust a private CA': [clientSide],
     'Test a backup': [backup, compose],
@@ -93,7 +95,7 @@ export const exampleTests: Readonly<Record<string, Readonly<Record<string, reado
   'docs/migrating.md': {
     'Replace the image': [containers, clientSide],
     'On an anonymous volume': [anonymousLogs, anonymousLogs],
-    'In a pod, on a tmpfs or in a temporary container': [anonymousLogs, anonymousLogs],
+    'In a pod, on a tmpfs or in a temporary container': [temporaryLogs, temporaryLogs],
     'From another chart to this one': [otherChart],
     'From the incubator chart': [clientSide, clientSide, clientSide, clientSide],
     'From any other image': [containers],

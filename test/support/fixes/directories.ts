@@ -119,7 +119,7 @@ export const directoryCases: readonly FixCase[] = [
       server.addVolume('start-failed');
     },
     async follow(fix, server) {
-      await server.succeed(`${extract(fix, /^save any data with (\S+),/)} > /backups/saved.tar`);
+      await server.succeed(saveAndVerify(fix));
       server.mount(...extract(fix, /mount volumes at (.*), then/).split(' and '));
       await server.succeed(`${extract(fix, /then run (\S+)$/)} /backups/saved.tar`);
     },
@@ -134,7 +134,7 @@ export const directoryCases: readonly FixCase[] = [
       server.addVolume('start-failed', officialDirs);
     },
     async follow(fix, server) {
-      await server.succeed(`${extract(fix, /^save the data with (\S+) while/)} > /backups/saved.tar`);
+      await server.succeed(saveAndVerify(fix));
       server.mountEmptyDir('/datalog');
       await server.follow(extract(fix, /stop the server, (set \S+),/));
       await confirmRestore(server, `${extract(fix, /: run (\S+) FILE/)} /backups/saved.tar`);
@@ -156,8 +156,7 @@ export const directoryCases: readonly FixCase[] = [
     },
     async follow(fix, server) {
       // Each command runs in a new container, so the container that takes the backup must first get its data.
-      const backup = extract(fix, /save any data with (\S+),/);
-      await server.succeed(`zk-restore ${server.addBackup()} && ${backup} > /backups/saved.tar`);
+      await server.succeed(`zk-restore ${server.addBackup()} && ${saveAndVerify(fix)}`);
       server.mount(extract(fix, /mount volumes at (.*), then/));
       await server.succeed(`${extract(fix, /then run (\S+)$/)} /backups/saved.tar`);
     },
@@ -315,3 +314,8 @@ export const directoryCases: readonly FixCase[] = [
     },
   },
 ];
+
+function saveAndVerify(fix: string): string {
+  const backup = extract(fix, /stop the clients, save \w+ data outside the container with ([\w-]+)/);
+  return `${backup} > /backups/saved.tar && ${extract(fix, /only if (.*) accepts/)} /backups/saved.tar`;
+}

@@ -47,15 +47,15 @@ function logsNotPersistent(input: VolumeRuleInput, { scratch }: Mount): VolumePr
   const { dataDir, dataLogDir } = settings.values;
   const { location, event } = losses[scratch ?? 'none'];
   const moveLogs = suggestSetting(settings, 'dataLogDir', dataDir);
-  const nextSteps =
-    findRedundancy(input) === 'quorum'
-      ? `set ${moveLogs} and ${suggestSetting(settings, 'autoResync', 'true')}, on one member at a time and only while the others serve as a majority, and wait until that member serves`
-      : `stop the server, set ${moveLogs}, and ${replaceDataFixes.none}`;
+  const canResync = findRedundancy(input) === 'quorum';
+  const nextSteps = canResync
+    ? `set ${moveLogs} and ${suggestSetting(settings, 'autoResync', 'true')}, on one member at a time and only while the others serve as a majority, and wait until that member serves`
+    : `stop the server, set ${moveLogs}, and ${replaceDataFixes.none}`;
   return {
     id: 'logs-not-persistent',
     severity: 'warning',
     subject: dataLogDir,
     message: `${dataLogDir} is ${location}, but ${dataDir} is persistent; every write since the last snapshot is lost when ${event}`,
-    fix: `save the data with zk-backup while the server runs; then ${nextSteps}`,
+    fix: `${canResync ? '' : 'stop the clients, '}save the data outside the container with zk-backup while the server runs, and continue only if zk-backup verify accepts that file (docs/backup.md); then ${nextSteps}`,
   };
 }
