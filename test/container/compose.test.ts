@@ -162,7 +162,7 @@ describe('a three-server Compose ensemble', () => {
     await project.runDocumented('mv drill.tar truncated.tar');
     await expectFailure(drill.replace('zk-restore', 'zk-restore --wrong'), 'unknown-flag');
     await expectFailure(drill, 'cannot overwrite existing file');
-    await project.runDocumented(drill.split('\n').slice(2).join('\n'));
+    await project.runDocumented(drill.split('\n').slice(1).join('\n'));
     for (const address of addresses) await untilRead(address, '/drill', 'kept');
   });
 

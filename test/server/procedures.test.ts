@@ -203,7 +203,7 @@ describe('docs/scaling.md', () => {
   it('scales from three to five and back without losing writes', async () => {
     // Skip the second block, which edits a Kustomize overlay.
     const [grow = ''] = blocks('Scale a static ensemble up', 2, 'scaling');
-    const [shrink = ''] = blocks('Scale a static ensemble down', 1, 'scaling');
+    const shrink = blocks('Scale a static ensemble down', 2, 'scaling').join('');
     await using pods = await Pods.create(5);
     await using set = await startStatefulSet(pods, 3);
     const writer = new Writer(

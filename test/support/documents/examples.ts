@@ -139,7 +139,7 @@ export const exampleTests: Readonly<Record<string, Readonly<Record<string, reado
     'Scale a dynamic ensemble': [clientSide, scaling, pods, compose],
     'Change the membership mode': [scaling],
     'Scale a static ensemble up': [procedures, scaling],
-    'Scale a static ensemble down': [procedures],
+    'Scale a static ensemble down': [procedures, procedures],
   },
   'docs/tls.md': {
     'Create the Secrets': [clientSide, chart],
