@@ -13,7 +13,8 @@ const read = (path: string): string => ignoreErrors(() => readText(path)) ?? '';
 export function mustRegenerate(server: Server): boolean {
   const list = server.customConfig && readUnchangedList(server.customConfig.path);
   if (!list) return false;
-  // The leader regenerates its file with its followers, or only they would apply a changed list. A single server has none.
+  // The leader must regenerate its file too, or only its followers would apply a changed list. A single server keeps its file,
+  // because it would stop serving if its list has grown.
   const servers = [...list.servers.values()];
   return (servers.length > 1 && servers.some(hasWildcardHost)) || hasConfigurationErrors(server);
 }
