@@ -38,6 +38,7 @@ export const volumeCommits = [
   'a6bf3292',
   '8a678c05',
   '05f91172',
+  '86cb1e9a',
 ] as const;
 
 /** The recorded releases that support dynamic membership and backups. */
@@ -57,6 +58,7 @@ export const dynamicCommits = [
   'a6bf3292',
   '8a678c05',
   '05f91172',
+  '86cb1e9a',
 ] as const;
 
 export type Scenario = 'served' | 'start-failed' | 'dynamic';
