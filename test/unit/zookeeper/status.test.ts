@@ -73,6 +73,15 @@ describe('parseMntr', () => {
     expect(parseMntr(`zk_version\t3.9.5\n${key}\t5.0\n`)?.get(key)).toBe('5.0');
   });
 
+  it.each(['zk_cnt_app_write_per_namespace', 'zk_write_per_namespace_count{key="app"}'])(
+    'omits %s unless namespaces are requested',
+    (key) => {
+      const reply = `zk_version\t3.9.7\n${key}\t5\nzk_quorum_size\t3\n`;
+      expect([...(parseMntr(reply)?.keys() ?? [])]).toEqual(['zk_version', 'zk_quorum_size']);
+      expect(parseMntr(reply, { withNamespaces: true })?.get(key)).toBe('5');
+    },
+  );
+
   it.each([
     '',
     'imok',

@@ -37,6 +37,12 @@ zk_min_latency -1
 `);
 });
 
+it('keeps the per-namespace metrics', () => {
+  expect(toPrometheusText('zk_version\t3.9.7\nzk_cnt_app_write_per_namespace\t5\n')).toContain(
+    '\nzk_cnt_app_write_per_namespace 5\n',
+  );
+});
+
 it("keeps the Prometheus provider's labels, and groups the samples of each family", () => {
   const answer = [
     'zk_version\t3.9.5-1, built on 2025',
