@@ -78,6 +78,7 @@ export default defineConfig({
     maxWorkers: '100%',
     sequence: { sequencer: LongFilesFirst },
     testTimeout: 60_000,
+    hookTimeout: 60_000,
     reporters: [
       ...(isQuickTier ? ['minimal', new ProgressReporter()] : ['default']),
       new PlainLineReporter(),

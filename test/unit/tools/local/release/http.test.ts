@@ -20,6 +20,14 @@ it.each([
   expect([proxy.connections(), mirror.connections()]).toEqual(result === 'uses' ? [1, 0] : [0, 1]);
 });
 
+it.each(['NO_PROXY', 'no_proxy'])('bypasses the proxy for the first host in %s', async (name) => {
+  await using proxy = await fakeServer(forbid);
+  await using mirror = await fakeServer(forbid);
+  const agents = openAgents({ HTTP_PROXY: `127.0.0.1:${proxy.port}`, [name]: '127.0.0.1,corp.example' });
+  await expect(download(`http://127.0.0.1:${mirror.port}`, agents)).rejects.toThrow('HTTP status 403');
+  expect([proxy.connections(), mirror.connections()]).toEqual([0, 1]);
+});
+
 it.each([
   ['never answers', ''],
   ['opens a tunnel and forwards nothing', 'HTTP/1.1 200 OK\r\n\r\n'],
