@@ -27,10 +27,44 @@ describe.skipIf(process.getuid?.() !== 0)('a mounted configuration', () => {
   it("warns about edits of k8szk's file if it is not mounted", async () => {
     using server = new Deployment();
     server.useStandalone();
-    const { stderr } = await server.run(
-      `mkdir /conf; echo '${k8szk}\n${sasl}' >/conf/zoo.cfg; zk-entrypoint --conf-dir=/conf`,
+    const { stdout, stderr } = await server.run(
+      `mkdir /conf; echo '${k8szk}\n${sasl}' >/conf/zoo.cfg; zk-entrypoint --conf-dir=/conf; cat /conf/zoo.cfg.edited`,
     );
     expect(printedIds(stderr)).toContain('zoo-cfg-edits-discarded');
+    expect(stdout).toContain(sasl);
+  });
+
+  /** Mounts the generated directory, with an edit in zoo.cfg. */
+  async function editGeneratedFile(server: Deployment) {
+    server.mount('/conf', '/var/lib/zookeeper');
+    server.environment = { ZK_REPLICAS: '1', ZK_CONF_DIR: '/conf' };
+    await server.succeed(`zk-gen-config && echo ${sasl} >>/conf/zoo.cfg`);
+    return server.read('/conf/zoo.cfg');
+  }
+
+  it('saves an edited zoo.cfg that dynamic membership replaces with a link', async () => {
+    using server = new Deployment();
+    const edited = await editGeneratedFile(server);
+    const { stdout, stderr } = await server.run('zk-entrypoint; readlink /conf/zoo.cfg', {
+      ZK_MEMBERSHIP: 'dynamic',
+    });
+    expect(stdout).toContain('/membership/zoo.cfg');
+    expect(printedIds(stderr)).toContain('zoo-cfg-edits-discarded');
+    expect(server.read('/conf/zoo.cfg.edited')).toBe(edited);
+  });
+
+  it('keeps the saved copy of an edited zoo.cfg if it is mounted alone', async () => {
+    using server = new Deployment();
+    const edited = await editGeneratedFile(server);
+    await server.succeed('zk-gen-config');
+    server.remount('/conf', '/saved');
+    const mountCopy =
+      'install -D /dev/null /conf/zoo.cfg && mount --bind /saved/zoo.cfg.edited /conf/zoo.cfg';
+    const start = `${mountCopy} && zk-entrypoint`;
+    expect(printedIds((await server.run(start)).stderr)).toEqual(['existing-zoo-cfg']);
+    const { stderr } = await server.run(start, { ZK_REPLICAS: undefined });
+    expect(stderr).not.toMatch(/zk-entrypoint: error\[|zoo-cfg-edits-discarded/);
+    expect(server.read('/saved/zoo.cfg.edited')).toBe(edited);
   });
 
   it('rejects a member as a single server, until the file has the printed members', async () => {

@@ -180,11 +180,3 @@ it.skipIf(!isRoot)('does not replace a zoo.cfg that it cannot read', async () =>
   expect(printedIds(stderr)).toEqual(['file-unreadable']);
   expect(server.changedFiles()).toEqual([]);
 });
-
-it('warns when startup discards an edit of the generated zoo.cfg', async () => {
-  using server = createServer({});
-  await server.generate();
-  appendFileSync(join(server.conf, 'zoo.cfg'), 'sessionRequireClientSASLAuth=true\n');
-  expect(printedIds((await server.start()).stderr)).toContain('zoo-cfg-edits-discarded');
-  expect(printedIds((await server.start()).stderr)).not.toContain('zoo-cfg-edits-discarded');
-});

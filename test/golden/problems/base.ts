@@ -59,7 +59,13 @@ export const baseProblems: readonly ProblemCase[] = [
     },
   },
   { id: 'start-script-changes-data', problems: () => startWithScript() },
-  { id: 'zoo-cfg-edits-discarded', problems: () => [editsDiscarded('/conf/zoo.cfg')] },
+  {
+    id: 'zoo-cfg-edits-discarded',
+    problems: () => [
+      editsDiscarded('/conf/zoo.cfg', '/conf/zoo.cfg.edited'),
+      editsDiscarded('/conf/java.env', undefined),
+    ],
+  },
   { id: 'start-stalled', problems: () => receivePartialCommand('3\\0/bin/internal/run-server\\0/opt/zoo') },
   {
     id: 'program-not-found',
