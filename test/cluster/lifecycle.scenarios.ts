@@ -156,7 +156,8 @@ describe('a Helm release', () => {
         note = `pods gone ${secondsSince(start)} s after helm uninstall`;
         await release.runAndSettle(`helm install zk ${chart} -f values.yaml`, 3);
       });
-      await release.runShell(readSectionCode(guide, 'Uninstall').join('\n'));
+      const [uninstall, , deleteData] = readSectionCode(guide, 'Uninstall');
+      await release.runShell(`${uninstall}${deleteData}`);
       expect(await release.namespace.kubectl('get', 'pvc,role,rolebinding', '-o=name')).not.toMatch(
         /\/(?:data-)?zk(?:-\d)?$/m,
       );

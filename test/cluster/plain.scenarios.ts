@@ -1,7 +1,7 @@
 // Tests the plain manifests under client traffic: the commands in docs/kubernetes.md, pod disruptions and volume loss.
 // The scenarios run in order and share one ensemble.
 
-import { existsSync, symlinkSync } from 'node:fs';
+import { existsSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect } from 'vitest';
 import { readSectionCode, readSectionLines } from '../support/documents/blocks.ts';
@@ -178,6 +178,20 @@ describe('volume loss', () => {
     },
     { after: 'restore-young' },
   );
+});
+
+scenario('uninstall-manifests', async () => {
+  const overlay = readFileSync(join(namespace.directory, 'kustomization.yaml'), 'utf8');
+  const component = '  - zk-bootstrap/deploy/kubernetes/components/backup\n';
+  namespace.write('kustomization.yaml', overlay.replace('components:\n', `$&${component}`));
+  await namespace.runShell('kubectl apply -k .');
+  const [, uninstall = ''] = readSectionCode(guide, 'Uninstall');
+  await namespace.runShell(uninstall);
+  const remaining = await namespace.runShell('kubectl get -k . --ignore-not-found -o=name');
+  expect(remaining).toBe('persistentvolumeclaim/zk-backups');
+  const claims = await namespace.kubectl('get', 'pvc', '-o=name');
+  for (const pod of pods) expect(claims).toContain(`data-${pod}`);
+  return { note: 'only the data and backup PVCs remain' };
 });
 
 /** Deletes all PVCs and pods together. An empty ensemble then bootstraps and serves. */

@@ -35,40 +35,61 @@ async function countWrites(release: Release, pod: string): Promise<number> {
   return Number(/^\d+$/m.exec(output)?.[0]);
 }
 
-scenario('restore-from', async () => {
+const [createSecret = '', , runJob = ''] = readSectionCode('docs/backup.md', 'Schedule backups');
+// Each release already has a namespace of its own.
+const [reinstall = '', installClone = ''] = readSectionCode('docs/restore.md', 'Restore at installation').map(
+  (code) => code.replace(/^kubectl create namespace .*\n/, ''),
+);
+
+/** Installs a release whose values.yaml has a backup destination, and backs it up while a client writes. */
+async function createBackedUpRelease() {
   const s3 = await startClusterObjectStore();
   const variables = Object.entries(s3.environment)
     .map(([name, value]) => `${name}=${value}\n`)
     .join('');
-  const [createSecret = '', , runJob = ''] = readSectionCode('docs/backup.md', 'Schedule backups');
-  const [reinstall = ''] = readSectionCode('docs/restore.md', 'Restore at installation');
-
-  const original = await Release.create('original');
-  const originalNamespace = original.namespace;
-  originalNamespace.write('s3.env', variables);
-  const backupValues = 'backup.destination=s3://backups/zk,backup.secretName=zk-backup';
-  await original.runAndSettle(
-    `${createSecret}helm install zk ${chart} -f values.yaml --set ${backupValues}`,
-    3,
-  );
+  const createRelease = async (name: string) => {
+    const release = await Release.create(name);
+    release.namespace.write('s3.env', variables);
+    await release.runShell(
+      "echo 'backup: { destination: s3://backups/zk, secretName: zk-backup }' >> values.yaml",
+    );
+    return release;
+  };
+  const original = await createRelease('original');
+  await original.runAndSettle(`${createSecret}helm install zk ${chart} -f values.yaml`, 3);
   let writesBeforeBackup = 0;
   const measurements = await original.measureDuring(3, async () => {
     writesBeforeBackup = await countWrites(original, 'zk-0');
     await original.runShell(runJob);
   });
-  await originalNamespace.kubectl('delete', 'namespace', originalNamespace.name);
-
-  const restored = await Release.create('restored');
-  const restoredNamespace = restored.namespace;
-  restoredNamespace.write('s3.env', variables);
-  // The scenario has a namespace of its own.
-  await restored.runAndSettle(reinstall.replace(/^kubectl create namespace .*\n/, ''), 3);
-  const restoredWrites = await countWrites(restored, 'zk-2');
   expect(writesBeforeBackup).toBeGreaterThan(0);
+  return { original, createRelease, writesBeforeBackup, measurements };
+}
+
+scenario('restore-from', async () => {
+  const { original, createRelease, writesBeforeBackup, measurements } = await createBackedUpRelease();
+  await original.namespace.kubectl('delete', 'namespace', original.namespace.name);
+
+  const restored = await createRelease('restored');
+  await restored.runAndSettle(reinstall, 3);
+  const restoredWrites = await countWrites(restored, 'zk-2');
   expect(restoredWrites).toBeGreaterThanOrEqual(writesBeforeBackup);
   await restored.runShell('kubectl exec zk-0 -- zk-ok --all --strict --wait=60');
   return {
     ...measurements,
     note: `${writesBeforeBackup} znodes before the backup, ${restoredWrites} restored`,
   };
+});
+
+scenario('restore-clone', async () => {
+  const { original, createRelease, writesBeforeBackup } = await createBackedUpRelease();
+  const clone = await createRelease('clone');
+  await clone.runAndSettle(installClone.replaceAll('-n drill', `-n ${clone.namespace.name}`), 3);
+  expect(await countWrites(clone, 'zk-2')).toBeGreaterThanOrEqual(writesBeforeBackup);
+  const log = await clone.runShell(runJob);
+  expect(log).toContain('s3://backups/drill/');
+  expect(log).not.toContain('s3://backups/zk/');
+  for (const release of [original, clone])
+    await release.runShell('kubectl exec zk-0 -- zk-ok --all --strict --wait=60');
+  return { note: 'the clone has the data, and backs up to its own destination' };
 });

@@ -144,26 +144,34 @@ describe('a three-server Compose ensemble', () => {
     for (const address of addresses) await untilRead(address, '/foo', 'bar');
   });
 
-  it('restores a backup after losing all volumes, using the commands in docs/backup.md', async () => {
-    await create(project.address(0), '/app', 'up');
-    const [, drill = ''] = readSectionCode('docs/backup.md', 'Test a backup');
-    await project.runDocumented(`${drill.trim()} && mv drill.tar earlier.tar`);
-    for (const address of addresses) await untilRead(address, '/app', 'up');
+  const [, drill = ''] = readSectionCode('docs/backup.md', 'Test a backup');
+  const [, restore = ''] = readSectionCode('docs/restore.md', 'Restore onto empty volumes');
+  const expectFailure = (commands: string, error: string) =>
+    expect(project.runDocumented(commands)).rejects.toMatchObject({ stderr: expect.stringContaining(error) });
+
+  it('passes the drill in docs/backup.md only with /app, and keeps its containers and data', async () => {
+    const containers = await project.compose(['ps', '--quiet']);
+    await expectFailure(drill, 'Node does not exist: /app');
+    await create(project.address(0), '/app', 'drilled');
+    expect(await project.runDocumented(drill)).toMatch(/^drilled$/m);
+    await expectFailure(drill.replace('zk-backup |', 'zk-backup | head -c 4096 |'), 'zk-restore: error[');
+    expect(await project.compose(['ps', '--quiet'])).toBe(containers);
+    for (const address of addresses) await untilRead(address, '/app', 'drilled');
   });
 
-  it('keeps the data if that drill fails before or after it deletes the volumes', async () => {
-    await create(project.address(0), '/drill', 'kept');
-    const [, drill = ''] = readSectionCode('docs/backup.md', 'Test a backup');
-    const expectFailure = (commands: string, error: string) =>
-      expect(project.runDocumented(commands)).rejects.toMatchObject({
-        stderr: expect.stringContaining(error),
-      });
-    await expectFailure(drill.replace('> drill.tar', '| head -c 4096 > drill.tar'), 'zk-backup: error[');
-    await project.runDocumented('mv drill.tar truncated.tar');
-    await expectFailure(drill.replace('zk-restore', 'zk-restore --wrong'), 'unknown-flag');
-    await expectFailure(drill, 'cannot overwrite existing file');
-    await project.runDocumented(drill.split('\n').slice(1).join('\n'));
-    for (const address of addresses) await untilRead(address, '/drill', 'kept');
+  it('restores a backup only after losing all volumes, using the commands in docs/restore.md', async () => {
+    await create(project.address(0), '/restored', 'kept');
+    await project.runDocumented('docker compose exec -T zk-0 zk-backup > zookeeper.tar');
+    await project.compose(['down']);
+    await expectFailure(restore, 'error[restore-over-data]');
+    await project.compose(['down', '--volumes']);
+    await expectFailure(
+      `head -c 4096 zookeeper.tar > cut.tar\n${restore.replace('zookeeper.tar', 'cut.tar')}`,
+      'zk-restore: error[',
+    );
+    expect(await project.compose(['ps', '--quiet'])).toBe('');
+    await project.runDocumented(restore);
+    for (const address of addresses) await untilRead(address, '/restored', 'kept');
   });
 
   it('scales to five servers and keeps its data', async () => {

@@ -117,6 +117,8 @@ it('saves a verified backup that outlives the container and a repetition', async
   await expect(
     migration.follow(backUp.replace('> $backup', '| head -c 4096 > $backup')),
   ).rejects.toMatchObject({ exitCode: 74 });
+  // After Ctrl-C, `docker exec` exits 0 without any output.
+  expect(await migration.follow(`docker() { :; }\n${backUp}`)).toBe('');
   const file = /^verified (.*)/m.exec(await migration.follow(backUp))?.[1];
   await migration.old.stop();
   await expect(migration.follow(backUp)).rejects.toMatchObject({ stdout: '' });

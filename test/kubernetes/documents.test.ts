@@ -1,12 +1,12 @@
 // Checks the flags, values and files in every kubectl and helm command in README.md, docs and deploy. No cluster is needed.
 
-import { globSync } from 'node:fs';
+import { globSync, readdirSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import { type Block, readBlocks, readSectionCode } from '../support/documents/blocks.ts';
 import { extractCommands } from '../support/documents/examples.ts';
-import { helmTemplate } from '../support/kubernetes/manifests.ts';
+import { deployDirectory, helmTemplate, kustomize, parseManifests } from '../support/kubernetes/manifests.ts';
 import { createOfflineShell } from '../support/kubernetes/offline-shell.ts';
 import { temporaryDirectory } from '../support/process/run.ts';
 
@@ -54,6 +54,19 @@ it('renders the values of the k3s example, whose policy does not uninstall a fai
   expect(spec.failurePolicy).toBe('abort');
   const { stdout } = await helmTemplate(parse(spec.valuesContent));
   expect(stdout).toContain('image: registry.example/zk-bootstrap:0.1.0');
+});
+
+it('excludes only the backup PVC with the selector of the uninstall command', async () => {
+  const [, uninstall = ''] = readSectionCode('docs/kubernetes.md', 'Uninstall');
+  const [, label = '', value] =
+    /^kubectl delete -k \. --selector='([\w./]+)!=([\w-]+)'$/m.exec(uninstall) ?? [];
+  const excluded: string[] = [];
+  for (const name of readdirSync(`${deployDirectory}/kubernetes/overlays`))
+    for (const { kind, metadata } of parseManifests(
+      await kustomize(`${deployDirectory}/kubernetes/overlays/${name}`),
+    ))
+      if (metadata.labels?.[label] === value) excluded.push(`${name}: ${kind}/${metadata.name}`);
+  expect(excluded).toEqual(['backup: PersistentVolumeClaim/zk-backups']);
 });
 
 it('the offline shell detects flags, values, files and commands that do not exist', async () => {

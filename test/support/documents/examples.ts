@@ -26,6 +26,7 @@ const chart = 'test/cluster/chart.scenarios.ts';
 const scaling = 'test/cluster/scaling.scenarios.ts';
 const lifecycle = 'test/cluster/release.ts';
 const backupJob = 'test/cluster/backup.scenarios.ts';
+const restore = 'test/cluster/restore.scenarios.ts';
 const restricted = 'test/cluster/restricted.scenarios.ts';
 const move = 'test/cluster/move.scenarios.ts';
 const flux = 'test/cluster/flux.scenarios.ts';
@@ -52,6 +53,7 @@ export const exampleTests: Readonly<Record<string, Readonly<Record<string, reado
   'docs/backup.md': {
     'Back up': [plain],
     'Before you remove a container': [temporaryLogs],
+    'Before you change the image': ['test/container/other-image-backup.test.ts'],
     'Schedule backups': [backupJob, backupJob, backupJob],
     'Trust a private CA': [clientSide],
     'Test a backup': [backup, compose],
@@ -83,7 +85,7 @@ export const exampleTests: Readonly<Record<string, Readonly<Record<string, reado
     'Expand the volumes': [clientSide, clientSide],
     'Drain a node': ['test/cluster/served-record.scenarios.ts'],
     'Inspect a volume': [clientSide],
-    Uninstall: [clientSide, clientSide],
+    Uninstall: [clientSide, plain, clientSide],
   },
   'docs/local.md': {
     '': [installed],
@@ -126,9 +128,9 @@ export const exampleTests: Readonly<Record<string, Readonly<Record<string, reado
     'Replace standalone data': ['test/support/fixes/damage.ts'],
   },
   'docs/restore.md': {
-    'Restore at installation': ['test/cluster/restore.scenarios.ts'],
+    'Restore at installation': [restore, restore],
     'Restore a single server': ['test/program/backup.test.ts'],
-    'Restore onto empty volumes': [clientSide],
+    'Restore onto empty volumes': [clientSide, compose],
     'Restore over a serving ensemble': [plain, plain, plain, plain, plain],
     'Point-in-time recovery': [backupJob, backupJob, backupJob, backupJob],
     'From a bucket': [awsCli, awsCli],

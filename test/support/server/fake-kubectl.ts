@@ -160,6 +160,8 @@ socket.on('end', () => {
   }
 
   async #kubectl(args: readonly string[]): Promise<PodCommand | undefined> {
+    // All pods are in one namespace.
+    if (args[0] === '-n') return this.#kubectl(args.slice(2));
     if (args[0] !== 'exec') await this.#control(args);
     // The pods share this machine's processes, so this command must never run.
     else if (/\bkill\b/.test(args.join(' '))) await this.whileStopped(this.#findPod(args[1] ?? ''), () => {});
