@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, it } from 'vitest';
 import { temporaryDirectory } from '../support/process/run.ts';
+import { variantsInRun } from '../support/rotation.ts';
 import { acceptedRefusals } from './differential/accepted.ts';
 import { fixedHistories } from './differential/fixed-histories.ts';
 import type { Result } from './differential/run.ts';
@@ -21,10 +22,13 @@ async function runHistory(name: string): Promise<Result> {
 
 const histories = ['1', '14', '23', '32', ...Object.keys(fixedHistories)];
 
-it.each(histories)('recovers from history %s with every write', async (name) => {
+it.each(variantsInRun(histories))('recovers from history %s with every write', async (name) => {
   expect(await runHistory(name)).toEqual({ outcome: 'recovered' });
 });
 
-it.each(Object.keys(acceptedRefusals))('prevents a real loss with the refusal %s', async (name) => {
-  expect(await runHistory(name)).toMatchObject({ listedAs: name, control: { kind: 'loses-data' } });
-});
+it.each(variantsInRun(Object.keys(acceptedRefusals)))(
+  'prevents a real loss with the refusal %s',
+  async (name) => {
+    expect(await runHistory(name)).toMatchObject({ listedAs: name, control: { kind: 'loses-data' } });
+  },
+);

@@ -15,6 +15,7 @@ import {
 } from '../support/container/plain-server.ts';
 import { readSectionCode } from '../support/documents/blocks.ts';
 import { printedIds, temporaryDirectory } from '../support/process/run.ts';
+import { variantsInRun } from '../support/rotation.ts';
 
 const image = imageName('compat');
 const [moveLogs = '', start = ''] = readSectionCode('docs/migrating.md', 'On an anonymous volume');
@@ -64,7 +65,7 @@ function openProject(names: readonly string[], volumeOptions = {}) {
   };
 }
 
-it.each([1, 3])('keeps every write of %i servers', { timeout: 400_000 }, async (size) => {
+it.each(variantsInRun([1, 3]))('keeps every write of %i servers', { timeout: 400_000 }, async (size) => {
   const names = ['zoo1', 'zoo2', 'zoo3'].slice(0, size);
   await using project = openProject(names);
   const addresses = () => Promise.all(names.map(project.address));

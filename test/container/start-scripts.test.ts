@@ -4,6 +4,7 @@ import { beforeAll, describe, expect, it } from 'vitest';
 import { createVolume, runContainer, startContainer } from '../support/container/containers.ts';
 import { buildImage } from '../support/container/images.ts';
 import { printedIds, temporaryDirectory } from '../support/process/run.ts';
+import { variantsInRun } from '../support/rotation.ts';
 
 const env = { ZK_JVM_FLAGS: '-XX:+UseSerialGC -XX:TieredStopAtLevel=1', ZK_HEAP_SIZE: '96m' };
 
@@ -51,7 +52,7 @@ it("configures the server that a replaced run.sh starts under Bitnami's chart", 
   expect((await server.logs()).match(/my script/g)).toHaveLength(1);
 });
 
-describe.each(['compat', 'official'] as const)('%s', (target) => {
+describe.each(variantsInRun(['compat', 'official'] as const))('%s', (target) => {
   it('warns about a skipped script, and keeps the data when the script runs later', async () => {
     using script = createScript(
       '/docker-entrypoint.sh',

@@ -8,6 +8,7 @@ import { create, read, untilRead, Writer } from '../support/client/clients.ts';
 import { readTree } from '../support/client/tree.ts';
 import { readSectionCode } from '../support/documents/blocks.ts';
 import { launcherPath, temporaryDirectory } from '../support/process/run.ts';
+import { variantsInRun } from '../support/rotation.ts';
 import { findLocalZooKeeper } from '../support/server/installed-zookeeper.ts';
 import { createSandbox } from '../support/server/local-sandbox.ts';
 import { untilPersisted } from '../support/server/persistence.ts';
@@ -22,7 +23,7 @@ async function writeNodes(pod: Pod, from: number, to: number): Promise<void> {
 }
 
 describe('an ensemble that has lost every volume', () => {
-  it.each(['static', 'auto'])(
+  it.each(variantsInRun(['static', 'auto']))(
     'recovers every backed-up write when the backup is restored on one waiting server (%s membership)',
     async (membership) => {
       using directory = temporaryDirectory();
@@ -91,7 +92,7 @@ it('reproduces the source tree with the drill in docs/backup.md, even if the tre
 });
 
 describe('a running ensemble whose data must be rolled back', () => {
-  it.each(['static', 'dynamic'])(
+  it.each(variantsInRun(['dynamic', 'static']))(
     'serves the backup after a restore, whether the other members keep or lose their volumes (%s membership)',
     async (membership) => {
       using directory = temporaryDirectory();

@@ -11,7 +11,7 @@ import {
   writtenPaths,
 } from '../support/last-release/volumes.ts';
 import { run } from '../support/process/run.ts';
-import { currentPart } from '../support/rotation.ts';
+import { currentPart, variantsInRun } from '../support/rotation.ts';
 import { Pods } from '../support/server/pods.ts';
 import { StatefulSet } from '../support/server/stateful-set.ts';
 import { current } from '../support/server/zookeeper-jars.ts';
@@ -27,7 +27,13 @@ async function expectAllWritten(pods: Pods): Promise<void> {
 
 const membershipModes = currentPart ? ['auto'] : ['static', 'auto', 'dynamic'];
 
-describe.each(volumeCommits)('static volumes written by commit %s', (commit) => {
+/** Every run includes the last release, from which most users upgrade. */
+const commitsInRun = (commits: readonly string[]) => [
+  ...variantsInRun(commits.slice(0, -1)),
+  ...commits.slice(-1),
+];
+
+describe.each(commitsInRun(volumeCommits))('static volumes written by commit %s', (commit) => {
   it.each(membershipModes)('serve their data with %s membership', async (membership) => {
     await using pods = await Pods.create(3, { ZK_MEMBERSHIP: membership });
     unpackVolumes(commit, 'served', pods);
@@ -43,7 +49,7 @@ describe.each(volumeCommits)('static volumes written by commit %s', (commit) => 
   });
 });
 
-describe.each(dynamicCommits)('dynamic volumes and backups written by commit %s', (commit) => {
+describe.each(commitsInRun(dynamicCommits))('dynamic volumes and backups written by commit %s', (commit) => {
   it.runIf(process.getuid?.() === 0)(
     'serves the data of a scaled-up ensemble, and scales it down (needs root)',
     async () => {

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { until } from '../support/process/poll.ts';
 import { temporaryDirectory } from '../support/process/run.ts';
+import { variantsInRun } from '../support/rotation.ts';
 import type { NamespacedServer } from '../support/server/namespaced-servers.ts';
 import { StatefulSet } from '../support/server/stateful-set.ts';
 import { current, releases } from '../support/server/zookeeper-jars.ts';
@@ -14,7 +15,7 @@ const isRoot = process.getuid?.() === 0;
 const newest = releases.at(-1) ?? '';
 
 describe.skipIf(!isRoot)('dynamic membership in a StatefulSet (needs root)', () => {
-  it.each([current, newest])(
+  it.each(variantsInRun([current, newest]))(
     'grows and shrinks with TLS on ZooKeeper %s',
     { timeout: 300_000 },
     async (release) => {

@@ -6,6 +6,7 @@ import { create, read, untilRead, Writer } from '../support/client/clients.ts';
 import { readSectionCode } from '../support/documents/blocks.ts';
 import { until } from '../support/process/poll.ts';
 import { run } from '../support/process/run.ts';
+import { variantsInRun } from '../support/rotation.ts';
 import { FakeKubectl } from '../support/server/fake-kubectl.ts';
 import { untilPersisted } from '../support/server/persistence.ts';
 import { type Pod, Pods } from '../support/server/pods.ts';
@@ -40,7 +41,9 @@ async function ensembleId(pods: Pods): Promise<string> {
   return [...ids].join();
 }
 
-describe.each(['static', 'dynamic'])('with %s membership', { timeout: 300_000 }, (membership) => {
+const membershipModes = variantsInRun(['static', 'dynamic']);
+
+describe.each(membershipModes)('with %s membership', { timeout: 300_000 }, (membership) => {
   const settings = { ZK_MEMBERSHIP: membership, ZK_HOLD_ON_VOLUME_ERROR: 'true' };
 
   it('replaces a volume, recovers from a lost majority, and reuses a volume from before the recovery', async () => {

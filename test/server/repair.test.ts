@@ -15,6 +15,7 @@ import {
 import { writeData } from '../support/data-files/data-directories.ts';
 import { until } from '../support/process/poll.ts';
 import { run } from '../support/process/run.ts';
+import { variantsInRun } from '../support/rotation.ts';
 import { type Pod, Pods } from '../support/server/pods.ts';
 import { shortTicks } from '../support/server/ticks.ts';
 
@@ -50,7 +51,7 @@ async function expectSameTrees(pods: Pods, writer: Writer): Promise<void> {
   expect(others).toEqual([first, first]);
 }
 
-it.each(['static', 'dynamic'])(
+it.each(variantsInRun(['dynamic', 'static']))(
   'resyncs automatically if one member is corrupt, but waits for the operator if two are (%s membership)',
   { timeout: 600_000 },
   async (mode) => {

@@ -5,6 +5,7 @@ import { execa } from 'execa';
 import { expect, it } from 'vitest';
 import { Writer } from '../support/client/clients.ts';
 import { launcherPath } from '../support/process/run.ts';
+import { variantsInRun } from '../support/rotation.ts';
 import { type Pod, Pods } from '../support/server/pods.ts';
 
 function run(pod: Pod, name: string, ...args: readonly string[]) {
@@ -22,7 +23,7 @@ async function restart(pod: Pod): Promise<void> {
   pod.start();
 }
 
-it.each(['static', 'dynamic'])(
+it.each(variantsInRun(['static', 'dynamic']))(
   'keeps every write after forgotten requests (%s membership)',
   async (membership) => {
     await using pods = await Pods.create(3, { ZK_MEMBERSHIP: membership });

@@ -5,6 +5,7 @@ import { execa } from 'execa';
 import { expect, it } from 'vitest';
 import { create, read, untilRead } from '../support/client/clients.ts';
 import { launcherPath } from '../support/process/run.ts';
+import { variantsInRun } from '../support/rotation.ts';
 import { startObjectStore } from '../support/server/object-store.ts';
 import { untilPersisted } from '../support/server/persistence.ts';
 import { type Environment, type Pod, Pods } from '../support/server/pods.ts';
@@ -36,7 +37,7 @@ async function expectOnAll(pods: Pods, path: string): Promise<void> {
 /** These servers have no StatefulSet, so `existing` allows the restore only with static membership. */
 const ensembleState = (membership: string) => (membership === 'static' ? 'existing' : 'auto');
 
-it.each(['static', 'dynamic'])(
+it.each(variantsInRun(['static', 'dynamic']))(
   'restores three empty volumes once, and never restores stale data (%s membership)',
   async (membership) => {
     await using s3 = await startObjectStore();
@@ -82,7 +83,7 @@ it.each(['static', 'dynamic'])(
   },
 );
 
-it.each(['static', 'dynamic'])(
+it.each(variantsInRun(['dynamic', 'static']))(
   'restores a single server to a time, once the backup is intact (%s membership)',
   async (membership) => {
     await using s3 = await startObjectStore();

@@ -10,6 +10,7 @@ import { create, read, untilRead } from '../support/client/clients.ts';
 import { readTree } from '../support/client/tree.ts';
 import { until } from '../support/process/poll.ts';
 import { launcherPath, temporaryDirectory } from '../support/process/run.ts';
+import { variantsInRun } from '../support/rotation.ts';
 import { untilPersisted } from '../support/server/persistence.ts';
 import { expectNotServing, type Pod, Pods } from '../support/server/pods.ts';
 
@@ -49,7 +50,7 @@ async function readUserTree({ address }: Pod): Promise<Record<string, string>> {
   return Object.fromEntries(tree);
 }
 
-describe.each(['static', 'dynamic'])(
+describe.each(variantsInRun(['dynamic', 'static']))(
   'a backup restored on one of three servers with %s membership',
   (membership) => {
     it('is replicated when the restored server starts last', async () => {

@@ -9,6 +9,7 @@ import { children, create } from '../support/client/clients.ts';
 import { flipped } from '../support/data-files/data-set.ts';
 import { freePort } from '../support/process/free-port.ts';
 import { printedIds, run, temporaryDirectory } from '../support/process/run.ts';
+import { variantsInRun } from '../support/rotation.ts';
 import { untilPersisted } from '../support/server/persistence.ts';
 import { type Pod, Pods } from '../support/server/pods.ts';
 import { current } from '../support/server/zookeeper-jars.ts';
@@ -49,11 +50,13 @@ async function restart(pod: Pod): Promise<readonly string[]> {
   return (await children(pod.address, '/')).toSorted();
 }
 
-it.for([
-  ['dynamic', 'plaintext'],
-  ['dynamic', 'TLS'],
-  ['static', 'TLS'],
-])(
+it.for(
+  variantsInRun([
+    ['dynamic', 'plaintext'],
+    ['dynamic', 'TLS'],
+    ['static', 'TLS'],
+  ]),
+)(
   'holds a guarded single server with a cut log until it is salvaged or restored (%s membership, %s)',
   async ([membership, transport]) => {
     using directory = temporaryDirectory();
@@ -109,11 +112,13 @@ it('warns about the cut log of an unguarded server, which has no record, and sal
   expect(await restart(pod)).toEqual(['kept', 'zookeeper']);
 });
 
-it.for([
-  ['static', 'plaintext'],
-  ['dynamic', 'plaintext'],
-  ['dynamic', 'TLS'],
-])(
+it.for(
+  variantsInRun([
+    ['static', 'plaintext'],
+    ['dynamic', 'plaintext'],
+    ['dynamic', 'TLS'],
+  ]),
+)(
   'replaces an ensemble whose logs are all corrupt with the salvage of one member (%s membership, %s)',
   async ([membership, transport]) => {
     using directory = temporaryDirectory();

@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import { projects } from '../../vitest.config.ts';
-import { filesOutside, rotation, selectPart } from '../support/rotation.ts';
+import { filesOutside, rotation, selectPart, variantsOfPart } from '../support/rotation.ts';
 import { longFiles } from '../support/sequencer.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
@@ -85,6 +85,20 @@ describe('the rotation', () => {
     ]);
     expect(rotation.flat().filter((file) => required.includes(file))).toEqual([]);
   });
+
+  it.each([1, 2, 3, 7, 18])(
+    'runs each of %i variants within three parts, and at most a third in one',
+    (length) => {
+      const variants = Array.from({ length }, (_, index) => index);
+      for (const part of parts) {
+        const { length: selected } = variantsOfPart(variants, part);
+        expect(selected).toBeGreaterThan(0);
+        expect(selected).toBeLessThanOrEqual(Math.ceil(length / 3));
+        const covered = [0, 1, 2].flatMap((step) => variantsOfPart(variants, part + step));
+        expect(new Set(covered)).toEqual(new Set(variants));
+      }
+    },
+  );
 
   it('selects a part by its number, and wraps larger numbers', () => {
     expect(parts.map((part) => selectPart(String(part)))).toEqual(parts);
