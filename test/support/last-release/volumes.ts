@@ -39,6 +39,7 @@ export const volumeCommits = [
   '8a678c05',
   '05f91172',
   '86cb1e9a',
+  'c4fe57e2',
 ] as const;
 
 /** The recorded releases that support dynamic membership and backups. */
@@ -59,6 +60,7 @@ export const dynamicCommits = [
   '8a678c05',
   '05f91172',
   '86cb1e9a',
+  'c4fe57e2',
 ] as const;
 
 export type Scenario = 'served' | 'start-failed' | 'dynamic';
