@@ -36,6 +36,8 @@ Setting both a variable and its \`_FILE\` variant produces a warning. An empty v
 whitespace is trimmed, except from secrets, which lose only trailing line breaks. A password that starts or ends with
 whitespace is used unchanged, with the warning \`secret-has-whitespace\`.
 
+A setting that accepts \`off\` also accepts \`false\`, which is how Helm passes on an unquoted \`off\`.
+
 If any value is invalid, the command reports all problems, writes nothing and exits with code 78.
 
 **Flag names.** Drop \`ZK_\`, and use lowercase and hyphens: \`${settingsTable.tickTime.env}\` becomes \`--tick-time\`.

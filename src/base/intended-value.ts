@@ -1,7 +1,7 @@
 // Finds the value that an operator meant by invalid input, such as 1000000 for Helm's 1e+06. A fix proposes only such a value.
 // It never proposes a sample value, because operators paste fixes, and a sample can harm the server or select other data.
 
-import type { Parser } from './parsers.ts';
+import type { ParseResult, Parser } from './parsers.ts';
 import { hasSecret } from './problem.ts';
 import { closestMatch } from './suggest.ts';
 
@@ -29,7 +29,7 @@ export function findIntendedValue(
   const spellings = [
     text,
     ...spellNumber(text, unit),
-    ...spellSwitch(text),
+    ...spellSwitch(text, parser.parse('off')),
     closestMatch(text, parser.choices ?? []),
   ];
   return spellings.find((spelling) => spelling && parser.parse(spelling).ok);
@@ -64,7 +64,9 @@ function convert(digits: string, fromUnit: string, toUnit: string): string | und
   return Number.isFinite(converted) ? String(converted) : undefined;
 }
 
-function spellSwitch(text: string): readonly string[] {
+/** @param off the parser's result for `off`. If that is a keyword, `false` is only its alias. */
+function spellSwitch(text: string, off: ParseResult<unknown>): readonly string[] {
   if (/^(?:true|y|yes|on|1|enabled?)$/i.test(text)) return ['true', 'yes'];
-  return /^(?:false|n|no|off|0|disabled?)$/i.test(text) ? ['false', 'no', 'off'] : [];
+  if (!/^(?:false|n|no|off|0|disabled?)$/i.test(text)) return [];
+  return off.ok && /^off$/i.test(String(off.value)) ? ['off'] : ['false', 'no', 'off'];
 }

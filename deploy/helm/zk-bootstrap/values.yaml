@@ -117,7 +117,8 @@ purgeHours: 1
 # Server log level; OFF needs quotes in YAML. One of OFF, FATAL, ERROR, WARN, INFO, DEBUG, TRACE, ALL.
 logLevel: INFO
 
-# Any other variable from docs/settings.md, such as ZK_MAX_CNXNS: 1000.
+# Any other variable from docs/settings.md, such as ZK_MAX_CNXNS: 1000. Kubernetes expands $(NAME) in a value, and
+# turns $$ into $.
 settings: {}
 # Treat configuration warnings, such as a misspelled variable, as errors. A rolling update then stops at its first
 # pod.

@@ -37,15 +37,15 @@ interface HelmResult {
   readonly stderr: string;
 }
 
-/** Runs `helm template` with the given values. */
+/** Runs `helm template` with the given values, or with the text of a values file. */
 export async function helmTemplate(
-  values: object,
+  values: object | string,
   { name = release, directory = chart, helmPath = helm, apiVersions = [] }: HelmOptions = {},
 ): Promise<HelmResult> {
   const args = ['template', name, directory, '--kube-version', supportedVersions.newest, '--values', '-'];
   const apiFlags = apiVersions.map((version) => `--api-versions=${version}`);
   const { exitCode, stdout, stderr } = await execa(helmPath, [...args, ...apiFlags], {
-    input: stringify(values),
+    input: typeof values === 'string' ? values : stringify(values),
     reject: false,
   });
   return {

@@ -26,7 +26,8 @@ describe('a value in another spelling', () => {
     ['ZK_HEAP_SIZE', '1.5G', '1536m'],
     ['ZK_ENSEMBLE_STATE', 'exsting', 'existing'],
     ['ZK_AUTO_RESYNC', 'disabled', 'false'],
-    ['ZK_GUARD', 'false', 'off'],
+    ['ZK_GUARD', 'disabled', 'off'],
+    ['ZK_NEGATIVE_NAME_TTL', 'no', 'off'],
   ])('corrects %s=%s to %s', (name, text, intended) => {
     expect(buildSettings({ [name]: text }).problems.map(({ fix }) => fix)).toEqual([`${name}=${intended}`]);
     expect(buildSettings({ [name]: intended }).problems).toEqual([]);

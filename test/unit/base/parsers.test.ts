@@ -48,6 +48,8 @@ describe('valid input', () => {
     ['a keyword or directory', keywordOr(['auto', 'off'], directory), 'Auto', 'auto'],
     ['a keyword or directory', keywordOr(['auto', 'off'], directory), '/opt/archive/', '/opt/archive'],
     ['a keyword or number', keywordOr(['off'], number), '5', 5],
+    ['false for the keyword off', keywordOr(['off'], number), 'false', 'off'],
+    ['false for the choice OFF', oneOf('OFF', 'INFO'), 'False', 'OFF'],
     ['a boolean', boolean, 'true', true],
     ['a boolean', boolean, 'Yes', true],
     ['a boolean', boolean, '1', true],
@@ -165,7 +167,7 @@ describe('invalid input', () => {
     ['a path', path, ['', 'etc', './etc', 'a/b', '/a\nb']],
     ['groups', idGroups, ['', '1:', '1:2 a', 'a 1:2', '1=2']],
     ['weights', idWeights, ['', '1', '1=', '1=2 a', 'a 1=2', '1:2']],
-    ['a choice', choice, ['', ' ', 'LOUD', '-1', '99', '1.5', '0x10', 'INFO WARN']],
+    ['a choice', choice, ['', ' ', 'LOUD', 'false', '-1', '99', '1.5', '0x10', 'INFO WARN']],
     [
       'a directory',
       directory,
