@@ -183,7 +183,8 @@ describe('volume loss', () => {
 scenario('uninstall-manifests', async () => {
   const overlay = readFileSync(join(namespace.directory, 'kustomization.yaml'), 'utf8');
   const component = '  - zk-bootstrap/deploy/kubernetes/components/backup\n';
-  namespace.write('kustomization.yaml', overlay.replace('components:\n', `$&${component}`));
+  const labels = 'labels: [{ pairs: { app.kubernetes.io/component: zookeeper } }]\n';
+  namespace.write('kustomization.yaml', overlay.replace('components:\n', `${labels}$&${component}`));
   await namespace.runShell('kubectl apply -k .');
   const [, uninstall = ''] = readSectionCode(guide, 'Uninstall');
   await namespace.runShell(uninstall);

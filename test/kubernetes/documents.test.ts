@@ -1,12 +1,19 @@
 // Checks the flags, values and files in every kubectl and helm command in README.md, docs and deploy. No cluster is needed.
 
-import { globSync, readdirSync } from 'node:fs';
+import { globSync, readdirSync, writeFileSync } from 'node:fs';
+import { relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
-import { parse } from 'yaml';
+import { parse, stringify } from 'yaml';
 import { type Block, readBlocks, readSectionCode } from '../support/documents/blocks.ts';
 import { extractCommands } from '../support/documents/examples.ts';
-import { deployDirectory, helmTemplate, kustomize, parseManifests } from '../support/kubernetes/manifests.ts';
+import {
+  deployDirectory,
+  helmTemplate,
+  kustomize,
+  type Manifest,
+  parseManifests,
+} from '../support/kubernetes/manifests.ts';
 import { createOfflineShell } from '../support/kubernetes/offline-shell.ts';
 import { temporaryDirectory } from '../support/process/run.ts';
 
@@ -56,17 +63,45 @@ it('renders the values of the k3s example, whose policy does not uninstall a fai
   expect(stdout).toContain('image: registry.example/zk-bootstrap:0.1.0');
 });
 
-it('excludes only the backup PVC with the selector of the uninstall command', async () => {
+describe('the selector of the uninstall command', () => {
   const [, uninstall = ''] = readSectionCode('docs/kubernetes.md', 'Uninstall');
-  const [, label = '', value] =
-    /^kubectl delete -k \. --selector='([\w./]+)!=([\w-]+)'$/m.exec(uninstall) ?? [];
-  const excluded: string[] = [];
-  for (const name of readdirSync(`${deployDirectory}/kubernetes/overlays`))
-    for (const { kind, metadata } of parseManifests(
-      await kustomize(`${deployDirectory}/kubernetes/overlays/${name}`),
-    ))
-      if (metadata.labels?.[label] === value) excluded.push(`${name}: ${kind}/${metadata.name}`);
-  expect(excluded).toEqual(['backup: PersistentVolumeClaim/zk-backups']);
+  const [, selector = ''] = /^kubectl delete -k \. --selector='(.+)'$/m.exec(uninstall) ?? [];
+  const overlays = `${deployDirectory}/kubernetes/overlays`;
+
+  /** Supports only the terms `!KEY` and `KEY!=VALUE`. */
+  function listExcluded(manifests: readonly Manifest[], terms = selector): string[] {
+    const isExcluded = (labels: Record<string, string> = {}) =>
+      terms.split(',').some((term) => {
+        const [key = '', value] = term.split('!=');
+        return value === undefined ? key.replace(/^!/, '') in labels : labels[key] === value;
+      });
+    return manifests
+      .filter(({ metadata }) => isExcluded(metadata.labels))
+      .map(({ kind, metadata }) => `${kind}/${metadata.name}`);
+  }
+
+  const claim = 'PersistentVolumeClaim/zk-backups';
+
+  it.each(readdirSync(overlays))('excludes nothing but a backup PVC in the overlay %s', async (name) => {
+    const manifests = parseManifests(await kustomize(`${overlays}/${name}`));
+    expect(listExcluded(manifests)).toEqual(name === 'backup' ? [claim] : []);
+  });
+
+  it('excludes the backup PVC if an overlay overwrites its standard labels', async () => {
+    using directory = temporaryDirectory();
+    const keys = ['name', 'instance', 'version', 'component', 'part-of', 'managed-by'];
+    const pairs = Object.fromEntries(keys.map((key) => [`app.kubernetes.io/${key}`, 'zookeeper']));
+    const resources = [relative(directory.path, `${overlays}/backup`)];
+    writeFileSync(`${directory.path}/kustomization.yaml`, stringify({ resources, labels: [{ pairs }] }));
+    expect(listExcluded(parseManifests(await kustomize(directory.path)))).toEqual([claim]);
+  });
+
+  it('stays compatible with the earlier selector, and with earlier copies of the manifests', async () => {
+    const manifests = parseManifests(await kustomize(`${overlays}/backup`));
+    expect(listExcluded(manifests, 'app.kubernetes.io/component!=backup-storage')).toEqual([claim]);
+    const metadata = { name: 'zk-backups', labels: { 'app.kubernetes.io/component': 'backup-storage' } };
+    expect(listExcluded([{ kind: 'PersistentVolumeClaim', metadata }])).toEqual([claim]);
+  });
 });
 
 it('the offline shell detects flags, values, files and commands that do not exist', async () => {
