@@ -67,8 +67,11 @@ it('recovers from a lost majority as the manual describes', async () => {
   await using sandbox = createSandbox();
   const script = readSectionCode('docs/local.md', 'Recover from a lost majority').join('');
   const { stderr } = await execa('sh', ['-ec', script], {
-    env: sandbox.environment(),
+    // With a long tick, a leader reports its role long enough after losing its followers to mislead a wiped server.
+    env: sandbox.environment({ ZK_TICK_TIME: '20000' }),
     extendEnv: false,
+    // The sandbox is not disposed of if the test itself times out.
+    timeout: 150_000,
   });
   expect(stderr).toContain('recovery requested');
 });
