@@ -1,6 +1,6 @@
 // Starts servers in simulated containers whose data or transaction logs would not be on their persistent volume.
 import { describe, expect, it } from 'vitest';
-import { bitnamiDirs, Deployment } from '../support/fixes/deployment.ts';
+import { bitnamiDirs, Deployment, officialDirs } from '../support/fixes/deployment.ts';
 import { findFix } from '../support/fixes/printed-fix.ts';
 import { printedIds } from '../support/process/run.ts';
 
@@ -10,6 +10,7 @@ const compatImage = {
   ZOO_DATA_DIR: '/data',
   ZOO_DATA_LOG_DIR: '/datalog',
 };
+const pod = { KUBERNETES_SERVICE_HOST: '127.0.0.1', ZK_HOST_NAME: 'zk-0.zk' };
 const strict = { ZK_STRICT: 'true', ZK_HEAP_SIZE: '256m' };
 
 async function validate(server: Deployment, preparation = 'true') {
@@ -96,6 +97,56 @@ describe.runIf(process.getuid?.() === 0)('in a container', () => {
     server.mountTmpfs('/datalog');
     const fix = findFix((await server.run('zk-gen-config --print')).stderr, 'logs-not-persistent');
     expect(fix.match(/zk-restore|ZK_AUTO_RESYNC/g)).toEqual([remedy]);
+  });
+
+  describe.each([
+    ['logs-on-anonymous-volume', 'mountAnonymous'],
+    ['logs-not-persistent', 'mountEmptyDir'],
+  ] as const)('%s in a pod', (id, mountLogs) => {
+    const steps =
+      /stop the \w+|zk-backup verify|OnDelete|ZK_\w+|one pod at a time|restore|docs\/migrating\S+\w/g;
+    const link = 'docs/migrating.md#move-the-logs-in-a-pod';
+    const backUp = ['stop the clients', 'zk-backup verify'];
+    const restore = ['ZK_DATA_LOG_DIR', 'ZK_HOLD_ON_VOLUME_ERROR', 'restore', link];
+
+    it.each([
+      [1, [...backUp, ...restore]],
+      [2, [...backUp, 'OnDelete', ...restore]],
+      [3, ['zk-backup verify', 'OnDelete', 'ZK_DATA_LOG_DIR', 'ZK_AUTO_RESYNC', 'one pod at a time', link]],
+    ])('protects the logs of %i voters before it changes the pod template', async (voters, expected) => {
+      using server = new Deployment();
+      server.environment = { ...pod, ZK_REPLICAS: String(voters), ZK_DATA_LOG_DIR: '/datalog' };
+      server.mount('/var/lib/zookeeper');
+      server[mountLogs]('/datalog');
+      const fix = findFix((await server.run('zk-gen-config --print')).stderr, id);
+      expect(fix.match(steps)).toEqual(expected);
+    });
+  });
+
+  it("protects the other pods' logs after one pod has lost its logs", async () => {
+    using server = new Deployment();
+    server.environment = { ...pod, ZK_REPLICAS: '3', ZK_DATA_DIR: '/data', ZK_DATA_LOG_DIR: '/datalog' };
+    server.mount('/data');
+    server.mountEmptyDir('/datalog');
+    server.addVolume('served', officialDirs);
+    server.mountEmptyDir('/datalog');
+    const { stderr } = await server.start();
+    expect(findFix(stderr, 'transaction-logs-missing')).toMatch(/OnDelete.*#move-the-logs-in-a-pod/);
+    // That procedure ends with a rolling update of the other pods.
+    expect(stderr).not.toContain('#repair-a-pod-before-an-update');
+  });
+
+  it('warns about data on an emptyDir even if a volume has a second copy', async () => {
+    using server = new Deployment();
+    server.environment = { ZK_REPLICAS: '1' };
+    server.mount('/data');
+    server.addForeignData({ dataDir: '/data', dataLogDir: '/data' });
+    server.mountEmptyDir('/var/lib/zookeeper');
+    server.addVolume('start-failed');
+    const { stderr } = await server.run('zk-gen-config --print');
+    expect(printedIds(stderr)).toEqual(
+      expect.arrayContaining(['unused-data-directory', 'data-not-on-volume']),
+    );
   });
 
   it("warns that a user-supplied zoo.cfg's data directory is not on the volume", async () => {

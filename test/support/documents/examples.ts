@@ -31,6 +31,7 @@ const restricted = 'test/cluster/restricted.scenarios.ts';
 const move = 'test/cluster/move.scenarios.ts';
 const flux = 'test/cluster/flux.scenarios.ts';
 const otherChart = 'test/cluster/bitnami-migration.scenarios.ts';
+const podLogs = 'test/cluster/pod-logs.scenarios.ts';
 const awsCli = 'needs the AWS CLI';
 const argoCd = 'needs Argo CD';
 
@@ -98,6 +99,9 @@ export const exampleTests: Readonly<Record<string, Readonly<Record<string, reado
     'Replace the image': [containers, clientSide],
     'On an anonymous volume': [anonymousLogs, anonymousLogs],
     'In a pod, on a tmpfs or in a temporary container': [temporaryLogs, temporaryLogs],
+    'Move the logs in a pod': [podLogs, podLogs, podLogs],
+    'Three or more voters': [podLogs, podLogs],
+    'One or two voters': [podLogs, podLogs],
     'From another chart to this one': [otherChart],
     'From the incubator chart': [clientSide, clientSide, clientSide, clientSide],
     'From any other image': [containers],

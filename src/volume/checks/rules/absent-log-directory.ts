@@ -5,6 +5,7 @@ import { shell } from '../../../base/shell.ts';
 import { suggestSetting, variableFor } from '../../../settings/resolve.ts';
 import type { VolumeProblem } from '../../problems.ts';
 import { findRedundancy, lostWritesFixes, replaceDataFixes } from '../redundancy.ts';
+import { podProcedure } from './ephemeral-logs.ts';
 import type { VolumeRuleInput } from './rule.ts';
 
 export function checkLogDirectory(input: VolumeRuleInput): VolumeProblem | undefined {
@@ -14,15 +15,17 @@ export function checkLogDirectory(input: VolumeRuleInput): VolumeProblem | undef
   if (volume.misplaced) return undefined;
   const { dataDir, dataLogDir } = settings.values;
   const subject = `${dataLogDir}/version-2`;
-  const fixIfLogsAreLost = areLogsLostWithContainer(input)
-    ? suggestKeepingLogsOnVolume(input)
-    : suggestReplacingLogs(input);
+  const areLogsEphemeral = areLogsLostWithContainer(input);
+  const attachLogs = `attach the volume that has the transaction logs, or set ${variableFor(settings, 'dataLogDir')} to their directory`;
+  const podFix = `${attachLogs}; if they were lost with the previous container, a rolling update would delete the other pods' logs too, so first set the StatefulSet's updateStrategy to OnDelete, and follow ${podProcedure}`;
+  const hasPeers = findRedundancy(input) !== 'none';
   return {
     id: 'transaction-logs-missing',
     severity: 'error',
     subject,
     message: `${subject} does not exist, but ${dataDir}/version-2 has snapshots; the server would silently lose the writes that it has acknowledged since its last snapshot`,
-    fix: `attach the volume that has the transaction logs, or set ${variableFor(settings, 'dataLogDir')} to their directory; ${fixIfLogsAreLost}`,
+    fix: `${attachLogs}; ${areLogsEphemeral ? suggestKeepingLogsOnVolume(input) : suggestReplacingLogs(input)}`,
+    ...(areLogsEphemeral && hasPeers && { inPod: { fix: podFix, hasRestartSteps: true } }),
   };
 }
 
