@@ -25,12 +25,17 @@ async function renderManifests(name: string): Promise<readonly Manifest[]> {
   return parseManifests(await rendering.render());
 }
 
-/** True if the server replies, or has accepted the connection and is only slow to reply. */
+/**
+ * True if the server replies, or has accepted the connection and is only slow to reply. A running server closes its connections
+ * when it loses its leader, so only a second query tells that from a server that is exiting.
+ */
 async function isAlive(address: string): Promise<boolean> {
   const [host = '', port = ''] = address.split(':');
   // A stopped container has no address.
   if (!host) return false;
-  const reply = await sendCommand({ host, port: Number(port), word: 'ruok', timeoutMs: 2000 });
+  const query = () => sendCommand({ host, port: Number(port), word: 'ruok', timeoutMs: 2000 });
+  const first = await query();
+  const reply = first.kind === 'closed' ? await query() : first;
   return reply.kind === 'answer' || (reply.kind === 'timeout' && reply.isConnected);
 }
 
