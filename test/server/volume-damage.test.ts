@@ -1,12 +1,12 @@
 // Enumerates every single damage to a small real volume, and every pair. Startup repairs or refuses each state, and ZooKeeper's own
 // loader judges what it accepts, immediately and again after more writes and a snapshot.
-// A short run has the single damages, the pairs of crash leftovers, and an eighth of the other pairs.
+// A short run has the single damages, the pairs of crash leftovers, and a slice of the other pairs.
 import { expect, it } from 'vitest';
 import { prepareStartup, type StartupResult } from '../support/damage/startup.ts';
 import { applyDamage, type Damage, listStates } from '../support/damage/states.ts';
 import { type Setup, type WrittenVolume, writeVolume } from '../support/damage/volumes.ts';
 import { run } from '../support/process/run.ts';
-import { currentPart, variantsInRun } from '../support/rotation.ts';
+import { currentPart, sliceCount, sliceOfPart, variantsInRun } from '../support/rotation.ts';
 import { startJavaHelper } from '../support/server/java-helper.ts';
 import { Pods } from '../support/server/pods.ts';
 import { current } from '../support/server/zookeeper-jars.ts';
@@ -107,7 +107,7 @@ async function expectSalvage(trial: Trial, state: readonly Damage[]): Promise<vo
 
 function isInThisRun(state: readonly Damage[], index: number): boolean {
   const isAlwaysRun = state.length < 2 || state.every(({ isCrash }) => isCrash);
-  return isAlwaysRun || !currentPart || index % 8 === (currentPart - 1) % 8;
+  return isAlwaysRun || !currentPart || index % sliceCount === sliceOfPart(currentPart);
 }
 
 it.for(variantsInRun(setups))(

@@ -5,7 +5,10 @@
 const files = (tier: string, names: string) =>
   names.split(/\s+/).map((name) => `test/${tier}/${name}.test.ts`);
 
-/** Parts of similar duration. A file that tests the protection of data belongs in none of them. */
+/**
+ * Parts of similar duration. A server test of the protection of data belongs in none of them. The container tests `compose`,
+ * `migration` and `image-change` also check that data survives, but are too slow for every run.
+ */
 export const rotation: readonly (readonly string[])[] = [
   [...files('server', 'zk-local-start log-format'), ...files('container', 'compose')],
   [...files('server', 'zk-local-faults log-level'), ...files('applications', 'solr')],
@@ -79,6 +82,14 @@ export function variantsOfPart<T>(variants: readonly T[], part: number): T[] {
  */
 export function variantsInRun<T>(variants: readonly T[]): T[] {
   return currentPart ? variantsOfPart(variants, currentPart) : [...variants];
+}
+
+/** Each variant runs in every third part, so this many slices of its cases all get a turn. */
+export const sliceCount = Math.floor(rotation.length / 3);
+
+/** Returns the slice of a variant's cases that a part runs. It advances once all variants have run. */
+export function sliceOfPart(part: number): number {
+  return Math.floor((part - 1) / 3) % sliceCount;
 }
 
 if (import.meta.main) console.log(currentPart ? `part ${currentPart} of ${rotation.length}` : 'all parts');

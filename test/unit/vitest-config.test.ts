@@ -5,7 +5,14 @@ import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import { projects } from '../../vitest.config.ts';
-import { filesOutside, rotation, selectPart, variantsOfPart } from '../support/rotation.ts';
+import {
+  filesOutside,
+  rotation,
+  selectPart,
+  sliceCount,
+  sliceOfPart,
+  variantsOfPart,
+} from '../support/rotation.ts';
 import { longFiles } from '../support/sequencer.ts';
 
 const root = fileURLToPath(new URL('../..', import.meta.url));
@@ -77,7 +84,7 @@ describe('the rotation', () => {
       expect(parts.filter((part) => !filesOutside(part).includes(file))).toHaveLength(1);
   });
 
-  it('leaves the quick tier, the chart, the explorer, chaos, one image and the data safety tests in every run', () => {
+  it('leaves the quick tier, the chart, the explorer, chaos, one image and the server tests of data safety in every run', () => {
     const required = expandGlobs([
       'test/{unit,golden,property,program,smoke,kubernetes,explore,chaos}/**/*.test.ts',
       'test/server/{data-*,guard,log-gap,repair*,recover,restart,membership*,backup,restore*,undelete*}.test.ts',
@@ -99,6 +106,14 @@ describe('the rotation', () => {
       }
     },
   );
+
+  it('runs every slice of every variant in some part', () => {
+    const variants = ['a', 'b', 'c', 'd', 'e', 'f'];
+    const reached = parts.flatMap((part) =>
+      variantsOfPart(variants, part).map((name) => name + sliceOfPart(part)),
+    );
+    expect(new Set(reached).size).toBe(variants.length * sliceCount);
+  });
 
   it('selects a part by its number, and wraps larger numbers', () => {
     expect(parts.map((part) => selectPart(String(part)))).toEqual(parts);
