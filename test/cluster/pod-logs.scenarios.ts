@@ -91,7 +91,7 @@ async function finish(ensemble: Ensemble): Promise<Measurements> {
 }
 
 async function moveWithResync({ namespace, pods }: Ensemble): Promise<void> {
-  const [changeSettings = '', replacePod = ''] = readSectionCode(guide, 'Three or more voters');
+  const [changeSettings = '', replacePod = ''] = readSectionCode(guide, 'Resync the members');
   expect(await namespace.runShell(backUp + stopUpdates + changeSettings)).toContain('verified');
   const rank = async (pod: string) => {
     const { status, text } = await namespace.tryShell(`kubectl exec ${pod} -- zk-ok --ready`);
@@ -102,28 +102,28 @@ async function moveWithResync({ namespace, pods }: Ensemble): Promise<void> {
 }
 
 async function moveWithRestore({ namespace, pods }: Ensemble): Promise<void> {
-  const [replacePods = '', restore = ''] = readSectionCode(guide, 'One or two voters');
+  const [replacePods = '', restore = ''] = readSectionCode(guide, 'Restore the backup');
   const [, file] = /^verified (\S+)/m.exec(await namespace.runShell(backUp)) ?? [];
   const isSingle = pods.length === 1;
-  await namespace.runShell(isSingle ? replacePods.replaceAll(' zk-1', '') : stopUpdates + replacePods);
+  await namespace.runShell(stopUpdates + replacePods.replaceAll('zk-0 zk-1', pods.join(' ')));
   const { text } = await namespace.tryShell(`backup=${file}\n${restore}`);
-  const [flag] = /--replace(?:-ensemble)?=\w+/.exec(text) ?? [];
+  const [flag] = /--replace-ensemble=\w+/.exec(text) ?? [];
   expect(flag, text).toBeDefined();
   const output = await namespace.runShell(`backup=${file}\n${restore.replace('zk-restore', `$& ${flag}`)}`);
   if (isSingle) {
     await namespace.untilReplaced(pods, () => namespace.kubectl('delete', 'pod', 'zk-0'));
     return await namespace.untilReady(pods);
   }
-  await followNextLine(namespace, output);
+  await followNextLine({ namespace, pods }, output);
 }
 
-async function followNextLine(namespace: Namespace, output: string): Promise<void> {
+async function followNextLine({ namespace, pods }: Ensemble, output: string): Promise<void> {
   const restart = readSectionCode('docs/restore.md', 'Restore over a serving ensemble')[2] ?? '';
-  const isPeerOnHold = /next: run zk-member resync --force/.test(output);
-  const wasOnHold = (await namespace.kubectl('logs', 'zk-0')).includes('startup is on hold');
-  if (isPeerOnHold) await namespace.kubectl('exec', 'zk-1', '--', 'zk-member', 'resync', '--force');
-  if (!wasOnHold) await namespace.runShell(restart);
-  if (!isPeerOnHold) await namespace.runShell(restart.replaceAll('zk-0', 'zk-1'));
+  const heldIds = /next: run zk-member resync --force .*?\((.*?)\)/.exec(output)?.[1]?.split(', ') ?? [];
+  const held = heldIds.map((id) => `zk-${Number(id) - 1}`);
+  for (const pod of held) await namespace.kubectl('exec', pod, '--', 'zk-member', 'resync', '--force');
+  if ((await namespace.kubectl('logs', 'zk-0')).includes('startup is on hold')) held.push('zk-0');
+  for (const pod of pods) if (!held.includes(pod)) await namespace.runShell(restart.replaceAll('zk-0', pod));
 }
 
 async function restoreScenario(setup: Setup): Promise<Measurements> {
@@ -149,6 +149,17 @@ async function resyncScenario(
   return { ...measurements, ...(await finish(ensemble)) };
 }
 
+async function loseLogs(namespace: Namespace, pods: readonly string[]): Promise<void> {
+  await namespace.kubectl('delete', 'pod', ...pods);
+  for (const pod of pods) {
+    const hasFailed = async () => {
+      const { text } = await namespace.tryShell(`kubectl logs ${pod}`);
+      return /transaction-logs-missing.*\n.*#move-the-logs-in-a-pod/.test(text);
+    };
+    await until(`${pod} to report its lost logs`, hasFailed, 180_000);
+  }
+}
+
 const laterSnapshots = { ZK_EXTRA_CONFIG: 'snapCount=70' };
 
 scenario('logs-1', () => restoreScenario({ voters: 1, logs: 'anonymous' }));
@@ -158,12 +169,11 @@ scenario('logs-2-snapshots', () =>
 );
 scenario('logs-3', () => resyncScenario({ voters: 3, logs: 'anonymous' }));
 scenario('logs-3-lost', () =>
-  resyncScenario({ voters: 3, logs: 'emptyDir' }, async (namespace) => {
-    await namespace.kubectl('delete', 'pod', 'zk-2');
-    const hasFailed = async () =>
-      /transaction-logs-missing.*\n.*#move-the-logs-in-a-pod/.test(
-        (await namespace.tryShell('kubectl logs zk-2')).text,
-      );
-    await until('zk-2 to report its lost logs', hasFailed, 180_000);
-  }),
+  resyncScenario({ voters: 3, logs: 'emptyDir' }, (namespace) => loseLogs(namespace, ['zk-2'])),
 );
+scenario('logs-3-majority-lost', async () => {
+  const ensemble = await deploy({ voters: 3, logs: 'emptyDir' });
+  await loseLogs(ensemble.namespace, ['zk-1', 'zk-2']);
+  await moveWithRestore(ensemble);
+  return await finish(ensemble);
+});

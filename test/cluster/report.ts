@@ -39,6 +39,7 @@ export const scenarios = {
   'logs-2-snapshots': 'Two servers with later snapshots: move their logs off an `emptyDir`',
   'logs-3': 'Three servers: move their logs off an anonymous volume',
   'logs-3-lost': 'Three servers: move their logs off an `emptyDir`, after one pod has lost them',
+  'logs-3-majority-lost': 'Three servers: move their logs off an `emptyDir`, after two pods have lost them',
   'forgotten-restore': 'Stage a restore, forget it, then upgrade: the restore expires',
   'restore-from': 'Back up to object storage, delete the namespace, then reinstall with `restore.from`',
   'restore-clone': 'Clone a running release with `restore.from`, then back up the clone',
