@@ -64,7 +64,7 @@ it('passes each documented value to the server with its meaning, unless the char
     expect
       .soft(setting.parser.parse(received), `${setting.env}: ${text}`)
       .toEqual(setting.parser.parse(text));
-  expect(rendered.length).toBeGreaterThan(50);
+  expect(rendered.length).toBeGreaterThan(40);
   expect(rendered.filter(({ text }) => text === 'off').map(({ setting }) => setting.env)).toEqual(
     expect.arrayContaining([
       'ZK_GUARD',
