@@ -135,7 +135,11 @@ describe('the record', () => {
     expect(statSync(lastLog(pod)).size).toBeLessThan(201_000);
     await restart(pod, { ZK_EXTRA_CONFIG: 'preAllocSize=64\nsnapCount=2' });
     const countLogs = () => listDataFiles(pod.dataLogDir, 'log').length;
-    await until('eight logs', () => create(pod.address, '/small').then(() => countLogs() >= 8));
+    // The session stays open: its close could begin a log during the stop, and startup rightly reports an empty log.
+    await withSession(pod.address, async (client) => {
+      await until('eight logs', () => createWith(client, '/small', '').then(() => countLogs() >= 8));
+      await pod.stop();
+    });
     const logsBeforePurge = countLogs();
     await restart(pod, { ZK_PURGE_INTERVAL: '1' });
     await until('the purge', () => countLogs() < logsBeforePurge);

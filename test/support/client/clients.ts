@@ -251,7 +251,8 @@ export function createWith(client: zookeeper.Client, path: string, value: string
 export class SessionExpired extends Error {}
 
 /**
- * Runs `work` in a new session, and closes the session afterwards.
+ * Runs `work` in a new session, and closes the session afterwards. The close is a transaction, which the server may log
+ * after this function has returned.
  * @throws {SessionExpired} if the session expires, because the library then never calls the pending callbacks
  */
 export async function withSession<T>(
