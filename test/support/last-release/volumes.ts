@@ -40,6 +40,7 @@ export const volumeCommits = [
   '05f91172',
   '86cb1e9a',
   'c4fe57e2',
+  '2dbbd596',
 ] as const;
 
 /** The recorded releases that support dynamic membership and backups. */
@@ -61,6 +62,7 @@ export const dynamicCommits = [
   '05f91172',
   '86cb1e9a',
   'c4fe57e2',
+  '2dbbd596',
 ] as const;
 
 export type Scenario = 'served' | 'start-failed' | 'dynamic';
