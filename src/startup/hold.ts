@@ -5,6 +5,7 @@ import { logInfo, logProblems } from '../base/log.ts';
 import { deadlineAfter, poll } from '../base/poll.ts';
 import { errorCode, OperationalError } from '../base/problem.ts';
 import { adviseOnRollout, formatWithAdvice } from '../base/rollout.ts';
+import { writeStartupDirs } from '../server/runtime-files.ts';
 import { hasEnsemble, type MemberServer, type Server } from '../server/server.ts';
 import { hasConfigurationErrors } from '../server/validate.ts';
 import { isRestorePending } from '../volume/changes/staged-restore.ts';
@@ -37,6 +38,7 @@ export class VolumeErrorHold {
     }
     // Startup may have failed before it dropped root privileges and locked the volume. The hold needs both.
     this.#startup.acquireVolume(server);
+    if (!server.customConfig) writeStartupDirs(server.settings);
     this.#updateReason(error, server);
     await this.#listenOnClientPort(server);
     await pauseUntilRetry(server);
