@@ -189,7 +189,7 @@ function reportFailure(error: unknown, server?: Server): number {
     if (!isPod)
       logInfo(
         name,
-        'or stop the container, and run the fix in another with the same variables: docker compose run --rm SERVICE COMMAND, or docker run --rm --volumes-from CONTAINER --env ... IMAGE COMMAND',
+        'or stop the container, and run the fix in another with the same volumes, variables and flags (docs/restore.md#use-a-temporary-container): docker run --rm --volumes-from CONTAINER --env ... IMAGE COMMAND',
       );
   }
   if (advice) logInfo(name, advice);

@@ -136,6 +136,29 @@ describe.runIf(process.getuid?.() === 0)('in a container', () => {
     expect(stderr).not.toContain('#repair-a-pod-before-an-update');
   });
 
+  it('turns off rolling updates before it moves the data of a pod onto a volume', async () => {
+    using server = new Deployment();
+    server.environment = { ...pod, ZK_REPLICAS: '3', ZK_DATA_DIR: '/zk' };
+    server.mount('/data');
+    const fix = findFix((await server.run('zk-gen-config --print')).stderr, 'data-not-on-volume');
+    expect(fix).toMatch(/zk-backup verify.*OnDelete.*mount volumes.*delete all pods.*zk-restore/);
+  });
+
+  it("protects the other pods' logs after one pod has lost a restore's logs", async () => {
+    using server = new Deployment();
+    server.environment = { ...pod, ZK_REPLICAS: '3', ZK_DATA_DIR: '/data', ZK_DATA_LOG_DIR: '/datalog' };
+    server.mount('/data', '/backup');
+    server.mountEmptyDir('/datalog');
+    server.addForeignData({ dataDir: '/backup/a/b', dataLogDir: '/backup/a/b' });
+    expect(await server.run('ZK_REPLICAS=1 zk-restore /backup/a/b')).toMatchObject({ status: 0 });
+    server.mountEmptyDir('/datalog');
+    const { stderr } = await server.start();
+    expect(findFix(stderr, 'transaction-logs-missing')).toMatch(
+      /#move-the-logs-in-a-pod.*restore the backup again/,
+    );
+    expect(stderr).not.toContain('#repair-a-pod-before-an-update');
+  });
+
   it('warns about data on an emptyDir even if a volume has a second copy', async () => {
     using server = new Deployment();
     server.environment = { ZK_REPLICAS: '1' };

@@ -2,7 +2,7 @@
 import { compareZxids, counterOf, epochOf, zxidToHex } from '../../zookeeper/data/zxid.ts';
 import type { Volume, VolumeFingerprint } from '../volume.ts';
 import type { GuardRecord } from './guard-record.ts';
-import type { History } from './history.ts';
+import { type History, isJustRestored } from './history.ts';
 import { hasCopyResetTimes } from './last-served.ts';
 
 export const liveCopyHint = 'a likely cause is a file copy that was made while the server was running';
@@ -27,6 +27,16 @@ export function describeLostLog(history: History, volume: Volume): string | unde
   if (hasSeparateLogDir) return undefined;
   const hasNoLog = fingerprint.newestLog === null;
   return hasNoLog ? describeLostFirstLog(history, volume) : undefined;
+}
+
+/** A restore's closing log is alone in a new epoch, so a log directory that ends in any other epoch is not the restore's. */
+export function lacksRestoredLogs(history: History | undefined, { fingerprint, misplaced }: Volume): boolean {
+  const closingLog = history && isJustRestored(history) ? history.started.before.newestLog : null;
+  if (closingLog === null) return false;
+  const { epoch, newestLog, newestSnapshot } = fingerprint;
+  // A server that runs without the toolkit leaves the history unchanged, but writes an epoch or a snapshot.
+  const isAsRestored = epoch?.value === epochOf(closingLog) && (newestSnapshot ?? 0n) < closingLog;
+  return isAsRestored && (misplaced !== undefined || epochOf(newestLog ?? 0n) !== epochOf(closingLog));
 }
 
 /** A power failure can lose a new log until its first commit, so only a log with a commit is certain to have existed. */

@@ -5,8 +5,9 @@ import type { Problem } from '../../../base/problem.ts';
 import type { Settings } from '../../../settings/resolve.ts';
 import { isPartlyApplied } from '../../../volume/changes/staged-restore.ts';
 import { findRedundancy } from '../../../volume/checks/redundancy.ts';
-import { checkMisplaced, checkPendingRestore } from '../../../volume/checks/rules/files.ts';
-import { checkOlderLogs, checkVolumeId } from '../../../volume/checks/rules/history.ts';
+import { checkPendingRestore } from '../../../volume/checks/rules/files.ts';
+import { checkVolumeId } from '../../../volume/checks/rules/history.ts';
+import { checkLogLocation } from '../../../volume/checks/rules/log-location.ts';
 import type { VolumeRuleInput } from '../../../volume/checks/rules/rule.ts';
 import { readDynamicConfig } from '../../../volume/membership/files.ts';
 import { readVolume } from '../../../volume/read.ts';
@@ -47,9 +48,7 @@ function lacksLogs(volume: Volume, { dataDir, dataLogDir }: DataDirs): boolean {
 function runStartupChecks(volume: Volume, dirs: DataDirs, settings: Settings): readonly Problem[] {
   const input = toRuleInput(volume, dirs, settings);
   // A half-applied restore leaves a mix of old and new files. Report that cause instead of its symptoms.
-  const rules = isPartlyApplied(dirs)
-    ? [checkPendingRestore]
-    : [checkVolumeId, checkMisplaced, checkOlderLogs];
+  const rules = isPartlyApplied(dirs) ? [checkPendingRestore] : [checkVolumeId, checkLogLocation];
   return rules.flatMap((rule) => rule(input) ?? []);
 }
 

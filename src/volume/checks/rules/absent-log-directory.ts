@@ -11,8 +11,6 @@ import type { VolumeRuleInput } from './rule.ts';
 export function checkLogDirectory(input: VolumeRuleInput): VolumeProblem | undefined {
   const { volume, settings } = input;
   if (!volume.lacksLogDirectory) return undefined;
-  // `checkMisplaced` reports logs that are in the wrong directory.
-  if (volume.misplaced) return undefined;
   const { dataDir, dataLogDir } = settings.values;
   const subject = `${dataLogDir}/version-2`;
   const areLogsEphemeral = areLogsLostWithContainer(input);

@@ -1,7 +1,6 @@
 // Validates a volume against the configuration that is about to start on it, so that no data is lost, hidden or mixed.
 
 import type { VolumeProblem } from '../../problems.ts';
-import { checkLogDirectory } from './absent-log-directory.ts';
 import {
   checkDataLoss,
   checkEnsembleState,
@@ -11,12 +10,12 @@ import {
 import { checkEphemeralLogs } from './ephemeral-logs.ts';
 import {
   checkLogsWithoutSnapshot,
-  checkMisplaced,
   checkPendingRestore,
   checkSnapshotTrust,
   checkTornSnapshot,
 } from './files.ts';
-import { checkDowngrade, checkHistory, checkOlderLogs, checkVolumeId } from './history.ts';
+import { checkDowngrade, checkHistory, checkVolumeId } from './history.ts';
+import { checkLogLocation } from './log-location.ts';
 import { checkChangedHosts, checkIncompleteBootstrap, checkMembershipChange } from './members.ts';
 import { checkMyId } from './myid-file.ts';
 import { checkOtherEnsemble, checkSuperseded } from './other-ensemble.ts';
@@ -29,9 +28,7 @@ const rules: readonly VolumeRule[] = [
   checkMyId,
   checkHistory,
   checkVolumeId,
-  checkMisplaced,
-  checkLogDirectory,
-  checkOlderLogs,
+  checkLogLocation,
   checkEphemeralLogs,
   checkSnapshotTrust,
   checkTornSnapshot,

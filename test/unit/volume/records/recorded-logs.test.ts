@@ -6,6 +6,7 @@ import {
   describeLostLog,
   findLastLoggedZxid,
   isEndRecorded,
+  lacksRestoredLogs,
   logName,
   selectGuardRecord,
 } from '../../../../src/volume/records/recorded-logs.ts';
@@ -44,6 +45,36 @@ function build({ members = 0, volumeId, before, now, record, ...volume }: Case):
     { ...emptyVolume, ...volume, fingerprint, guardRecord: record },
   ];
 }
+
+describe('lacksRestoredLogs', () => {
+  const closingLog = zxidOf(7, 1);
+  const restored: Case = { volumeId: null, before: { newestLog: closingLog } };
+  function lacks(now: Case['now'], changes: Partial<History> = {}, misplaced?: Volume['misplaced']): boolean {
+    const [history, volume] = build({ ...restored, now: { ...inEpoch(7), ...now } });
+    return lacksRestoredLogs({ ...history, origin: 'restored', ...changes }, { ...volume, misplaced });
+  }
+
+  it('requires the logs to end in the epoch of the closing log', () => {
+    const newestLogs = [null, log, closingLog, closingLog + 1n, zxidOf(8, 1)];
+    expect(newestLogs.map((newestLog) => lacks({ newestLog }))).toEqual([true, true, false, false, true]);
+  });
+
+  it('rejects a closing log in the wrong directory', () => {
+    expect(lacks({ newestLog: closingLog }, {}, 'transaction logs')).toBe(true);
+  });
+
+  it('does not apply after a server has run, with or without the toolkit', () => {
+    expect(lacks({}, { volumeId: 'a' })).toBe(false);
+    expect(lacks(inEpoch(8))).toBe(false);
+    expect(lacks({ newestSnapshot: closingLog })).toBe(false);
+  });
+
+  it('does not apply without the restored files or a recorded closing log', () => {
+    expect(lacks({ epoch: null })).toBe(false);
+    expect(lacks({}, { started: buildHistory([]).started })).toBe(false);
+    expect(lacksRestoredLogs(undefined, emptyVolume)).toBe(false);
+  });
+});
 
 describe('describeLostLog', () => {
   const before = { newestLog: nextLog };

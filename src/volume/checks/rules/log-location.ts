@@ -1,0 +1,30 @@
+// Validates that the log directory has the logs that belong to the snapshots, and reports only the most specific cause.
+import { shell } from '../../../base/shell.ts';
+import type { VolumeProblem } from '../../problems.ts';
+import { lacksRestoredLogs } from '../../records/recorded-logs.ts';
+import { checkLogDirectory } from './absent-log-directory.ts';
+import { podProcedure } from './ephemeral-logs.ts';
+import { checkMisplaced } from './files.ts';
+import { checkOlderLogs } from './history.ts';
+import type { VolumeRuleInput } from './rule.ts';
+
+export function checkLogLocation(input: VolumeRuleInput): VolumeProblem | undefined {
+  const general = checkMisplaced(input) ?? checkLogDirectory(input) ?? checkOlderLogs(input);
+  if (!lacksRestoredLogs(input.state.history, input.volume)) return general;
+  // The general fixes and an automatic resync would abandon an intact backup, or mix its logs with later ones.
+  const { dataDir, dataLogDir } = input.settings.values;
+  const subject = `${dataLogDir}/version-2`;
+  const command = shell`zk-restore --data-dir=${dataDir} --data-log-dir=${dataLogDir} FILE`;
+  const suggestRestore = (place: string): string =>
+    `restore the backup again ${place}; keep any --to-time or --to-zxid, and repeat the command with the flags that it prints: ${command}`;
+  const restartSteps = general?.inPod ? `change the pod template only as in ${podProcedure}; ` : '';
+  return {
+    id: general?.id ?? 'transaction-logs-older',
+    severity: 'error',
+    subject,
+    message: `${subject} lacks the transaction logs of the restored backup, which zk-restore wrote to another directory or volume; the server would not serve the backup's data`,
+    fix: suggestRestore("with all of this server's volumes (docs/restore.md#use-a-temporary-container)"),
+    inPod: { ...general?.inPod, fix: restartSteps + suggestRestore('in this pod while it is on hold') },
+    isOnlySign: true,
+  };
+}
