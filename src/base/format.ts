@@ -1,4 +1,4 @@
-// Formats tables and byte counts as plain text.
+// Formats tables, byte counts and server IDs as plain text.
 
 /**
  * Aligns the rows in columns, two spaces apart. The last cell of a row does not widen its column, so a short row can end
@@ -22,4 +22,13 @@ export function formatSize(bytes: number): string {
   // Each unit is 2^10 times the previous one.
   const power = Math.min(Math.floor(Math.log2(Math.max(bytes, 1)) / 10), units.length - 1);
   return `${(bytes / 1024 ** power).toFixed(power === 0 ? 0 : 1)} ${units[power]}`;
+}
+
+/** A bare ID can be mistaken for a count, or for the pod's ordinal, so this adds the noun and any known host. */
+export function formatServers(
+  ids: readonly number[],
+  hosts?: ReadonlyMap<number, string | undefined>,
+): string {
+  const names = ids.map((id) => (hosts?.get(id) ? `${id} (${hosts.get(id)})` : id));
+  return `${ids.length === 1 ? 'server' : 'servers'} ${names.join(', ')}`;
 }

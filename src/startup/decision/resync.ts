@@ -3,6 +3,7 @@
 // Invariant: a quorum of the same ensemble is serving without this server, and its leader is not behind this volume.
 // Otherwise, the volume might hold the last copy of an acknowledged write. Only the operator can waive these checks.
 
+import { formatServers } from '../../base/format.ts';
 import { zxidText } from '../../zookeeper/data/zxid.ts';
 import { idOf } from '../../zookeeper/ensemble-id.ts';
 import { listHosts, type MemberList } from '../../zookeeper/member-list.ts';
@@ -64,7 +65,7 @@ function explainMissingQuorum(self: LocalState, peers: PeerStates): ResyncDecisi
   if (hasQuorum(list, runningIds))
     return {
       kind: 'unverifiable',
-      reason: `it is unknown whether a quorum is serving, because running members (${unreachableIds.join(', ')}) cannot be queried on their client ports`,
+      reason: `it is unknown whether a quorum is serving, because running members (${formatServers(unreachableIds)}) cannot be queried on their client ports`,
     };
   const unresolvedIds = idsWhere(peers, (state) => state.kind === 'absent' && state.cause === 'dns-failure');
   if (hasQuorum(list, [...runningIds, ...unresolvedIds]))

@@ -1,5 +1,6 @@
 // Tells the operator how to complete a restore: what to do with the clients and the other members.
 
+import { formatServers } from '../../../base/format.ts';
 import type { Ensemble } from '../../../settings/members.ts';
 import type { PeerStates } from '../../../startup/decision/peer-state.ts';
 import type { RecoveryRequest } from '../../../volume/records/marker.ts';
@@ -20,12 +21,13 @@ export function formatNextSteps(
 ): string {
   const replacesEnsemble = replaces !== undefined;
   const heldIds = without(peersOnHold(peers), lostIds);
+  const hosts = new Map(ensemble?.members.map(({ id, host }) => [id, host]));
   const steps: string[] = [];
   if (replacesEnsemble && heldIds.length > 0)
-    steps.push(`run zk-member resync --force on the members that are on hold (${heldIds.join(', ')})`);
+    steps.push(`run zk-member resync --force on each member on hold: ${formatServers(heldIds, hosts)}`);
   if (lostIds.length > 0)
     steps.push(
-      `fence the lost members (${lostIds.join(', ')}): stop them and delete or detach their volumes`,
+      `fence the lost ${formatServers(lostIds, hosts)}: stop each, and delete or detach its volumes`,
     );
   // A member that was on hold needs no restart: it starts automatically after its resync. Restarting it could also take away a
   // vote that is needed for a quorum.

@@ -1,4 +1,5 @@
 // Defines the problems that zk-restore reports.
+import { formatServers } from '../../../base/format.ts';
 import type { Problem } from '../../../base/problem.ts';
 import { zxidText } from '../../../zookeeper/data/zxid.ts';
 import type { AppliedRestore, ExistingData } from './existing-data.ts';
@@ -174,7 +175,7 @@ export function ensembleUnknown(serverIds: readonly number[]): Problem {
     id: 'restore-ensemble-unknown',
     severity: 'warning',
     subject: '--replace-ensemble',
-    message: `running members (${serverIds.join(', ')}) cannot be queried on their client ports, so their ensemble IDs are unknown; if those differ, --replace-ensemble stops the ensemble without restoring it`,
+    message: `running members (${formatServers(serverIds)}) cannot be queried on their client ports, so their ensemble IDs are unknown; if those differ, --replace-ensemble stops the ensemble without restoring it`,
     fix: emptyVolumesFix,
   };
 }

@@ -5,6 +5,7 @@
 // logged it keeps the new members as a pending list, and does not follow that leader. Only startup discards the list
 // (`withoutAbandonedList`).
 
+import { formatServers } from '../../../base/format.ts';
 import { readDynamicConfig } from '../../../volume/membership/files.ts';
 import { parseDynamicConfig } from '../../../volume/membership/format.ts';
 import { indexById, type ListedServer } from '../../../zookeeper/member-list.ts';
@@ -42,6 +43,6 @@ export async function queryRestartAdvice(
 }
 
 function nameAll(servers: readonly ListedServer[]): string {
-  const names = servers.map(({ id, endpoints }) => `${id} (${endpoints?.host})`);
-  return `${names.length === 1 ? 'server' : 'servers'} ${names.join(', ')}`;
+  const hosts = new Map(servers.map(({ id, endpoints }) => [id, endpoints?.host]));
+  return formatServers([...hosts.keys()], hosts);
 }

@@ -54,8 +54,19 @@ it('suggests the ID of the serving ensemble, and rejects any other ID', () => {
 
 it('tells the operator to resync members on hold before the restart', () => {
   const held = new Map(peers).set(4, { kind: 'absent', reason: 'is on hold', cause: 'on-hold' });
-  expect(formatNextSteps({ replaces: identity.id }, held)).toMatch(/resync --force .*\(4\); restart/);
+  expect(formatNextSteps({ replaces: identity.id }, held)).toMatch(/resync --force .*: server 4; restart/);
   expect(formatNextSteps({ replaces: identity.id }, peers)).not.toContain('resync');
+});
+
+it('names the hosts of held and lost members, whose IDs are not their ordinals', () => {
+  const held = new Map(peers).set(4, { kind: 'absent', reason: 'is on hold', cause: 'on-hold' });
+  const members = [2, 3, 4].map(
+    (id) =>
+      ({ id, host: `zk-${id - 1}`, serverPort: 2888, electionPort: 3888, role: 'participant' }) as const,
+  );
+  expect(formatNextSteps({ replaces: identity.id, lost: [2, 3] }, held, { myId: 1, members })).toContain(
+    'on hold: server 4 (zk-3); fence the lost servers 2 (zk-1), 3 (zk-2):',
+  );
 });
 
 it('does not tell the operator to restart a member on hold', () => {
