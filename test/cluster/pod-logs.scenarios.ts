@@ -3,6 +3,7 @@
 import { expect } from 'vitest';
 import { parseAllDocuments } from 'yaml';
 import { readSectionCode } from '../support/documents/blocks.ts';
+import { extract } from '../support/fixes/printed-fix.ts';
 import { until } from '../support/process/poll.ts';
 import { Namespace, requireEnv } from './namespace.ts';
 import type { Measurements } from './report.ts';
@@ -10,7 +11,11 @@ import { scenario } from './scenario.ts';
 import { Traffic } from './traffic.ts';
 
 const guide = 'docs/migrating.md';
-const [backUp = '', stopUpdates = '', resumeUpdates = ''] = readSectionCode(guide, 'Move the logs in a pod');
+const [backUp = '', stopUpdates = '', resumeUpdates = '', useRecreate = ''] = readSectionCode(
+  guide,
+  'Move the logs in a pod',
+);
+const [replacePods = '', restore = ''] = readSectionCode(guide, 'Restore the backup');
 const compatImage = requireEnv(
   'ZK_TEST_COMPAT_IMAGE',
   'the compat image, which declares /datalog as a volume',
@@ -20,6 +25,8 @@ const znodeCount = 200;
 interface Setup {
   readonly voters: number;
   readonly logs: 'anonymous' | 'emptyDir';
+  /** Sets the directories with flags instead of variables. */
+  readonly hasFlags?: boolean;
   readonly variables?: Readonly<Record<string, string>>;
 }
 
@@ -28,20 +35,20 @@ interface Ensemble {
   readonly pods: readonly string[];
 }
 
-/** Deploys the README's StatefulSet with a PVC only at /data, and creates the znodes. */
-async function deploy({ voters, logs, variables }: Setup): Promise<Ensemble> {
+/** Returns the README's StatefulSet with a PVC only at /data, and its Service. */
+function buildManifests({ voters, logs, hasFlags, variables }: Setup) {
   const [printed = ''] = readSectionCode('README.md', 'Use your own StatefulSet', 'yaml');
   const [statefulSet, headless] = parseAllDocuments(printed).map((document) => document.toJS());
   const { spec } = statefulSet.spec.template;
   const environment = {
     ZK_REPLICAS: `${voters}`,
-    ZK_DATA_DIR: '/data',
-    ZK_DATA_LOG_DIR: '/datalog',
+    ...(!hasFlags && { ZK_DATA_DIR: '/data', ZK_DATA_LOG_DIR: '/datalog' }),
     ...variables,
   };
   statefulSet.spec.replicas = voters;
   Object.assign(spec.containers[0], {
     image: compatImage,
+    args: hasFlags ? ['--data-dir=/data', '--data-log-dir=/datalog'] : [],
     env: Object.entries(environment).map(([name, value]) => ({ name, value })),
     readinessProbe: undefined,
     volumeMounts: [{ name: 'data', mountPath: '/data' }],
@@ -50,22 +57,38 @@ async function deploy({ voters, logs, variables }: Setup): Promise<Ensemble> {
     spec.volumes = [{ name: 'logs', emptyDir: {} }];
     spec.containers[0].volumeMounts.push({ name: 'logs', mountPath: '/datalog' });
   }
+  return { statefulSet, headless };
+}
+
+async function deploy(setup: Setup): Promise<Ensemble> {
+  const { voters, logs } = setup;
+  const { statefulSet, headless } = buildManifests(setup);
   const namespace = await Namespace.create('logs');
   const ensemble = { namespace, pods: Array.from({ length: voters }, (_, ordinal) => `zk-${ordinal}`) };
   await namespace.apply(statefulSet, headless);
   await namespace.untilReady(ensemble.pods);
-  await expectServing(ensemble);
-  await namespace.runShell(`seq -f 'create /kept-%g' ${znodeCount} | kubectl exec -i zk-0 -- zkCli.sh`);
+  await createZnodes(ensemble);
   const id = logs === 'emptyDir' ? 'logs-not-persistent' : 'logs-on-anonymous-volume';
   expect(await namespace.kubectl('logs', 'zk-0')).toMatch(new RegExp(`${id}.*\n.*#move-the-logs-in-a-pod`));
   return ensemble;
 }
 
-async function expectServing({ namespace }: Ensemble): Promise<void> {
-  // Without a readiness probe, a pod is ready before it has written its configuration.
-  const isAlive = async () => (await namespace.tryShell('kubectl exec zk-0 -- zk-ok')).status === 0;
-  await until('zk-0 to be alive', isAlive, 120_000);
-  await namespace.runShell('kubectl exec zk-0 -- zk-ok --all --strict --wait 120');
+async function createZnodes(ensemble: Ensemble): Promise<void> {
+  await expectServing(ensemble);
+  await ensemble.namespace.runShell(
+    `seq -f 'create /kept-%g' ${znodeCount} | kubectl exec -i ${ensemble.pods[0]} -- zkCli.sh`,
+  );
+}
+
+/** Without a readiness probe, a pod is ready before it has written its configuration. */
+async function untilAlive({ namespace, pods: [pod] }: Ensemble): Promise<void> {
+  const isAlive = async () => (await namespace.tryShell(`kubectl exec ${pod} -- zk-ok`)).status === 0;
+  await until(`${pod} to be alive`, isAlive, 120_000);
+}
+
+async function expectServing(ensemble: Ensemble): Promise<void> {
+  await untilAlive(ensemble);
+  await ensemble.namespace.runShell(`kubectl exec ${ensemble.pods[0]} -- zk-ok --all --strict --wait 120`);
 }
 
 async function expectZnodes(ensemble: Ensemble): Promise<void> {
@@ -101,16 +124,31 @@ async function moveWithResync({ namespace, pods }: Ensemble): Promise<void> {
     expect(await namespace.runShell(`POD=${pod}\n${replacePod}`)).toMatch(/^ok.*$(?!\n)/m);
 }
 
-async function moveWithRestore({ namespace, pods }: Ensemble): Promise<void> {
-  const [replacePods = '', restore = ''] = readSectionCode(guide, 'Restore the backup');
-  const [, file] = /^verified (\S+)/m.exec(await namespace.runShell(backUp)) ?? [];
-  const isSingle = pods.length === 1;
-  await namespace.runShell(stopUpdates + replacePods.replaceAll('zk-0 zk-1', pods.join(' ')));
-  const { text } = await namespace.tryShell(`backup=${file}\n${restore}`);
+async function takeBackup(namespace: Namespace, pod: string): Promise<string> {
+  return extract(await namespace.runShell(backUp.replaceAll('zk-0', pod)), /^verified (\S+)/m);
+}
+
+async function restoreBackup(namespace: Namespace, pod: string, file: string): Promise<string> {
+  // The kubelet runs commands in a new container before it serves its log.
+  const log = await until(`the log of ${pod}`, () => namespace.kubectl('logs', pod).catch(() => undefined));
+  expect(log).not.toMatch(/warning\[logs-|transaction-logs-missing/);
+  const command = `backup=${file}\n${restore.replace('zk-0', pod)}`;
+  const { text } = await namespace.tryShell(command);
   const [flag] = /--replace-ensemble=\w+/.exec(text) ?? [];
   expect(flag, text).toBeDefined();
-  const output = await namespace.runShell(`backup=${file}\n${restore.replace('zk-restore', `$& ${flag}`)}`);
-  if (isSingle) {
+  return await namespace.runShell(command.replace('zk-restore', `$& ${flag}`));
+}
+
+async function moveWithRestore({ namespace, pods }: Ensemble, hasFlags = false): Promise<void> {
+  const file = await takeBackup(namespace, 'zk-0');
+  const patch = [
+    { op: 'replace', path: '/spec/template/spec/containers/0/args/1', value: '--data-log-dir=/data' },
+  ];
+  const changeFlag = `kubectl patch statefulset zk --type=json -p '${JSON.stringify(patch)}'\n`;
+  const commands = hasFlags ? changeFlag + replacePods.replace('ZK_DATA_LOG_DIR=/data', '') : replacePods;
+  await namespace.runShell(stopUpdates + commands.replaceAll('zk-0 zk-1', pods.join(' ')));
+  const output = await restoreBackup(namespace, 'zk-0', file);
+  if (pods.length === 1) {
     await namespace.untilReplaced(pods, () => namespace.kubectl('delete', 'pod', 'zk-0'));
     return await namespace.untilReady(pods);
   }
@@ -119,8 +157,8 @@ async function moveWithRestore({ namespace, pods }: Ensemble): Promise<void> {
 
 async function followNextLine({ namespace, pods }: Ensemble, output: string): Promise<void> {
   const restart = readSectionCode('docs/restore.md', 'Restore over a serving ensemble')[2] ?? '';
-  const heldIds = /next: run zk-member resync --force .*?\((.*?)\)/.exec(output)?.[1]?.split(', ') ?? [];
-  const held = heldIds.map((id) => `zk-${Number(id) - 1}`);
+  const held: string[] =
+    /next: run zk-member resync --force [^;]*/.exec(output)?.[0].match(/(?<=\()zk-\d+/g) ?? [];
   for (const pod of held) await namespace.kubectl('exec', pod, '--', 'zk-member', 'resync', '--force');
   if ((await namespace.kubectl('logs', 'zk-0')).includes('startup is on hold')) held.push('zk-0');
   for (const pod of pods) if (!held.includes(pod)) await namespace.runShell(restart.replaceAll('zk-0', pod));
@@ -128,7 +166,7 @@ async function followNextLine({ namespace, pods }: Ensemble, output: string): Pr
 
 async function restoreScenario(setup: Setup): Promise<Measurements> {
   const ensemble = await deploy(setup);
-  await moveWithRestore(ensemble);
+  await moveWithRestore(ensemble, setup.hasFlags);
   return await finish(ensemble);
 }
 
@@ -163,6 +201,7 @@ async function loseLogs(namespace: Namespace, pods: readonly string[]): Promise<
 const laterSnapshots = { ZK_EXTRA_CONFIG: 'snapCount=70' };
 
 scenario('logs-1', () => restoreScenario({ voters: 1, logs: 'anonymous' }));
+scenario('logs-2-flags', () => restoreScenario({ voters: 2, logs: 'emptyDir', hasFlags: true }));
 scenario('logs-2', () => restoreScenario({ voters: 2, logs: 'anonymous' }));
 scenario('logs-2-snapshots', () =>
   restoreScenario({ voters: 2, logs: 'emptyDir', variables: laterSnapshots }),
@@ -176,4 +215,43 @@ scenario('logs-3-majority-lost', async () => {
   await loseLogs(ensemble.namespace, ['zk-1', 'zk-2']);
   await moveWithRestore(ensemble);
   return await finish(ensemble);
+});
+
+scenario('logs-deployment', async () => {
+  const { statefulSet } = buildManifests({
+    voters: 1,
+    logs: 'emptyDir',
+    variables: { ZK_HOST_NAME: 'zk-0' },
+  });
+  const { selector, template, volumeClaimTemplates } = statefulSet.spec;
+  template.spec.volumes.push({ name: 'data', persistentVolumeClaim: { claimName: 'data' } });
+  template.spec.containers[0].readinessProbe = { exec: { command: ['zk-ok', '--ready'] }, timeoutSeconds: 5 };
+  const namespace = await Namespace.create('logs');
+  await namespace.apply(
+    { apiVersion: 'v1', kind: 'PersistentVolumeClaim', ...volumeClaimTemplates[0] },
+    { ...statefulSet, kind: 'Deployment', spec: { selector, template } },
+  );
+  let pod = '';
+  async function untilNewPod(): Promise<Ensemble> {
+    const findOnlyPod = async () => {
+      const names = await namespace.kubectl('get', 'pods', '-o=jsonpath={.items[*].metadata.name}');
+      return /^\S+$/.test(names) && names !== pod ? names : undefined;
+    };
+    pod = await until('a new pod to be the only one', findOnlyPod, 120_000);
+    return { namespace, pods: [pod] };
+  }
+  await createZnodes(await untilNewPod());
+  expect(await namespace.kubectl('logs', pod)).toMatch(/logs-not-persistent.*\n.*Recreate/);
+  const file = await takeBackup(namespace, pod);
+  await namespace.runShell(
+    useRecreate + extract(replacePods, /(.*) &&/).replace('statefulset/', 'deployment/'),
+  );
+  await untilAlive(await untilNewPod());
+  await restoreBackup(namespace, pod, file);
+  // The first deletion is the procedure's last step.
+  for (let deletions = 0; deletions < 2; deletions += 1) {
+    await namespace.kubectl('delete', 'pod', pod);
+    await expectZnodes(await untilNewPod());
+  }
+  return { note: `all ${znodeCount} znodes remain, also after the pod is replaced again` };
 });

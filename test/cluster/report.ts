@@ -35,6 +35,8 @@ export const scenarios = {
   'readme-scale-back': 'Scale a static ensemble to 5, raise `ZK_REPLICAS`, then undo both',
   'readme-scale-up': 'Scale a static ensemble to 5, then restart all servers together',
   'logs-1': 'One server: move its logs off an anonymous volume',
+  'logs-deployment': 'One server in a Deployment: move its logs off an `emptyDir`',
+  'logs-2-flags': 'Two servers with directory flags: move their logs off an `emptyDir`',
   'logs-2': 'Two servers: move their logs off an anonymous volume',
   'logs-2-snapshots': 'Two servers with later snapshots: move their logs off an `emptyDir`',
   'logs-3': 'Three servers: move their logs off an anonymous volume',
@@ -92,6 +94,8 @@ export const scenarios = {
   'atomic-stalled': 'Upgrade with `--atomic` while zk-2 is not ready: stalls and is rolled back',
   'printed-repair': 'Repair zk-0 with a new value, following the steps that the rejection prints',
   'mistyped-tag': 'Upgrade to an image that does not exist: no pod restarts, and the correction passes',
+  partition:
+    'Try a broken change on the last pod, restart another server, roll back, then apply a good change',
   'passes-degraded': 'zk-0 is not ready: an unchanged template, `OnDelete` and `diagnosticMode` pass',
   'passes-no-quorum': 'No quorum: an upgrade and a rollback pass',
   'passes-single': 'One server: an upgrade and a rollback pass',

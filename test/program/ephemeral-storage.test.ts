@@ -104,13 +104,13 @@ describe.runIf(process.getuid?.() === 0)('in a container', () => {
     ['logs-not-persistent', 'mountEmptyDir'],
   ] as const)('%s in a pod', (id, mountLogs) => {
     const steps =
-      /stop the \w+|zk-backup verify|OnDelete|ZK_\w+|one pod at a time|restore|docs\/migrating\S+\w/g;
+      /stop the \w+|zk-backup verify|OnDelete|Recreate|ZK_\w+|one pod at a time|restore|docs\/migrating\S+\w/g;
     const link = 'docs/migrating.md#move-the-logs-in-a-pod';
     const backUp = ['stop the clients', 'zk-backup verify'];
     const restore = ['ZK_DATA_LOG_DIR', 'ZK_HOLD_ON_VOLUME_ERROR', 'restore', link];
 
     it.each([
-      [1, [...backUp, ...restore]],
+      [1, [...backUp, 'Recreate', ...restore]],
       [2, [...backUp, 'OnDelete', ...restore]],
       [3, ['zk-backup verify', 'OnDelete', 'ZK_DATA_LOG_DIR', 'ZK_AUTO_RESYNC', 'one pod at a time', link]],
     ])('protects the logs of %i voters before it changes the pod template', async (voters, expected) => {

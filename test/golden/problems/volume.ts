@@ -4,6 +4,7 @@ import type { Problem } from '../../../src/base/problem.ts';
 import type { ProblemId } from '../../../src/base/problem-ids.ts';
 import { buildPlan } from '../../../src/server/validate.ts';
 import { checkReadable } from '../../../src/volume/checks/rules/files.ts';
+import { buildRestoredHistory } from '../../../src/volume/records/history.ts';
 import { renderHistory } from '../../../src/volume/records/history-json.ts';
 import { emptyFingerprint, emptyVolume, type Volume } from '../../../src/volume/volume.ts';
 import { parseMemberList } from '../../../src/zookeeper/member-list.ts';
@@ -147,6 +148,17 @@ export const volumeProblems: readonly ProblemCase[] = [
     {
       ...data,
       history: buildHistory(3, '3.9.4', 'zk', { ...emptyFingerprint, logDirModifiedMs: 1 }),
+    },
+  ),
+  volumeCase(
+    'transaction-logs-older',
+    { ZK_REPLICAS: '1' },
+    {
+      ...data,
+      history: renderHistory(
+        buildRestoredHistory({ id: 1, zookeeper: null, toolkit: '0.1.0', time: '' }, [], 0x700000001n),
+      ),
+      fingerprint: { ...emptyFingerprint, epoch: { value: 7, writtenMs: 0 } },
     },
   ),
   volumeCase('peer-ran-alone', {}, { ...data, history: markSuperseded(2, buildHistory(3)) }),
