@@ -1,4 +1,4 @@
-// Words the steps that keep a fix from starting a harmful rollout. With Parallel pods, a rolling update stops the pod with the
+// Words the steps that keep a fix from starting a harmful rollout. With Parallel pods, a rolling update can stop the pod with the
 // highest ordinal even while another pod is down, and then waits until its replacement is ready.
 
 import { formatProblem, type Problem, selectFix } from './problem.ts';

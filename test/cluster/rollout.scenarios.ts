@@ -1,6 +1,7 @@
 // Tests the chart's rollout check while a client writes: it rejects upgrades and rollbacks that would lose the quorum,
 // and accepts the others.
 import { describe, expect } from 'vitest';
+import { readSectionCode } from '../support/documents/blocks.ts';
 import { chart, parseAllManifests } from '../support/kubernetes/manifests.ts';
 import { until } from '../support/process/poll.ts';
 import { dataDirectory, Release } from './release.ts';
@@ -202,4 +203,37 @@ scenario('rendered-hook', async () => {
     expect(await runRenderedHook(`${smallServers},podAnnotations.changed=once`)).toBe('Failed');
     expect(await release.runShell('kubectl logs job/zk-upgrade')).toContain('zk-0 is not ready');
   });
+});
+
+scenario('partition', async () => {
+  const [tryOnLastPod = '', updateOthers = ''] = readSectionCode(
+    'docs/kubernetes.md',
+    'Try a change on the last pod',
+  );
+  release = await Release.create('partition');
+  const { namespace } = release;
+  const others = ['zk-0', 'zk-1'];
+  const tryChange = (value: string) =>
+    release.runShell(`${tryOnLastPod.trim()} --set ${smallServers},${value}`);
+  await release.runAndSettle(`helm install zk ${chart} -f values.yaml --set ${smallServers}`, 3);
+  const measurements = await release.measureDuring(3, async () => {
+    await namespace.withoutReplacing(others, async () => {
+      await namespace.untilReplaced(['zk-2'], () => tryChange('settings.ZK_JVM_FLAGS=-XX:+NoSuchFlag'));
+      await expect(release.runShell(updateOthers.replaceAll('=5m', '=5s'))).rejects.toThrow('timed out');
+      // Without the partition, Kubernetes 1.37 would replace this pod as soon as it is unready.
+      await namespace.tryShell("kubectl exec zk-1 -- sh -c 'kill 1'");
+      await namespace.kubectl(
+        'wait',
+        'pod/zk-1',
+        '--for=jsonpath={.status.containerStatuses[0].restartCount}=1',
+        '--timeout=2m',
+      );
+      await namespace.untilReady(others);
+      await release.runAndSettle('helm rollback zk 1', 3);
+      await tryChange('podAnnotations.changed=once');
+    });
+    await release.runAndSettle(updateOthers, 3);
+  });
+  for (const pod of voters) expect((await namespace.pod(pod)).metadata.annotations.changed).toBe('once');
+  return { ...measurements, note: 'no quorum during the restart' };
 });
