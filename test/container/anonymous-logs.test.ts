@@ -4,7 +4,7 @@ import { globSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { beforeAll, expect, it } from 'vitest';
-import { Writer } from '../support/client/clients.ts';
+import { create, read, Writer } from '../support/client/clients.ts';
 import { Container, runLabels, startContainer, uniqueName } from '../support/container/containers.ts';
 import { buildImage, imageName } from '../support/container/images.ts';
 import {
@@ -14,6 +14,7 @@ import {
   writeSeveralLogs,
 } from '../support/container/plain-server.ts';
 import { readSectionCode } from '../support/documents/blocks.ts';
+import { extract } from '../support/fixes/printed-fix.ts';
 import { printedIds, temporaryDirectory } from '../support/process/run.ts';
 import { variantsInRun } from '../support/rotation.ts';
 
@@ -144,4 +145,29 @@ it('serves nothing after step 1 has failed, and every write after its repetition
   await project.shell(`service=zoo1\n${start}`);
   for (const each of [writer, laterWriter])
     expect(await each.missingOn(await project.address('zoo1'))).toEqual([]);
+});
+
+it('rejects a restore by docker compose run, and serves a restore with all volumes', async () => {
+  await using project = openProject(['zoo1']);
+  project.write(['zoo1']);
+  const logsOnAnonymousVolume = {
+    services: { zoo1: { environment: { ZOO_DATA_LOG_DIR: '/datalog', ZK_DATA_LOG_DIR: '/datalog' } } },
+  };
+  writeFileSync(join(project.path, 'compose.override.yaml'), JSON.stringify(logsOnAnonymousVolume));
+  await project.shell('docker compose up --detach');
+  await create(await project.address('zoo1'), '/kept', '1');
+  await project.shell('docker compose exec -T zoo1 zk-backup > zookeeper.tar && docker compose stop');
+  async function restoreAndStart(command: string): Promise<void> {
+    const flag = extract(await project.shell(`${command.trim()} 2>&1 || true`), /(--replace=\w+)/);
+    await project.shell(`${command.trim()} ${flag} && docker compose start`);
+  }
+
+  await restoreAndStart('docker compose run --rm -T zoo1 zk-restore - < zookeeper.tar');
+  const server = await project.container('zoo1');
+  expect(await server.untilExited()).toBe(78);
+  expect(await server.logs()).toContain('lacks the transaction logs of the restored backup');
+
+  const [restore] = readSectionCode('docs/restore.md', 'Use a temporary container');
+  await restoreAndStart(`CONTAINER=${server.id} IMAGE=${image}\n${restore}`);
+  expect(await read(await project.address('zoo1'), '/kept')).toBe('1');
 });

@@ -31,6 +31,7 @@ const restricted = 'test/cluster/restricted.scenarios.ts';
 const move = 'test/cluster/move.scenarios.ts';
 const flux = 'test/cluster/flux.scenarios.ts';
 const otherChart = 'test/cluster/bitnami-migration.scenarios.ts';
+const partition = 'test/cluster/rollout.scenarios.ts';
 const podLogs = 'test/cluster/pod-logs.scenarios.ts';
 const awsCli = 'needs the AWS CLI';
 const argoCd = 'needs Argo CD';
@@ -81,6 +82,7 @@ export const exampleTests: Readonly<Record<string, Readonly<Record<string, reado
     Install: [chart, plain],
     Verify: [containers, genConfig],
     Update: [restricted, plain, lifecycle],
+    'Try a change on the last pod': [partition, partition],
     'Repair a pod before an update': [readme, readme, readme, readme],
     'Roll back': [plain],
     'Expand the volumes': [clientSide, clientSide],
@@ -99,7 +101,7 @@ export const exampleTests: Readonly<Record<string, Readonly<Record<string, reado
     'Replace the image': [containers, clientSide],
     'On an anonymous volume': [anonymousLogs, anonymousLogs],
     'In a pod, on a tmpfs or in a temporary container': [temporaryLogs, temporaryLogs],
-    'Move the logs in a pod': [podLogs, podLogs, podLogs],
+    'Move the logs in a pod': [podLogs, podLogs, podLogs, podLogs],
     'Resync the members': [podLogs, podLogs],
     'Restore the backup': [podLogs, podLogs],
     'From another chart to this one': [otherChart],
@@ -134,6 +136,7 @@ export const exampleTests: Readonly<Record<string, Readonly<Record<string, reado
   'docs/restore.md': {
     'Restore at installation': [restore, restore],
     'Restore a single server': ['test/program/backup.test.ts'],
+    'Use a temporary container': [anonymousLogs],
     'Restore onto empty volumes': [clientSide, compose],
     'Restore over a serving ensemble': [plain, plain, plain, plain, plain],
     'Point-in-time recovery': [backupJob, backupJob, backupJob, backupJob],
