@@ -13,16 +13,17 @@ const pods = ['zk-0', 'zk-1', 'zk-2'];
 const overlay = () => readSectionCode('docs/kubernetes.md', 'Install', 'yaml')[0] ?? '';
 
 /** Each bootstrap scenario needs a fresh namespace. */
-const namespaces: Namespace[] = [];
+async function createNamespace(name: string): Promise<Namespace> {
+  const namespace = await Namespace.create(name, 'restricted');
+  symlinkSync(checkout, join(namespace.directory, 'zk-bootstrap'));
+  return namespace;
+}
+
 let latePod: Namespace;
 let lateNames: Namespace;
 shareDeployment(async () => {
-  for (const name of ['late-pod', 'late-names']) {
-    const namespace = await Namespace.create(name, 'restricted');
-    symlinkSync(checkout, join(namespace.directory, 'zk-bootstrap'));
-    namespaces.push(namespace);
-  }
-  [latePod, lateNames] = namespaces as [Namespace, Namespace];
+  latePod = await createNamespace('late-pod');
+  lateNames = await createNamespace('late-names');
 });
 
 /** Waits until zk-0 logs the reason for waiting, then checks that it stays unready for 20 seconds. */
@@ -47,12 +48,12 @@ scenario('late-pod', async () => {
   await latePod.runShell('kubectl apply -k .');
   await expectWaiting(latePod, /note\[waiting-for-peers\]/);
   await latePod.kubectl('delete', 'resourcequota', 'two');
+  // The controller does not watch quotas, and its backoff can exceed five minutes. A change makes it retry.
+  await latePod.kubectl('annotate', 'statefulset', 'zk', 'quota=lifted');
   const start = Date.now();
   await latePod.untilReady(pods);
   expect((await latePod.pod('zk-0')).status.containerStatuses[0].restartCount).toBe(0);
-  return {
-    note: `ready ${secondsSince(start)} s after the quota was lifted, including the controller's backoff`,
-  };
+  return { note: `ready ${secondsSince(start)} s after the quota was lifted` };
 });
 
 scenario('late-names', async () => {
