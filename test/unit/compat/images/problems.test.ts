@@ -23,6 +23,23 @@ describe('authentication and encryption variables', () => {
     expect(errorIds(findProblems({ [name]: off }))).toEqual([]);
   });
 
+  it.each([
+    ['ALLOW_ANONYMOUS_LOGIN', '"yes"', 'yes'],
+    ['ALLOW_ANONYMOUS_LOGIN', 'yes # dev', 'yes'],
+    ['ALLOW_EMPTY_PASSWORD', 'on', 'yes'],
+    ['ZOOKEEPER_SSL_QUORUM', "'false'", 'false'],
+  ])('rejects %s=%s as a misspelling of %s', (name, text, off) => {
+    const errors = findProblems({ [name]: text }).filter(({ severity }) => severity === 'error');
+    expect(errors).toMatchObject([{ id: 'invalid-value', subject: name, fix: `${name}=${off}` }]);
+  });
+
+  it.each([{ ALLOW_ANONYMOUS_LOGIN: '"no"' }, { ZOOKEEPER_SSL_QUORUM: '"true"' }])(
+    'treats %j as a request for protection',
+    (environment) => {
+      expect(errorIds(findProblems(environment))).toEqual(['security-not-supported']);
+    },
+  );
+
   it('rejects a NAME_FILE value with a trailing newline', () => {
     const files = { ZOO_ENABLE_QUORUM_AUTH_FILE: { path: '/run/a', text: 'yes\n' } };
     expect(errorIds(findProblems({ ZOO_ENABLE_QUORUM_AUTH_FILE: '/run/a' }, { files }))).toEqual([
