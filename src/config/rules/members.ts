@@ -165,7 +165,10 @@ function listeningPorts(context: EnsembleContext) {
   const isAdminPortCertain = adminPort === findAdminPort(context, context.allJvmFlags);
   const values = { ...context.settings.values, adminPort: isAdminPortCertain ? adminPort : undefined };
   const localMember = members.find(({ id }) => id === myId);
+  const isDefaultClientPort = (context.settings.origins.clientPort?.source ?? 'default') === 'default';
   return portSettings.flatMap((name) => {
+    // ZooKeeper has no default client port, so the default applies only to a generated zoo.cfg.
+    if (name === 'clientPort' && isDefaultClientPort && context.customConfig) return [];
     if (isPeerPort(name) && members.length < 2) return [];
     const port = isPeerPort(name) ? localMember?.[name] : values[name];
     return port === undefined ? [] : [{ name, port }];

@@ -13,7 +13,7 @@ describe('rules with a user-supplied zoo.cfg', () => {
   });
 
   it('points errors to the file and drops warnings', () => {
-    const environment = { ZK_METRICS_PORT: '2181', ZK_PURGE_INTERVAL: '0' };
+    const environment = { ZK_CLIENT_PORT: '2181', ZK_METRICS_PORT: '2181', ZK_PURGE_INTERVAL: '0' };
     expect(findRuleProblems(environment).map(({ id }) => id)).toEqual(['purging-disabled', 'ports-collide']);
     const problems = findRuleProblems(environment, { customConfig });
     expect(problems).toMatchObject([{ id: 'ports-collide', fix: expect.stringContaining('/conf/zoo.cfg') }]);
@@ -46,4 +46,14 @@ it.each([
     `clientPort=2181\ndataDir=/data\ndataLogDir=${directory}`,
   );
   expect(buildPlan(server).problems.find(({ id }) => id === 'data-folder-shared')?.fix).toContain(advice);
+});
+
+it.each([
+  ['secureClientPort=2181', false],
+  ['admin.serverPort=2181', false],
+  ['clientPort=2181\nsecureClientPort=2181', true],
+  ['server.1=localhost:2888:3888;2181\nsecureClientPort=2181', true],
+])('reports a collision only with a client port that the file sets: %j', (lines, collides) => {
+  const server = buildCustomConfigServer({ ZOO_MY_ID: '1' }, `dataDir=/data\n${lines}`);
+  expect(buildPlan(server).problems.some(({ id }) => id === 'ports-collide')).toBe(collides);
 });
