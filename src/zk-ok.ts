@@ -4,6 +4,7 @@
 import { duration } from './base/duration.ts';
 import { runCommand } from './base/exit.ts';
 import { ignoreErrors } from './base/files.ts';
+import { logProblems } from './base/log.ts';
 import { exitCodes, OperationalError, quote } from './base/problem.ts';
 import {
   type CheckLevel,
@@ -28,6 +29,7 @@ import {
 } from './health/options.ts';
 import { isTlsRequested, type ProbeContext, queryTarget, type TargetResponse } from './health/query.ts';
 import type { Target } from './health/targets.ts';
+import { checkKeyFlags } from './health/tls.ts';
 import { parseOption } from './settings/cli/option-values.ts';
 import { resolveTargets } from './startup/probe-targets.ts';
 
@@ -136,6 +138,7 @@ async function main(argv: readonly string[]): Promise<number> {
   const commandLine = await readOptions(name, argv, options, help);
   if ('output' in commandLine) return print(commandLine.output);
   const { values: flags, port } = commandLine;
+  if (!flags.quiet) logProblems(name, checkKeyFlags(flags));
   if (flags.certificates) return checkCertificates(flags);
   const plan = await planProbe(flags, port);
   const showsEnsemble = flags.all || flags.watch || plan.targets.length > 1;

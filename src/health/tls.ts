@@ -2,16 +2,15 @@
 import { isIP, Socket } from 'node:net';
 import type { ConnectionOptions, SecureContextOptions } from 'node:tls';
 import { findUnusedPath, ignoreErrors, readBytes } from '../base/files.ts';
-import { errorCode } from '../base/problem.ts';
+import { errorCode, type Problem } from '../base/problem.ts';
 import { quoteForShell } from '../base/shell.ts';
 import { readTrustStore } from '../zookeeper/trust-store.ts';
 import { type TargetFlags, usageError } from './options.ts';
 
 interface OpenSslFiles {
   readonly options: SecureContextOptions;
-  /** The flag or zoo.cfg key that names the key file, and its value, for error messages. */
-  readonly setting: string;
-  readonly path: string | undefined;
+  /** The flags or zoo.cfg keys that can name the certificate and its key, for error messages. */
+  readonly pathBySetting: Readonly<Record<string, string | undefined>>;
 }
 
 interface StoreContent {
@@ -31,7 +30,7 @@ export function readTls(
   configuration: ReadonlyMap<string, string>,
 ): ConnectionOptions {
   const tls = process.getBuiltinModule('node:tls');
-  const { options, setting, path } = hasCertificateFlag(flags)
+  const { options, pathBySetting } = hasCertificateFlag(flags)
     ? readFlagFiles(flags)
     : readServerStores(configuration);
   const name = flags['server-name'];
@@ -55,10 +54,11 @@ export function readTls(
       checkServerIdentity: flags['skip-name-check'] ? () => undefined : checkName,
     };
   } catch (error) {
+    const files = Object.entries(pathBySetting).filter(([, path]) => path !== undefined);
     throw usageError(
       'tls-files-unusable',
-      setting,
-      `${setting}=${path} cannot be used for TLS (${error instanceof Error ? error.message : error})`,
+      files[0]?.[0] ?? '--tls',
+      `${files.map((file) => file.join('=')).join(' with ')} cannot be used for TLS (${error instanceof Error ? error.message : error})`,
       'check the passphrase, and that the private key is present and matches the certificate',
     );
   }
@@ -84,6 +84,18 @@ export function hasCertificateFlag({ ca, cert, pkcs12 }: TargetFlags): boolean {
   return [ca, cert, pkcs12].some((file) => file !== undefined);
 }
 
+export function checkKeyFlags(flags: Omit<TargetFlags, 'timeout'>): readonly Problem[] {
+  if (flags.cert !== undefined || flags.pkcs12 !== undefined) return [];
+  const unused = (['key', 'passphrase-file'] as const).filter((flag) => flags[flag] !== undefined);
+  return unused.map((flag) => ({
+    id: 'setting-ignored',
+    severity: 'warning',
+    subject: `--${flag}`,
+    message: `--${flag} has no effect without --cert${flag === 'key' ? '' : ' or --pkcs12'}`,
+    fix: `add --cert, or remove --${flag}`,
+  }));
+}
+
 function readFlagFiles(flags: TargetFlags): OpenSslFiles {
   const read = (flag: 'ca' | 'cert' | 'key' | 'passphrase-file') =>
     flags[flag] === undefined ? undefined : readFile(`--${flag}`, flags[flag]);
@@ -94,8 +106,7 @@ function readFlagFiles(flags: TargetFlags): OpenSslFiles {
     .replace(/\r?\n$/, '');
   return {
     options: { ca: read('ca'), cert, key: read('key') ?? cert, pfx, passphrase },
-    setting: pfx ? '--pkcs12' : '--cert',
-    path: flags.pkcs12 ?? flags.cert,
+    pathBySetting: { '--pkcs12': flags.pkcs12, '--cert': flags.cert, '--key': flags.key },
   };
 }
 
@@ -113,8 +124,7 @@ function readServerStores(configuration: ReadonlyMap<string, string>): OpenSslFi
       passphrase: keyStore && passphrase,
       ca: readTrustedCertificates(configuration.get('ssl.trustStore.location')),
     },
-    setting,
-    path,
+    pathBySetting: { [setting]: path },
   };
 }
 

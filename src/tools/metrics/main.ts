@@ -1,12 +1,13 @@
 // zk-metrics prints a ZooKeeper server's mntr metrics, unchanged or in the Prometheus text format.
 
 import { runCommand } from '../../base/exit.ts';
-import { logInfo } from '../../base/log.ts';
+import { logInfo, logProblems } from '../../base/log.ts';
 import { exitCodes } from '../../base/problem.ts';
 import { evaluateReply } from '../../health/check.ts';
 import { startTime } from '../../health/clock.ts';
 import { invalidValueError, parseTimeout, print, readOptions, targetOptions } from '../../health/options.ts';
 import { queryTarget } from '../../health/query.ts';
+import { checkKeyFlags } from '../../health/tls.ts';
 import { resolveTargets } from '../../startup/probe-targets.ts';
 import { parseMntr } from '../../zookeeper/status.ts';
 import { serverDownText, toPrometheusText } from './prometheus.ts';
@@ -37,6 +38,7 @@ async function main(argv: readonly string[]): Promise<number> {
   // Options such as --help only print text.
   if ('output' in commandLine) return print(commandLine.output);
   const { values, port } = commandLine;
+  logProblems(name, checkKeyFlags(values));
   const [target, extraTarget] = await resolveTargets(values, port, process.env);
   if (!target || extraTarget)
     throw invalidValueError('--host', 'one host', values.host ?? '', `--host ${target?.host ?? 'HOST'}`);

@@ -54,6 +54,9 @@ describe('readTls with files from flags', () => {
     expect(read({ cert: '/nowhere' })).toThrow(usageError('tls-file-unreadable', '--cert'));
     expect(read({ ca: directory.path })).toThrow(usageError('tls-file-unreadable', '--ca'));
     expect(read({ cert })).toThrow(usageError('tls-files-unusable', '--cert'));
+    expect(read({ ca: cert, key: cert })).toThrow(usageError('tls-files-unusable', '--key'));
+    expect(read({ ca: cert, key: cert })).toThrow(`--key=${cert} cannot`);
+    expect(read({ cert, key: store })).toThrow(`--cert=${cert} with --key=${store} cannot`);
     expect(read({ pkcs12: store })).toThrow(usageError('tls-files-unusable', '--pkcs12'));
     expect(read({ pkcs12: cert })).toThrow(usageError('tls-files-unusable', '--pkcs12'));
   });

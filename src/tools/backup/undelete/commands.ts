@@ -6,6 +6,7 @@ import { ignoreErrors } from '../../../base/files.ts';
 import { logInfo, logProblems } from '../../../base/log.ts';
 import { exitCodes, OperationalError, type Problem } from '../../../base/problem.ts';
 import { writeStdout } from '../../../base/streams.ts';
+import { checkKeyFlags } from '../../../health/tls.ts';
 import type { Invocation } from '../../../settings/cli/dispatch.ts';
 import { parseOptionValues } from '../../../settings/cli/option-values.ts';
 import { listDataFiles } from '../../../zookeeper/data/files.ts';
@@ -117,6 +118,7 @@ export async function undelete(
     },
     { beforeEachChunk: memory.poll, hasReadStdin: options['digest-file'] === '-' },
   );
+  warn(checkKeyFlags(options));
   const server = await findServer(options, settings);
   // The files and the server may belong to different ensembles, unless both are local.
   const isOwnVolume = file === undefined && options.host === undefined;
