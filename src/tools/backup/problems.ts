@@ -217,7 +217,7 @@ export function unreadable(path: string, error: unknown): OperationalError {
     fix:
       code === 'ENOENT'
         ? 'correct the path'
-        : suggestAccessFix(code, "check the path, and run the command as the file's owner or as root"),
+        : suggestAccessFix(code, "check the path, and grant this user access or run as the file's owner"),
   };
   return new OperationalError(exitCodes.files, problem, { cause: error });
 }
