@@ -78,7 +78,9 @@ export function isPartlyApplied(dirs: DataDirs): boolean {
   if (!isRestorePending(dirs)) return false;
   const stamp = readStamp(dirs);
   return distinctDirs(dirs).some((directory) => {
-    const isBackupMoved = !existsSync(`${stagingPath(directory)}/version-2`);
+    // The move leaves the staging directory in place. Without it, the logs were staged elsewhere.
+    const staging = stagingPath(directory);
+    const isBackupMoved = existsSync(staging) && !existsSync(`${staging}/version-2`);
     return isBackupMoved || existsSync(replacedPath(`${directory}/version-2`, stamp));
   });
 }
