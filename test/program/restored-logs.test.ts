@@ -1,7 +1,7 @@
 // Tests that a server loads all of a restored backup or fails to start, wherever zk-restore has put the transaction logs.
-import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { historyPath, lockPath } from '../../src/volume/paths.ts';
+import { historyPath, lockPath, restoreExpiryPath } from '../../src/volume/paths.ts';
 import { parseHistory, renderHistory } from '../../src/volume/records/history-json.ts';
 import { emptyFingerprint } from '../../src/volume/volume.ts';
 import { listDataFiles } from '../../src/zookeeper/data/files.ts';
@@ -115,6 +115,29 @@ it('neither backs up nor cancels half of a restore', async () => {
   expect(printedIds((await server.run('zk-restore', '--cancel')).stderr)).toEqual([
     'restore-already-applied',
   ]);
+});
+
+it('starts once a wrong log directory is corrected', async () => {
+  using server = createServer('first', 'log');
+  await server.restoreInto('log');
+  const { stderr } = await server.run('zk-entrypoint', `--data-log-dir=${server.path}/typo`);
+  expect(findFix(stderr, 'transaction-logs-missing')).toMatch(
+    /^if the log directory .* is wrong, correct it/,
+  );
+  server.expectWholeBackup(await server.run('zk-entrypoint'));
+});
+
+it('cancels an expired restore although the logs have moved', async () => {
+  using server = createServer('later', 'empty');
+  const { path } = server;
+  await server.restoreInto('log', 'startup');
+  writeFileSync(restoreExpiryPath(`${path}/data`), 'expires=2020-01-01T00:00:00.000Z,epoch=0');
+  writeFileSync(`${path}/data/version-2/snapshot.0`, snapshotOf());
+  renameSync(`${path}/older/version-2`, `${path}/empty/version-2`);
+  const { stdout, stderr } = await server.run('zk-entrypoint');
+  expect(printedIds(stderr)).toContain('request-expired');
+  expect(stdout).toContain('started');
+  expect(listDataFiles(`${path}/data`, 'snapshot')).toMatchObject([{ name: 'snapshot.0' }]);
 });
 
 it('names no other container in a pod', async () => {

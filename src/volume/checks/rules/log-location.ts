@@ -16,15 +16,17 @@ export function checkLogLocation(input: VolumeRuleInput): VolumeProblem | undefi
   const subject = `${dataLogDir}/version-2`;
   const command = shell`zk-restore --data-dir=${dataDir} --data-log-dir=${dataLogDir} FILE`;
   const suggestRestore = (place: string): string =>
-    `restore the backup again ${place}; keep any --to-time or --to-zxid, and repeat the command with the flags that it prints: ${command}`;
+    `if the log directory or its mount is wrong, correct it; otherwise, restore the backup again in this ${place}; run this with any earlier --to-time or --to-zxid, then again with the flags that it prints: ${command}`;
   const restartSteps = general?.inPod ? `change the pod template only as in ${podProcedure}; ` : '';
   return {
     id: general?.id ?? 'transaction-logs-older',
     severity: 'error',
     subject,
-    message: `${subject} lacks the transaction logs of the restored backup, which zk-restore wrote to another directory or volume; the server would not serve the backup's data`,
-    fix: suggestRestore("with all of this server's volumes (docs/restore.md#use-a-temporary-container)"),
-    inPod: { ...general?.inPod, fix: restartSteps + suggestRestore('in this pod while it is on hold') },
+    message: `${subject} lacks the transaction logs of the restored backup: zk-restore used another directory or volume, or they were deleted; the server would not serve the backup's data`,
+    fix: suggestRestore(
+      'container while it is on hold or, if both directories are on volumes, in another with all of its volumes (docs/restore.md#use-a-temporary-container)',
+    ),
+    inPod: { ...general?.inPod, fix: restartSteps + suggestRestore('pod while it is on hold') },
     isOnlySign: true,
   };
 }
