@@ -154,7 +154,7 @@ it.for(
     ).toMatchObject({
       status: 0,
       stderr: expect.stringMatching(
-        /next: run zk-member resync --force .* on hold \(2, 3\); restart this server.* that was not on hold/,
+        /next: run zk-member resync --force .* on hold: servers 2 \(\S+\), 3 \(\S+\); restart this server.* that was not on hold/,
       ),
     });
     for (const pod of others)
