@@ -10,6 +10,7 @@ import { bitnamiStandIn, startServer } from './bitnami-stand-in.ts';
 import { Namespace } from './namespace.ts';
 import { scenario, secondsSince, shareDeployment } from './scenario.ts';
 import { installStandIn } from './stand-in-chart.ts';
+import { expectReplacedInTurn, untilAvailable } from './takeover-pace.ts';
 import { Traffic } from './traffic.ts';
 
 const guide = 'docs/migrating.md';
@@ -64,10 +65,12 @@ describe('three servers', () => {
 
   scenario('other-chart', async () => {
     namespace.write('values.yaml', namespace.localize(readSectionCode(...section, 'yaml')[0] ?? ''));
+    await untilAvailable(namespace, pods);
     const start = Date.now();
     const measurements = await traffic.measureDuring('my-zookeeper:2181', servers, () =>
       expectDataKept(pods, () => namespace.runShell(readSectionCode(...section).join('\n'))),
     );
+    await expectReplacedInTurn(namespace, pods);
     return {
       ...measurements,
       note: `three servers replaced in ${secondsSince(start)} s, each on its existing PVC`,

@@ -11,6 +11,7 @@ import { Namespace } from './namespace.ts';
 import type { Measurements } from './report.ts';
 import { scenario, shareDeployment } from './scenario.ts';
 import { installStandIn } from './stand-in-chart.ts';
+import { expectReplacedInTurn, untilAvailable } from './takeover-pace.ts';
 import { Traffic } from './traffic.ts';
 
 const section = ['docs/migrating.md', 'From another chart to this one'] as const;
@@ -46,10 +47,12 @@ async function takeOver(values: object, chroot = ''): Promise<Measurements> {
   namespace.write('values.yaml', `${namespace.localize(example)}\n${stringify(values)}`);
   const resources = await readResources('my-zookeeper-0');
   const servers = pods.map((pod) => `${addressOf(pod)}${chroot}`);
+  await untilAvailable(namespace, pods);
   const measurements = await traffic.measureDuring(`${service}${chroot}`, servers, async () => {
     await namespace.runShell(readSectionCode(...section).join('\n'));
     await namespace.untilReady(pods);
   });
+  await expectReplacedInTurn(namespace, pods);
   for (const pod of pods) {
     const { spec, status } = await namespace.pod(pod);
     expect([spec.containers[0].command, status.containerStatuses[0].restartCount]).toEqual([undefined, 0]);
