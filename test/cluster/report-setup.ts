@@ -8,13 +8,20 @@ import { checkout } from './namespace.ts';
 import { readMeasurements, recordsDirectory, type Scenario, scenarios } from './report.ts';
 
 const reportFile = join(checkout, 'bench/CLUSTER.md');
-const headers = ['Scenario', 'Acknowledged writes', 'Write pause (s)', 'Read pause (s)', 'Notes'];
+const headers = [
+  'Scenario',
+  'Control plane',
+  'Acknowledged writes',
+  'Write pause (s)',
+  'Read pause (s)',
+  'Notes',
+];
 
 export function setup(): void {
   rmSync(recordsDirectory, { recursive: true, force: true });
 }
 
-/** A scenario that did not run keeps its row, so that running one file does not empty the report. */
+/** A scenario that did not run keeps its row and its version, so that running one file does not empty the report. */
 export async function teardown(): Promise<void> {
   const ids = Object.keys(scenarios) as Scenario[];
   const earlierRows = (existsSync(reportFile) ? readFileSync(reportFile, 'utf8') : '')
@@ -25,8 +32,10 @@ export async function teardown(): Promise<void> {
         .slice(1, -1)
         .map((cell) => cell.trim()),
     );
+  const { stdout } = await execa('kubectl', ['get', '--raw=/version']);
+  const controlPlane: string = JSON.parse(stdout).gitVersion;
   const rows = ids
-    .map((id) => formatRow(id) ?? earlierRows.find(([title]) => title === scenarios[id]))
+    .map((id) => formatRow(id, controlPlane) ?? earlierRows.find(([title]) => title === scenarios[id]))
     .filter((row) => row !== undefined);
   const text = `# Cluster test results
 
@@ -36,7 +45,7 @@ ${await describeVersions()}
 
 The scenarios in [test/cluster](../test/cluster) run the documented commands, and fail if any server lacks an acknowledged
 write afterwards. The table has the latest result of ${rows.length} of the ${ids.length} scenarios; a run replaces only the rows of its own scenarios.
-The versions and the machine above are from the latest run.
+The versions and the machine above are from the latest run, and each row names the Kubernetes control plane that it ran on.
 
 - A pause is the longest time between two successful requests. Other programs may have used the machine, which lengthens it.
 - One writer and one reader connect through the Service from a pod. They wait 5 ms between requests, and abandon a request or a
@@ -48,12 +57,12 @@ ${formatTable(headers, rows)}
   writeFileSync(reportFile, text);
 }
 
-function formatRow(id: Scenario): readonly string[] | undefined {
+function formatRow(id: Scenario, controlPlane: string): readonly string[] | undefined {
   const measurements = readMeasurements(id);
   if (measurements === undefined) return undefined;
   const { writes, writeGapMs, readGapMs, note = '' } = measurements;
   const pauses = [writeGapMs, readGapMs].map((ms) => (ms === undefined ? '' : (ms / 1000).toFixed(1)));
-  return [scenarios[id], String(writes ?? ''), ...pauses, note];
+  return [scenarios[id], controlPlane, String(writes ?? ''), ...pauses, note];
 }
 
 async function describeVersions(): Promise<string> {
@@ -61,6 +70,6 @@ async function describeVersions(): Promise<string> {
   const nodes = JSON.parse(stdout).items;
   const { kubeletVersion, containerRuntimeVersion, osImage } = nodes[0].status.nodeInfo;
   const { stdout: helm } = await execa('helm', ['version', '--template={{.Version}}']);
-  return `Kubernetes ${kubeletVersion}, ${containerRuntimeVersion}, ${osImage}, on ${describeMachine()}.
+  return `Nodes: kubelet ${kubeletVersion}, ${containerRuntimeVersion}, ${osImage}, on ${describeMachine()}.
 Helm ${helm}.`;
 }
