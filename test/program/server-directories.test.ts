@@ -135,3 +135,14 @@ it("warns if variables select other directories than the server's", async () => 
   }
   expect(existsSync(historyPath(`${path}/image`))).toBe(true);
 });
+
+it("prints the server's directories if a variable selects only one other directory", async () => {
+  const { path, exec, hold, backup, startup } = await createContainer();
+  await hold();
+  const variables = { ZK_DATA_DIR: `${path}/live`, ZK_DATA_LOG_DIR: `${path}/image-log` };
+  const args = ['--replace=0x2ffffffff', backup];
+  const { stderr } = await exec('zk-restore', args, variables);
+  const flags = extract(findFix(stderr, 'flag-needs-flag'), /with directory flags: ([^;]*)/);
+  expect(await exec('zk-restore', [...flags.split(' '), ...args], variables)).toMatchObject({ status: 0 });
+  await startup.untilPrinted('the fake server runs');
+});
