@@ -41,6 +41,7 @@ export const volumeCommits = [
   '86cb1e9a',
   'c4fe57e2',
   '2dbbd596',
+  '32e275c4',
 ] as const;
 
 /** The recorded releases that support dynamic membership and backups. */
@@ -63,6 +64,7 @@ export const dynamicCommits = [
   '86cb1e9a',
   'c4fe57e2',
   '2dbbd596',
+  '32e275c4',
 ] as const;
 
 export type Scenario = 'served' | 'start-failed' | 'dynamic';
