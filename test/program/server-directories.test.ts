@@ -1,10 +1,11 @@
 // Tests how zk-backup and zk-restore find the directories of a server that received them as flags.
-import { existsSync, writeFileSync } from 'node:fs';
-import { expect, it, onTestFinished } from 'vitest';
-import { historyPath } from '../../src/volume/paths.ts';
+import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { describe, expect, it, onTestFinished } from 'vitest';
+import { historyPath, lockPath } from '../../src/volume/paths.ts';
 import { writeData } from '../support/data-files/data-directories.ts';
 import { extract, findFix } from '../support/fixes/printed-fix.ts';
 import { freePorts } from '../support/process/free-port.ts';
+import { holdLock } from '../support/process/lock.ts';
 import { launcherPath, printedIds, run, temporaryDirectory } from '../support/process/run.ts';
 import { createFakeHome, serverEnvironment } from '../support/server/one-shot-server.ts';
 import { type Environment, ServerProcess } from '../support/server/server-process.ts';
@@ -47,28 +48,214 @@ async function createContainer(size = 1) {
   writeData({ dataDir: backup, dataLogDir: backup });
   const exec = (name: string, args: readonly string[], variables = {}) =>
     run(name, args, { ...environment, ...variables });
+  /** Uses a dry run, so that a failure cannot write to the default directories. */
+  async function findTarget(variables = {}) {
+    const { stderr } = await exec('zk-restore', ['--dry-run', backup], variables);
+    const volume =
+      new RegExp(`${path}/(\\w+) has data up to zxid 0x200000009`).exec(stderr)?.[1] ?? 'default';
+    const warnings = stderr.matchAll(/unused-data-directory.*\n.*--data-dir=\S*\/(\w+) /g);
+    return { volume, warnsOf: Array.from(warnings, ([, name]) => name) };
+  }
   return {
     path,
+    environment,
+    findTarget,
     backup,
     startup,
     exec,
     dirsOf,
     flagsOf,
     start: (...flags: string[]) => startup.start([...flagsOf('live'), ...flags], environment),
-    async hold(): Promise<void> {
+    async hold(...flags: string[]): Promise<void> {
       writeData(dirsOf('live'));
       writeFileSync(historyPath(`${path}/live`), 'corrupt');
-      startup.start(flagsOf('live'), environment);
+      startup.start(flags.length > 0 ? flags : flagsOf('live'), environment);
       await startup.untilPrinted('startup is on hold');
     },
-    /** Uses a dry run, so that a failure cannot write to the default directories. */
     async expectTarget(volume: string): Promise<void> {
-      const { stderr } = await exec('zk-restore', ['--dry-run', backup]);
-      expect(stderr).toContain(`${path}/${volume} has data up to zxid 0x200000009`);
-      expect(printedIds(stderr)).not.toContain('unused-data-directory');
+      expect(await findTarget()).toEqual({ volume, warnsOf: [] });
     },
   };
 }
+
+type Container = Awaited<ReturnType<typeof createContainer>>;
+
+async function waitForPeers({ start, startup, dirsOf }: Container): Promise<void> {
+  start('--membership=dynamic');
+  await startup.untilPrinted('waiting-for-peers');
+  writeData(dirsOf('live'));
+}
+
+async function startOnOldVolume(container: Container, mode: string): Promise<void> {
+  const { hold, startup, flagsOf, dirsOf, environment } = container;
+  await hold();
+  await startup.stop();
+  startup.start([...flagsOf('old'), `--membership=${mode}`], environment);
+  await startup.untilPrinted('the fake server runs');
+  writeData(dirsOf('old'));
+}
+
+/** The ways in which a startup with the volume `live` can end. */
+const endings = {
+  'is on hold': ({ hold }: Container) => hold(),
+  'waits for its peers': waitForPeers,
+  'was stopped on hold': ({ hold, startup }: Container) => hold().then(() => startup.stop()),
+  'was killed on hold': ({ hold, startup }: Container) => hold().then(() => startup.kill()),
+  'was stopped while it waited': (server: Container) =>
+    waitForPeers(server).then(() => server.startup.stop()),
+  'was killed while it waited': (server: Container) => waitForPeers(server).then(() => server.startup.kill()),
+  'was followed by a static startup': (server: Container) => startOnOldVolume(server, 'static'),
+  'was followed by a dynamic startup': (server: Container) => startOnOldVolume(server, 'dynamic'),
+  'was followed by a static run': (server: Container) =>
+    startOnOldVolume(server, 'static').then(() => server.startup.stop()),
+  'was followed by a dynamic run': (server: Container) =>
+    startOnOldVolume(server, 'dynamic').then(() => server.startup.stop()),
+};
+
+// The generated zoo.cfg names the volume `old`. Each row has the chosen volume without that file, the chosen volume with it,
+// and the volumes in the warnings with it.
+describe.each<[keyof typeof endings, string, string, string[]]>([
+  ['is on hold', 'live', 'live', []],
+  ['waits for its peers', 'live', 'live', []],
+  ['was stopped on hold', 'live', 'old', ['live']],
+  ['was killed on hold', 'live', 'old', ['live']],
+  ['was stopped while it waited', 'live', 'old', ['live']],
+  ['was killed while it waited', 'live', 'old', ['live']],
+  ['was followed by a static startup', 'old', 'old', []],
+  ['was followed by a dynamic startup', 'old', 'old', []],
+  ['was followed by a static run', 'old', 'old', []],
+  ['was followed by a dynamic run', 'old', 'old', []],
+])('a startup that %s', (ending, withoutZooCfg, withZooCfg, warnsOf) => {
+  const size = ending.includes('wait') ? 3 : 1;
+
+  it(`selects ${withoutZooCfg} without a zoo.cfg, and the default in a new configuration directory`, async () => {
+    const container = await createContainer(size);
+    await endings[ending](container);
+    await container.expectTarget(withoutZooCfg);
+    const elsewhere = { ZK_CONF_DIR: `${container.path}/new-conf` };
+    expect(await container.findTarget(elsewhere)).toEqual({ volume: 'default', warnsOf: [] });
+  });
+
+  it(`selects ${withZooCfg} with a zoo.cfg, and only that file in a new configuration directory`, async () => {
+    const container = await createContainer(size);
+    const { exec, flagsOf, dirsOf, findTarget, path } = container;
+    const elsewhere = { ZK_CONF_DIR: `${path}/new-conf` };
+    for (const variables of [{}, elsewhere])
+      expect(await exec('zk-gen-config', flagsOf('old'), variables)).toMatchObject({ status: 0 });
+    await endings[ending](container);
+    writeData(dirsOf('old'));
+    expect(await findTarget()).toEqual({ volume: withZooCfg, warnsOf });
+    expect(await findTarget(elsewhere)).toEqual({ volume: 'old', warnsOf: [] });
+  });
+});
+
+describe('a startup that ended with another log directory than zoo.cfg', () => {
+  async function createWithEndedStartup() {
+    const container = await createContainer();
+    const { exec, flagsOf, hold, startup, path } = container;
+    await exec('zk-gen-config', flagsOf('live'));
+    const savedFlags = [`--data-dir=${path}/live`, `--data-log-dir=${path}/other-log`];
+    await hold(...savedFlags);
+    await startup.stop();
+    return { ...container, savedFlags };
+  }
+  const hasRestoredLogs = (directory: string) =>
+    existsSync(`${directory}/version-2`) &&
+    readdirSync(`${directory}/version-2`).some((name) => /^log\.\w{15}/.test(name));
+
+  it.each(['only the restore', 'another process'])(
+    "restores to zoo.cfg's directories if %s locks the data directory",
+    async (holder) => {
+      const { exec, backup, path, start, startup } = await createWithEndedStartup();
+      {
+        using _lock = holder === 'another process' ? await holdLock(lockPath(`${path}/live`)) : undefined;
+        const { status, stderr } = await exec('zk-restore', ['--replace=0x2ffffffff', backup]);
+        expect({ status, ids: printedIds(stderr) }).toEqual({ status: 0, ids: ['unused-data-directory'] });
+      }
+      start();
+      await startup.untilPrinted('the fake server runs');
+      expect(hasRestoredLogs(`${path}/live-log`)).toBe(true);
+    },
+  );
+
+  it("restores to that startup's directories with the flags in the warning", async () => {
+    const { exec, backup, environment, startup, savedFlags, path } = await createWithEndedStartup();
+    const args = ['--replace=0x2ffffffff', backup];
+    const fix = findFix((await exec('zk-restore', args)).stderr, 'unused-data-directory');
+    const flags = extract(fix, /(--data-dir.*)/).split(' ');
+    expect(flags).toEqual(savedFlags);
+    const { stderr } = await exec('zk-restore', [...flags, backup]);
+    const repeated = await exec('zk-restore', [...flags, extract(stderr, /(--replace=\w+)/), backup]);
+    expect({ status: repeated.status, ids: printedIds(repeated.stderr) }).toEqual({ status: 0, ids: [] });
+    startup.start(savedFlags, environment);
+    await startup.untilPrinted('the fake server runs');
+    expect(hasRestoredLogs(`${path}/other-log`)).toBe(true);
+  });
+
+  it("accepts variables that select that startup's directories, and warns of zoo.cfg's", async () => {
+    const { exec, backup, path, flagsOf } = await createWithEndedStartup();
+    const variables = { ZK_DATA_DIR: `${path}/live`, ZK_DATA_LOG_DIR: `${path}/other-log` };
+    const { status, stderr } = await exec('zk-restore', ['--replace=0x2ffffffff', backup], variables);
+    expect(status, stderr).toBe(0);
+    expect(hasRestoredLogs(`${path}/other-log`)).toBe(true);
+    expect(findFix(stderr, 'unused-data-directory')).toContain(flagsOf('live').join(' '));
+  });
+});
+
+it('pairs the data directory of an ended startup with its log directory', async () => {
+  const { exec, flagsOf, hold, startup, findTarget, path } = await createContainer();
+  await exec('zk-gen-config', flagsOf('old'));
+  await hold();
+  await startup.stop();
+  expect(await findTarget({ ZK_DATA_DIR: `${path}/live` })).toEqual({ volume: 'live', warnsOf: ['old'] });
+});
+
+it('ignores a second startup that failed alongside the running server', async () => {
+  const { path, start, startup, environment, flagsOf, dirsOf, expectTarget } = await createContainer();
+  start();
+  await startup.untilPrinted('the fake server runs');
+  writeData(dirsOf('live'));
+  writeData(dirsOf('second'));
+  writeFileSync(historyPath(`${path}/second`), 'corrupt');
+  await using second = new Startup('the second startup', `${path}/second.log`);
+  second.start(flagsOf('second'), environment);
+  await second.untilPrinted('startup is on hold');
+  await second.stop();
+  await expectTarget('live');
+});
+
+it('saves no directories alongside a user-supplied zoo.cfg', async () => {
+  const { path, dirsOf, environment, startup } = await createContainer();
+  const { dataDir, dataLogDir } = dirsOf('live');
+  mkdirSync(`${path}/conf`);
+  writeFileSync(
+    `${path}/conf/zoo.cfg`,
+    `dataDir=${dataDir}\ndataLogDir=${dataLogDir}\nclientPort=${environment.ZK_CLIENT_PORT}\nclientPortAddress=127.0.0.1\n`,
+  );
+  writeData(dirsOf('live'));
+  writeFileSync(historyPath(dataDir), 'corrupt');
+  startup.start([], { ...environment, ZK_SERVERS: undefined, ZK_CLIENT_PORT_ADDRESS: undefined });
+  await startup.untilPrinted('startup is on hold');
+  expect(readdirSync(`${path}/conf`)).toEqual(['zoo.cfg']);
+});
+
+it.each(['zk-backup log', 'zk-restore --cancel', 'zk-member status'])(
+  'rejects %s with the host name of another member',
+  async (command) => {
+    const { exec, flagsOf, dirsOf } = await createContainer();
+    const variables = { ZK_SERVERS: 'zk-0.invalid:2888:3888 zk-1.invalid:2888:3888', ZK_MY_ID: undefined };
+    const [name = '', ...args] = command.split(' ');
+    expect(
+      await exec('zk-gen-config', [...flagsOf('live'), '--host-name=zk-0.invalid'], variables),
+    ).toMatchObject({ status: 0 });
+    writeData(dirsOf('live'));
+    const { status, stderr } = await exec(name, [...args, '--host-name=zk-1.invalid'], {
+      ...variables,
+      ZK_HOST_NAME: 'zk-0.invalid',
+    });
+    expect({ status, ids: printedIds(stderr) }).toEqual({ status: 64, ids: ['flag-not-applicable'] });
+  },
+);
 
 it.each(['no', 'an outdated'])('restores onto a server that is on hold with %s zoo.cfg', async (zooCfg) => {
   const { exec, flagsOf, hold, expectTarget, backup, startup } = await createContainer();

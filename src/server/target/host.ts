@@ -9,15 +9,15 @@ import { fullNameOf, resolveHostname } from '../../settings/hostname.ts';
 import { isSameHost } from '../../settings/ownership.ts';
 import type { Settings } from '../../settings/resolve.ts';
 import { readStartupFlags } from '../runtime-files.ts';
-import { type Flags, readSettingsWithout, readToolSettings } from './settings.ts';
+import type { LocalTarget } from './directories.ts';
+import { type Flags, readSettingsWithout } from './settings.ts';
 
 /** @throws {OperationalError} */
-export function rejectOtherHost(flags: Flags): void {
+export function rejectOtherHost(flags: Flags, { settings, dirs }: LocalTarget): void {
   const typedName = flags.get('host-name')?.[0]?.trim();
   if (!typedName) return;
-  const settings = readToolSettings(flags);
-  const { hostName, dataDir, myId } = settings.values;
-  const storedId = ignoreErrors(() => readText(`${dataDir}/myid`).trim());
+  const { hostName, myId } = settings.values;
+  const storedId = ignoreErrors(() => readText(`${dirs.dataDir}/myid`).trim());
   const localId = storedId ? Number(storedId) : myId;
   if (hostName === undefined || localId === undefined) return;
 

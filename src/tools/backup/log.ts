@@ -3,12 +3,12 @@
 import { logProblems } from '../../base/log.ts';
 import type { Problem } from '../../base/problem.ts';
 import { writeStdout } from '../../base/streams.ts';
+import type { LocalTarget } from '../../server/target/directories.ts';
 import type { Invocation } from '../../settings/cli/dispatch.ts';
 import { type OptionValues, parseOptionValues } from '../../settings/cli/option-values.ts';
 import type { DataFile } from '../../zookeeper/data/files.ts';
 import type { Operation, Transaction } from '../../zookeeper/data/transaction.ts';
 import { zxidText } from '../../zookeeper/data/zxid.ts';
-import { loadSettings } from './cli.ts';
 import { logNote } from './diagnostics.ts';
 import { formatJsonLine, formatPath, formatSession } from './format.ts';
 import { adviseOnPeriod, backupSpec, logSpec, overlapsPeriod } from './options.ts';
@@ -18,10 +18,10 @@ const flushLength = 64 * 1024;
 
 type LogOptions = OptionValues<typeof logSpec.options>;
 
-export async function printLog({ options, flags, args: [file] }: Invocation): Promise<void> {
+export async function printLog({ options, args: [file] }: Invocation, target: LocalTarget): Promise<void> {
   const logOptions = parseOptionValues(logSpec.options, options);
   for (const message of adviseOnPeriod(logOptions)) logNote(message);
-  const warnings = await withDataFiles(file, loadSettings(flags), 'logs', (subject, { logs }) =>
+  const warnings = await withDataFiles(file, target, 'logs', (subject, { logs }) =>
     printTransactions(subject, logs, logOptions),
   );
   logProblems(backupSpec.name, warnings);

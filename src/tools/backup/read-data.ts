@@ -4,7 +4,7 @@
 import { fstatSync } from 'node:fs';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { errorCode, OperationalError, type Problem } from '../../base/problem.ts';
-import type { Settings } from '../../settings/resolve.ts';
+import type { LocalTarget } from '../../server/target/directories.ts';
 import type { DataDirs } from '../../volume/volume.ts';
 import { type DataFile, type DataSet, type Log, openDataSet, scanFile } from '../../zookeeper/data/files.ts';
 import { type LogScan, logScanner, type VisitTransaction } from '../../zookeeper/data/log.ts';
@@ -19,7 +19,7 @@ import { extractBackup } from './archive/read.ts';
 import { openSource, type Source } from './archive/source.ts';
 import { findTruncatedLogs } from './check.ts';
 import { logNote } from './diagnostics.ts';
-import { formatDirs, resolveSourceDirs } from './directories.ts';
+import { formatDirs, requireSourceDirs } from './directories.ts';
 import { listingIncomplete, logTruncated, noLogs, rejection, unreadable } from './problems.ts';
 
 type NeededFiles = 'logs' | 'snapshots and logs';
@@ -44,13 +44,13 @@ interface ReadOptions {
 /** Calls `read` with the files of the backup at `location` or, without a location, of the local volume. */
 export async function withDataFiles<Result>(
   location: string | undefined,
-  settings: Settings,
+  target: LocalTarget,
   needed: NeededFiles,
   read: ReadFiles<Result>,
   { beforeEachChunk = (): void => {}, hasReadStdin = false }: ReadOptions = {},
 ): Promise<Result> {
   if (location === undefined) {
-    const dirs = resolveSourceDirs(settings);
+    const dirs = requireSourceDirs(target);
     if (!hasReadStdin && mayHaveInput())
       logNote(`reading the local volume, ${formatDirs(dirs)}; to read standard input, pass - as the file`);
     return withVolumeFiles(dirs, needed, read);

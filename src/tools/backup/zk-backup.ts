@@ -6,12 +6,13 @@ import { logProblems } from '../../base/log.ts';
 import { exitCodes, OperationalError } from '../../base/problem.ts';
 import { writeStdout } from '../../base/streams.ts';
 import { readSettings } from '../../server/load-settings.ts';
+import type { LocalTarget } from '../../server/target/directories.ts';
 import type { Command, Invocation } from '../../settings/cli/dispatch.ts';
 import { renderManifest } from './archive/manifest.ts';
 import { openSource } from './archive/source.ts';
 import { findDataWarnings } from './check.ts';
 import { checkSourceFlags } from './check-flags.ts';
-import { loadSettings, runCli } from './cli.ts';
+import { runCli, withLocalTarget } from './cli.ts';
 import { backUp } from './create/run.ts';
 import { printUsage } from './du/run.ts';
 import { printLog } from './log.ts';
@@ -25,21 +26,24 @@ import { listDeletes, undelete } from './undelete/commands.ts';
 import { deletesSpec, undeleteSpec } from './undelete/options.ts';
 import { verifyBackup } from './verify.ts';
 
-const readsLogs = { checkFlags: checkSourceFlags('logs') };
-const readsData = { checkFlags: checkSourceFlags('snapshots and logs') };
+const readsLogs = checkSourceFlags('logs');
+const readsData = checkSourceFlags('snapshots and logs');
 
 const subcommands: Readonly<Record<string, Command & { readonly about: string }>> = {
   list: { ...listSpec, run: list, about: 'List the backups in a destination' },
   verify: { ...verifySpec, run: verify, about: 'Check that a backup can be restored' },
   du: {
     ...duSpec,
-    ...readsData,
-    run: printUsage,
+    ...withLocalTarget(readsData, printUsage),
     about: 'Show the largest subtrees, values and child lists',
   },
-  log: { ...logSpec, ...readsLogs, run: printLog, about: 'List the logged transactions' },
-  deletes: { ...deletesSpec, ...readsLogs, run: listDeletes, about: 'List the deletes, grouped by incident' },
-  undelete: { ...undeleteSpec, ...readsData, run: undelete, about: 'Recreate deleted znodes' },
+  log: { ...logSpec, ...withLocalTarget(readsLogs, printLog), about: 'List the logged transactions' },
+  deletes: {
+    ...deletesSpec,
+    ...withLocalTarget(readsLogs, listDeletes),
+    about: 'List the deletes, grouped by incident',
+  },
+  undelete: { ...undeleteSpec, ...withLocalTarget(readsData, undelete), about: 'Recreate deleted znodes' },
 };
 
 const overview = formatColumns(
@@ -52,9 +56,8 @@ const suggestRestore = (arg: string): string | undefined =>
 
 const zkBackup: Command = {
   ...backupSpec,
-  ...readsData,
+  ...withLocalTarget(readsData, create),
   usage: `${backupSpec.usage}\n\n${overview}\nRun zk-backup SUBCOMMAND --help for details.`,
-  run: create,
   subcommands,
   positionalChoices: Object.keys(subcommands),
   unknownArgumentFix: suggestRestore,
@@ -66,10 +69,9 @@ const zkBackup: Command = {
 };
 
 /** `options` are the command's own flags, such as --output. `flags` are server settings, such as --data-dir. */
-async function create({ options, flags }: Invocation): Promise<void> {
-  const settings = loadSettings(flags);
-  const survey = () => surveyPeers(flags, findEnsemble(settings));
-  const manifest = await backUp(options, settings, readHost(process.env), survey);
+async function create({ options, flags }: Invocation, target: LocalTarget): Promise<void> {
+  const survey = () => surveyPeers(flags, findEnsemble(target.settings));
+  const manifest = await backUp(options, target, readHost(process.env), survey);
   if (options.has('json')) writeStdout(renderManifest(manifest));
 }
 

@@ -8,6 +8,7 @@ import { loadServer } from '../../server/load.ts';
 import { membersAreStatic } from '../../server/membership-problems.ts';
 import { hasEnsemble, type Server } from '../../server/server.ts';
 import { inheritStartupVariables } from '../../server/startup-variables.ts';
+import { resolveLocalTarget } from '../../server/target/directories.ts';
 import { rejectOtherHost } from '../../server/target/host.ts';
 import { readSavedFlags, readToolSettings } from '../../server/target/settings.ts';
 import { listDirectoryFlags, rejectBlankDirectory, rejectMixedVolume } from '../../server/target/volume.ts';
@@ -62,12 +63,13 @@ function toCommand(name: string, subcommand: Subcommand): Command {
 }
 
 function checkTarget(flags: Flags, { writesVolume }: Subcommand): void {
-  rejectOtherHost(flags);
+  const settings = readToolSettings(flags);
+  const target = resolveLocalTarget(settings);
+  rejectOtherHost(flags, target);
   if (!writesVolume || listDirectoryFlags(flags).length === 0) return;
   rejectBlankDirectory(flags);
-  const settings = readToolSettings(flags);
   rejectInvalidTarget(settings);
-  rejectMixedVolume(flags, settings.values);
+  rejectMixedVolume(flags, { ...target, dirs: settings.values });
 }
 
 const isError = ({ severity }: Problem): boolean => severity === 'error';

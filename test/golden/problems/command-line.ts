@@ -1,6 +1,8 @@
 // Cases that trigger the problems of command-line parsing.
 import { OperationalError, type Problem } from '../../../src/base/problem.ts';
+import { resolveLocalTarget } from '../../../src/server/target/directories.ts';
 import { rejectOtherHost } from '../../../src/server/target/host.ts';
+import { readToolSettings } from '../../../src/server/target/settings.ts';
 import type { CommandSpec } from '../../../src/settings/cli/command.ts';
 import { readCommandLine } from '../../../src/settings/cli/command-line.ts';
 import { checkUnusedFlags } from '../../../src/settings/cli/used-settings.ts';
@@ -43,7 +45,13 @@ export const commandLineProblems: readonly ProblemCase[] = [
   { id: 'unexpected-argument', problems: parseArgs('print') },
   { id: 'unexpected-argument', problems: parseArgs('--version', '3.9') },
   { id: 'setting-ignored', problems: () => checkUnusedFlags(restoreSpec, new Map([['heap', ['2G']]])) },
-  { id: 'flag-not-applicable', problems: () => problemsThrown(() => rejectOtherHost(otherHostFlags)) },
+  {
+    id: 'flag-not-applicable',
+    problems: () =>
+      problemsThrown(() =>
+        rejectOtherHost(otherHostFlags, resolveLocalTarget(readToolSettings(otherHostFlags))),
+      ),
+  },
   { id: 'backup-not-compressed', problems: () => [notCompressed('backup.tar.gz')] },
   { id: 'flag-needs-value', problems: parseArgs('--for-ordinal') },
   { id: 'flag-needs-value', problems: parseArgs('--jvm-flags', '-Xss1m') },

@@ -3,6 +3,7 @@ import { cpSync, mkdirSync, writeFileSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { OperationalError, type Problem } from '../../../src/base/problem.ts';
 import { dispatch } from '../../../src/settings/cli/dispatch.ts';
+import { withLocalTarget } from '../../../src/tools/backup/cli.ts';
 import { type Context, listDeletes, undelete } from '../../../src/tools/backup/undelete/commands.ts';
 import { MemoryGuard } from '../../../src/tools/backup/undelete/memory.ts';
 import { deletesSpec, undeleteSpec } from '../../../src/tools/backup/undelete/options.ts';
@@ -115,8 +116,20 @@ export class Deployment implements AsyncDisposable {
     const status = await dispatch(
       [...directories, ...port, ...args],
       command === 'undelete'
-        ? { ...undeleteSpec, run: (invocation) => undelete(invocation, context) }
-        : { ...deletesSpec, run: (invocation) => listDeletes(invocation, context) },
+        ? {
+            ...undeleteSpec,
+            ...withLocalTarget(
+              () => {},
+              (invocation, target) => undelete(invocation, target, context),
+            ),
+          }
+        : {
+            ...deletesSpec,
+            ...withLocalTarget(
+              () => {},
+              (invocation, target) => listDeletes(invocation, target, context),
+            ),
+          },
     ).catch((error: unknown) => {
       if (!(error instanceof OperationalError)) throw error;
       problems.push(...error.problems);

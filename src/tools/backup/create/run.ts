@@ -6,6 +6,7 @@ import type { Host } from '../../../base/host.ts';
 import { logProblems } from '../../../base/log.ts';
 import { errorCode } from '../../../base/problem.ts';
 import { defaultMaxBuffer } from '../../../config/jvm/max-buffer.ts';
+import type { LocalTarget } from '../../../server/target/directories.ts';
 import { parseOption, type RawOptions } from '../../../settings/cli/option-values.ts';
 import { fullNameOf, resolveHostname } from '../../../settings/hostname.ts';
 import type { Settings } from '../../../settings/resolve.ts';
@@ -19,7 +20,7 @@ import type { Manifest } from '../archive/manifest.ts';
 import { parseProvenance } from '../archive/provenance.ts';
 import { findDataWarnings } from '../check.ts';
 import { startProgress } from '../diagnostics.ts';
-import { formatDirs, resolveSourceDirs } from '../directories.ts';
+import { formatDirs, requireSourceDirs } from '../directories.ts';
 import { encodePoint } from '../format.ts';
 import { findMaxBuffer } from '../max-buffer.ts';
 import { backupSpec } from '../options.ts';
@@ -40,13 +41,13 @@ const { name } = backupSpec;
 
 export async function backUp(
   options: RawOptions,
-  settings: Settings,
+  target: LocalTarget,
   host: Host,
   surveyPeers: SurveyPeers,
 ): Promise<Manifest> {
   const pods = parseOption('pods', backupSpec.options.pods, options.get('pods'));
   const output = await openOutput(options);
-  if (!pods) return backUpVolume(options, output, settings, host, surveyPeers);
+  if (!pods) return backUpVolume(options, output, target, host, surveyPeers);
   const api = readApiAccess(process.env);
   if (!api) throw rejection(noApiAccess());
   return backUpPods(api, pods, selectPodFlags(options), output);
@@ -55,13 +56,14 @@ export async function backUp(
 async function backUpVolume(
   options: RawOptions,
   output: Output,
-  settings: Settings,
+  target: LocalTarget,
   host: Host,
   surveyPeers: SurveyPeers,
 ): Promise<Manifest> {
   // The time is taken before the logs are read, so the backup contains everything that was logged up to this time.
   const time = new Date();
-  const dirs = resolveSourceDirs(settings);
+  const { settings } = target;
+  const dirs = requireSourceDirs(target);
   using source = await readSource(dirs, settings, { includeOlder: options.has('all') });
   const { volume, state, files } = source;
   const maxBuffer = findMaxBuffer(settings);

@@ -1,9 +1,9 @@
 // Implements `zk-backup du`, which shows what fills the tree. It reads only the data files, and never prints znode data.
 import { writeStdout } from '../../../base/streams.ts';
+import type { LocalTarget } from '../../../server/target/directories.ts';
 import type { Invocation } from '../../../settings/cli/dispatch.ts';
 import { parseOptionValues } from '../../../settings/cli/option-values.ts';
 import { findDataWarnings } from '../check.ts';
-import { loadSettings } from '../cli.ts';
 import { logWarnings } from '../diagnostics.ts';
 import { findMaxBuffer } from '../max-buffer.ts';
 import { duSpec } from '../options.ts';
@@ -16,9 +16,9 @@ import { formatAsJson, formatAsText, type Report } from './report.ts';
 const maxSubtrees = { text: 30, json: 10_000 };
 const maxVolumeAttempts = 5;
 
-export async function printUsage({ options, flags, args: [file] }: Invocation): Promise<void> {
+export async function printUsage({ options, args: [file] }: Invocation, target: LocalTarget): Promise<void> {
   const { path, depth, json } = parseOptionValues(duSpec.options, options);
-  const settings = loadSettings(flags);
+  const { settings } = target;
   if (settings.invalid.has('maxBuffer')) throw rejection(settings.problems);
   const selection = { path, depth, maxSubtrees: json ? maxSubtrees.json : maxSubtrees.text };
   keepHeapSmall();
@@ -31,7 +31,7 @@ export async function printUsage({ options, flags, args: [file] }: Invocation): 
     return { ...usage, last: state.last, maxBuffer };
   };
   const attempt = (): Promise<Report> =>
-    withDataFiles(file, settings, 'snapshots and logs', read, { beforeEachChunk: memory.poll });
+    withDataFiles(file, target, 'snapshots and logs', read, { beforeEachChunk: memory.poll });
   const report = await (file === undefined ? retryOnVolume(attempt) : attempt());
   writeStdout(json ? formatAsJson(report) : formatAsText(report));
 }

@@ -7,11 +7,11 @@ import { logInfo, logProblems } from '../../../base/log.ts';
 import { exitCodes, OperationalError, type Problem } from '../../../base/problem.ts';
 import { writeStdout } from '../../../base/streams.ts';
 import { checkKeyFlags } from '../../../health/tls.ts';
+import type { LocalTarget } from '../../../server/target/directories.ts';
 import type { Invocation } from '../../../settings/cli/dispatch.ts';
 import { parseOptionValues } from '../../../settings/cli/option-values.ts';
 import { listDataFiles } from '../../../zookeeper/data/files.ts';
-import { loadSettings } from '../cli.ts';
-import { resolveSourceDirs } from '../directories.ts';
+import { requireSourceDirs } from '../directories.ts';
 import { adviseOnPeriod, backupSpec, invalidFlag, overlapsPeriod } from '../options.ts';
 import { withDataFiles } from '../read-data.ts';
 import { adviseOnIncidents } from './advice.ts';
@@ -66,16 +66,16 @@ function systemContext(): Context {
 
 export async function listDeletes(
   { options, flags, args }: Invocation,
+  target: LocalTarget,
   { memory, print, advise, warn }: Context = systemContext(),
 ): Promise<void> {
-  const settings = loadSettings(flags);
   const { path = '/', since, until, json } = parseOptionValues(deletesSpec.options, options);
   for (const message of adviseOnPeriod({ since, until })) advise(message);
   const isInPeriod = (firstMs: number, lastMs: number): boolean =>
     overlapsPeriod(firstMs, lastMs, { since, until });
   const { incidents, warnings } = await withDataFiles(
     args[0],
-    settings,
+    target,
     'logs',
     (subject, { logs }) => findIncidents(subject, logs, { subtree: path, isInPeriod }, memory.poll),
     { beforeEachChunk: memory.poll },
@@ -91,10 +91,11 @@ export async function listDeletes(
 }
 
 export async function undelete(
-  { options: raw, flags, args: [file] }: Invocation,
+  { options: raw, args: [file] }: Invocation,
+  target: LocalTarget,
   { memory, print, advise, warn }: Context = systemContext(),
 ): Promise<number> {
-  const settings = loadSettings(flags);
+  const { settings } = target;
   const options = parseOptionValues(undeleteSpec.options, raw);
   const { incident: zxidRanges, path } = options;
   if (zxidRanges === undefined || path === undefined)
@@ -108,7 +109,7 @@ export async function undelete(
   // The files are read before the session opens, because reading them can take longer than its timeout.
   const { subject, provenance, reconstruction } = await withDataFiles(
     file,
-    settings,
+    target,
     'snapshots and logs',
     async (subject, data, provenance) => {
       const selection = { ranges: zxidRanges, path };
@@ -124,12 +125,12 @@ export async function undelete(
   const isOwnVolume = file === undefined && options.host === undefined;
   const { isForeign, warnings } = isOwnVolume
     ? sameEnsemble
-    : await checkServerEnsemble({ name: subject, provenance }, server, options, settings);
+    : await checkServerEnsemble({ name: subject, provenance }, server, options, target);
   warn(warnings);
   // A backup lacks the undeletes that ran after it, so search the local logs too. If the backup is from an unrelated ensemble
   // (`isForeign`), its zxids do not apply to these logs, so search from zxid 0.
   if (file !== undefined) {
-    const logs = ignoreErrors(() => listDataFiles(resolveSourceDirs(settings).dataLogDir, 'log')) ?? [];
+    const logs = ignoreErrors(() => listDataFiles(requireSourceDirs(target).dataLogDir, 'log')) ?? [];
     undeleteTransactions.addLogs(logs, isForeign ? 0n : reconstruction.firstDeleteZxid);
   }
   const outcome = await runUndelete({

@@ -10,6 +10,7 @@ import { queryTarget } from '../../../health/query.ts';
 import { readTargets } from '../../../health/targets.ts';
 import { readSettingFiles } from '../../../server/read-setting-files.ts';
 import { passwordPath } from '../../../server/runtime-files.ts';
+import type { LocalTarget } from '../../../server/target/directories.ts';
 import { resolveSettings, type Settings } from '../../../settings/resolve.ts';
 import type { SettingName } from '../../../settings/table.ts';
 import { historyPath } from '../../../volume/paths.ts';
@@ -19,7 +20,7 @@ import type { Credentials } from '../../../zookeeper/connection.ts';
 import { sendCommand } from '../../../zookeeper/four-letter.ts';
 import { parsePublishedState } from '../../../zookeeper/published-state.ts';
 import { parseProvenance } from '../archive/provenance.ts';
-import { resolveDataDirs } from '../directories.ts';
+import { requireDirs } from '../directories.ts';
 import { invalidFlag } from '../options.ts';
 import { attemptRead } from '../problems.ts';
 import type { UndeleteOptions } from './options.ts';
@@ -69,11 +70,11 @@ export async function checkServerEnsemble(
   source: { readonly name: string; readonly provenance: EnsembleProvenance | undefined },
   server: SessionServer,
   options: UndeleteOptions,
-  settings: Settings,
+  target: LocalTarget,
 ): Promise<ProvenanceCheck> {
   return checkProvenance(
-    { name: source.name, provenance: source.provenance ?? readLocalProvenance(settings) },
-    { name: addressText(server), provenance: await findServerProvenance(server, options, settings) },
+    { name: source.name, provenance: source.provenance ?? readLocalProvenance(target) },
+    { name: addressText(server), provenance: await findServerProvenance(server, options, target) },
     options['from-ensemble'],
   );
 }
@@ -82,11 +83,11 @@ export async function checkServerEnsemble(
 async function findServerProvenance(
   server: SessionServer,
   options: UndeleteOptions,
-  settings: Settings,
+  target: LocalTarget,
 ): Promise<EnsembleProvenance> {
   const reply = await sendCommand({ ...server, word: 'envi', timeoutMs: options.timeout });
   const identity = reply.kind === 'answer' ? parsePublishedState(reply.text)?.identity : undefined;
-  const local = options.host === undefined ? readLocalProvenance(settings) : unknownProvenance;
+  const local = options.host === undefined ? readLocalProvenance(target) : unknownProvenance;
   if (!identity) return local;
   // If both name the same ensemble, prefer the volume history, because it also has the volume ID.
   if (identity.id === local.ensemble) return local;
@@ -94,10 +95,8 @@ async function findServerProvenance(
   return { ensemble: id, volume: undefined, ancestors: [...ancestors, ...restoredFrom] };
 }
 
-function readLocalProvenance(settings: Settings): EnsembleProvenance {
-  return parseProvenance(
-    ignoreErrors(() => readFileSync(historyPath(resolveDataDirs(settings).dataDir), 'utf8')),
-  );
+function readLocalProvenance(target: LocalTarget): EnsembleProvenance {
+  return parseProvenance(ignoreErrors(() => readFileSync(historyPath(requireDirs(target).dataDir), 'utf8')));
 }
 
 export function readCredentials(options: UndeleteOptions, settings: Settings): Credentials {
