@@ -1,11 +1,20 @@
 // Tests that a server loads all of a restored backup or fails to start, wherever zk-restore has put the transaction logs.
-import { mkdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { historyPath, lockPath, restoreExpiryPath } from '../../src/volume/paths.ts';
+import { formatRestoreStamp } from '../../src/volume/changes/undo-restore.ts';
+import {
+  historyPath,
+  lockPath,
+  markerPath,
+  replacedPath,
+  restoreExpiryPath,
+} from '../../src/volume/paths.ts';
 import { parseHistory, renderHistory } from '../../src/volume/records/history-json.ts';
 import { emptyFingerprint } from '../../src/volume/volume.ts';
 import { listDataFiles } from '../../src/zookeeper/data/files.ts';
 import { zxidOf } from '../../src/zookeeper/data/zxid.ts';
+import { renderIdentity } from '../../src/zookeeper/ensemble-id.ts';
+import { writeData, writeHistory } from '../support/data-files/data-directories.ts';
 import { snapshotOf } from '../support/data-files/snapshot.ts';
 import { logOf } from '../support/data-files/transaction-log.ts';
 import { extract, findFix } from '../support/fixes/printed-fix.ts';
@@ -99,6 +108,65 @@ describe.concurrent.each([
       server.expectWholeBackup(await server.run('zk-entrypoint'));
     },
   );
+});
+
+describe.concurrent('the ensemble ID for another restore', () => {
+  const identity = { id: '3f9c2a7b5d1e4c08', createdMs: 0, epoch: 0, ancestors: [] };
+  const ensembleFlag = `--replace-ensemble=${identity.id}`;
+  const volumeFlag = '--replace=0x7fffffffffffffff';
+
+  function createMember() {
+    const server = createServer('first', 'log');
+    const dirs = { dataDir: `${server.path}/data`, dataLogDir: `${server.path}/log` };
+    writeData(dirs);
+    writeHistory(dirs, { origin: 'joined', volumeId: 'v', ensemble: renderIdentity(identity) });
+    return server;
+  }
+  type Server = ReturnType<typeof createServer>;
+  async function restoreInto({ path, run }: Server, logDir: string, flag: string): Promise<void> {
+    const dirs = [`--data-dir=${path}/data`, `--data-log-dir=${path}/${logDir}`];
+    expect(await run('zk-restore', ...dirs, flag, `${path}/backup`)).toMatchObject({ status: 0 });
+  }
+  const findOffer = async ({ path, run }: Server) =>
+    extract((await run('zk-restore', `${path}/backup`)).stderr, /--replace-ensemble=(\w+)/);
+
+  it('comes from the replaced history after each attempt that lost its marker', async () => {
+    using server = createMember();
+    for (const logDir of ['first', 'second', 'third']) {
+      await restoreInto(server, logDir, ensembleFlag);
+      expect(await findOffer(server)).toBe(identity.id);
+    }
+    await restoreInto(server, 'log', ensembleFlag);
+    expect(readFileSync(markerPath(`${server.path}/log`), 'utf8')).toContain(`replaces ${identity.id}`);
+  });
+
+  it.each([
+    [ensembleFlag, identity.id],
+    [volumeFlag, 'none'],
+  ])('comes from the surviving marker of %s', async (flag, expected) => {
+    using server = createMember();
+    await restoreInto(server, 'log', flag);
+    expect(await findOffer(server)).toBe(expected);
+    rmSync(`${server.path}/log/version-2`, { recursive: true });
+    expect(await findOffer(server)).toBe(expected);
+  });
+
+  it('is none once a server has served the backup without the toolkit', async () => {
+    using server = createMember();
+    await restoreInto(server, 'log', ensembleFlag);
+    rmSync(markerPath(`${server.path}/log`));
+    expect(await findOffer(server)).toBe('none');
+  });
+
+  it('is none if the volume never had an ensemble, even if two restores have the same stamp', async () => {
+    using server = createServer('first', 'log');
+    await server.restoreInto('first');
+    expect(await findOffer(server)).toBe('none');
+    const path = historyPath(`${server.path}/data`);
+    const { started } = parseHistory(readFileSync(path, 'utf8')) ?? expect.unreachable();
+    copyFileSync(path, replacedPath(path, formatRestoreStamp(started.time)));
+    expect(await findOffer(server)).toBe('none');
+  });
 });
 
 it('does not rebuild a backup without a snapshot from other logs', async () => {

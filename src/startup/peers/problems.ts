@@ -10,7 +10,8 @@ import type { BlockCause, Blocker } from '../decision/blocker.ts';
 import type { Decision } from '../decision/decision.ts';
 import { findStandaloneData } from '../decision/evidence.ts';
 import type { PeerStates } from '../decision/peer-state.ts';
-import { hasAcceptedRecovery, type WaitingPeer } from '../decision/state.ts';
+import type { WaitingPeer } from '../decision/state.ts';
+import { buildRestoreFix } from './restore-fix.ts';
 
 /** Docker forwards the name of a stopped container, so without an upstream DNS server, its lookup fails in the same way. */
 export const dnsFix =
@@ -152,6 +153,7 @@ const volumeDescriptions = {
 export function waitingForPeers(
   blockers: readonly Blocker[],
   self: WaitingPeer,
+  peers: PeerStates,
   members: readonly Member[],
   waitedMs = 0,
 ): Problem {
@@ -161,13 +163,14 @@ export function waitingForPeers(
     severity: 'note',
     subject: 'volume',
     message: `volume ${volumeDescriptions[self.content]}; waiting for ${reasons.join('; ')}`,
-    ...chooseAdvice(blockers, self, members, waitedMs),
+    ...chooseAdvice(blockers, self, peers, members, waitedMs),
   };
 }
 
 function chooseAdvice(
   blockers: readonly Blocker[],
   self: WaitingPeer,
+  peers: PeerStates,
   members: readonly Member[],
   waitedMs: number,
 ): Advice {
@@ -176,13 +179,9 @@ function chooseAdvice(
   const cause = causesByPriority.find((candidate) => causes.includes(candidate));
   if (cause === undefined) return { fix: '' };
   const ids = blockers.filter((blocker) => blocker.cause === cause).map(({ id }) => id);
-  if (cause === 'ensemble-still-running' && self.replacedEnsembleId !== undefined)
-    return {
-      fix: restoreFix(
-        self,
-        ids.map((id) => serverName(id, members)),
-      ),
-    };
+  const names = new Map(ids.map((id) => [id, serverName(id, members)]));
+  const restoreFix = cause === 'ensemble-still-running' && buildRestoreFix(self, peers, names);
+  if (restoreFix) return { fix: restoreFix };
   // The message also lists peers that need no action, or another one.
   const subset = ids.length < blockers.length ? ` (${ids.map((id) => `server ${id}`).join(', ')})` : '';
   const advice = buildFixes(`these servers${subset}`, waitedMs >= missingPodsAfterMs)[cause];
@@ -191,16 +190,6 @@ function chooseAdvice(
 
 function withPodSteps(fix: string, ...steps: readonly string[]): Advice {
   return { fix, inPod: { fix: [fix, ...steps].join('; ') } };
-}
-
-/** A member that is already waiting must not restart, because it could then miss this server and resume the old ensemble. */
-function restoreFix(self: WaitingPeer, running: readonly string[]): string {
-  const resync = `run zk-member resync --ensemble=${self.replacedEnsembleId} here`;
-  // After the acceptance, members may have set their data aside, and only a serving quorum shows that it is still complete.
-  const undo = hasAcceptedRecovery(self)
-    ? `if the other members are serving and you want to keep their data, ${resync}`
-    : `to keep the other members' data, wait until the restore expires, or ${resync}`;
-  return `${undo}; to complete the restore, which discards every write that is not in the backup, restart all other members that are not waiting yet: ${running.join(', ')}; restart only the process or container, because a firewall can admit a new address too late (docs/restore.md#restart-in-place)`;
 }
 
 export function unknownPeer(id: number): Problem {

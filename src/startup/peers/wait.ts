@@ -77,7 +77,7 @@ export async function waitToStart(
         if (record?.allowsBootstrap) exchange.announce({ mayHaveServed: false });
         else await exchange.waitForNextReply();
       } else if (decision.kind === 'wait') {
-        reasons = explainWait(server, decision.waitingFor, io.nowMs() - startedMs);
+        reasons = explainWait(server, decision.waitingFor, exchange.peers, io.nowMs() - startedMs);
         logWait(reasons);
         await exchange.waitForNextReply();
       } else {
@@ -156,9 +156,12 @@ function withdrawStartForRestore(exchange: Exchange): boolean {
 function explainWait(
   { self, otherMembers, notes }: StartingServer,
   blockers: readonly Blocker[],
+  peers: PeerStates,
   waitedMs: number,
 ): readonly Problem[] {
-  return blockers.length > 0 ? [waitingForPeers(blockers, self, otherMembers, waitedMs), ...notes] : notes;
+  return blockers.length > 0
+    ? [waitingForPeers(blockers, self, peers, otherMembers, waitedMs), ...notes]
+    : notes;
 }
 
 /** Returns a function that logs why the server is waiting, if a note is due. */

@@ -83,7 +83,7 @@ async function decideWith(
     [3, third],
   ]);
   const decision = decide(self, peers);
-  if (decision.kind === 'wait') return [waitingForPeers(decision.waitingFor, self, peerMembers)];
+  if (decision.kind === 'wait') return [waitingForPeers(decision.waitingFor, self, peers, peerMembers)];
   if (decision.kind === 'reject-standalone' || decision.kind === 'reject-member-list')
     return [incompatiblePeer(decision, self, peers, peerMembers)];
   throw new Error(`expected a problem, got the decision ${decision.kind}`);

@@ -1,5 +1,5 @@
 // Tests the fixes that a server prints while it waits for its peers.
-import { expect, it, vi } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import { runsInPod } from '../../../../src/base/pod.ts';
 import { selectFix } from '../../../../src/base/problem.ts';
 import { type BlockCause, describeBlocker } from '../../../../src/startup/decision/blocker.ts';
@@ -13,7 +13,7 @@ function fixFor(self: Partial<WaitingPeer>, ...causes: readonly BlockCause[]): s
   const blockers = causes.map((cause, index) => ({ id: index + 2, reason: '', cause }));
   // The note reads no other field.
   return selectFix(
-    waitingForPeers(blockers, { content: 'data', ...self } as WaitingPeer, [], 60_000),
+    waitingForPeers(blockers, { content: 'data', ...self } as WaitingPeer, new Map(), [], 60_000),
     runsInPod(),
   ).fix;
 }
@@ -29,6 +29,49 @@ it('advises waiting for the expiry only until the restore is accepted', () => {
   expect(fixFor({ ...source, proposedIdentity: originalIdentity }, 'ensemble-still-running')).not.toContain(
     'expires',
   );
+});
+
+describe('a restore that waits for running members', () => {
+  const { id } = originalIdentity;
+  const serving = { kind: 'serving', identity: originalIdentity } as PeerState;
+  const withoutQuorum = { kind: 'running-without-quorum', identity: originalIdentity } as PeerState;
+  const withoutId = { kind: 'serving' } as PeerState;
+  const foreign = { ...originalIdentity, id: 'a1' };
+
+  /** Server 2 is running, and server 3 is not a blocker. */
+  function restoreFix(self: Partial<WaitingPeer>, ...states: readonly PeerState[]): string {
+    const source = { content: 'data', holdsRestoredBackup: true, ...self } as WaitingPeer;
+    const peers = new Map(states.map((state, index) => [index + 2, state]));
+    return waitingForPeers([{ id: 2, reason: '', cause: 'ensemble-still-running' }], source, peers, []).fix;
+  }
+
+  it.each([
+    ['none', serving],
+    ['none', withoutQuorum],
+    ['a1', serving],
+    [undefined, serving],
+  ])(
+    'advises another restore if it replaces %s instead of their ensemble (%#)',
+    (replacedEnsembleId, state) => {
+      const fix = restoreFix({ replacedEnsembleId }, state);
+      expect(fix).toMatch(new RegExp(`resync --ensemble=${id} .*zk-restore --replace-ensemble=${id} FILE$`));
+      expect(fix).not.toMatch(/restart|expires/);
+    },
+  );
+
+  it.each([
+    ['their ensemble', id, [serving]],
+    ['an ensemble without an ID', 'none', [withoutId]],
+    ['an ensemble whose ID they do not report', id, [withoutId]],
+    ["a waiting member's ensemble", 'a1', [serving, waiting({ identity: foreign })]],
+    ['their ensemble, alongside a foreign volume', 'none', [withoutId, waiting({ identity: foreign })]],
+  ])('advises a restart if it replaces %s', (_title, replacedEnsembleId, states) => {
+    expect(restoreFix({ replacedEnsembleId }, ...states)).toContain('restart all other members that');
+  });
+
+  it('advises no restore for a recovery', () => {
+    expect(restoreFix({ holdsRestoredBackup: false }, serving)).not.toContain('restore');
+  });
 });
 
 it('names the pod management policy if too few members are present', () => {
