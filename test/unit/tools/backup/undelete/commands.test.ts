@@ -12,6 +12,12 @@ import { temporaryDirectory } from '../../../../support/process/run.ts';
 import { Deployment } from '../../../../support/undelete/deployment.ts';
 import { errorCodes } from '../../../../support/undelete/simulated-server.ts';
 
+it('warns of a key without a certificate', async () => {
+  await using zk = await Deployment.start();
+  zk.create('/app');
+  expect((await zk.undo(zk.delete('/app'), '--key=absent.key')).outcome).toEqual([0, 'setting-ignored']);
+});
+
 describe('sequence counters', () => {
   async function withConsumedNumbers(): Promise<readonly [Deployment, string]> {
     const zk = await Deployment.start();
