@@ -34,7 +34,8 @@ export function lacksRestoredLogs(history: History | undefined, { fingerprint, m
   const closingLog = history && isJustRestored(history) ? history.started.before.newestLog : null;
   if (closingLog === null) return false;
   const { epoch, newestLog, newestSnapshot } = fingerprint;
-  // A server that runs without the toolkit leaves the history unchanged, but writes an epoch or a snapshot.
+  // A server that runs without the toolkit leaves the history unchanged, so a new epoch or snapshot also ends this check. A
+  // standalone 3.4 may write neither, but passes, because its logs stay in the closing log's epoch.
   const isAsRestored = epoch?.value === epochOf(closingLog) && (newestSnapshot ?? 0n) < closingLog;
   return isAsRestored && (misplaced !== undefined || epochOf(newestLog ?? 0n) !== epochOf(closingLog));
 }
