@@ -5,16 +5,16 @@
 #   START_SCRIPTS_TRACKED  set if the toolkit was the container's first command, so that no script can have run before it
 
 # Empty, except in a copy of the image's file system.
-image_root=${BASH_SOURCE%/opt/zk-bootstrap/*}
-official_entrypoint=$image_root/docker-entrypoint.sh
-bitnami_dir=$image_root/opt/bitnami/scripts/zookeeper
-confluent_dir=$image_root/etc/confluent/docker
-start_scripts=("$official_entrypoint" {"$bitnami_dir","$image_root"}/{entrypoint,run}.sh "$confluent_dir"/{run,launch})
-setup_scripts=("$bitnami_dir"{/setup,-env}.sh "${bitnami_dir%/*}/libzookeeper.sh" "$confluent_dir"/{configure,ensure})
+_zk_image_root=${BASH_SOURCE%/opt/zk-bootstrap/*}
+_zk_official_entrypoint=$_zk_image_root/docker-entrypoint.sh
+_zk_bitnami_dir=$_zk_image_root/opt/bitnami/scripts/zookeeper
+_zk_confluent_dir=$_zk_image_root/etc/confluent/docker
+_zk_start_scripts=("$_zk_official_entrypoint" {"$_zk_bitnami_dir","$_zk_image_root"}/{entrypoint,run}.sh "$_zk_confluent_dir"/{run,launch})
+_zk_setup_scripts=("$_zk_bitnami_dir"{/setup,-env}.sh "${_zk_bitnami_dir%/*}/libzookeeper.sh" "$_zk_confluent_dir"/{configure,ensure})
 
 # is_replaced PATH: true if the file differs from the copy that the image's build has saved.
 is_replaced() {
-  local original=$image_root/usr/share/zk-bootstrap/originals${1#"$image_root"} before='' now=''
+  local original=$_zk_image_root/usr/share/zk-bootstrap/originals${1#"$_zk_image_root"} before='' now=''
   [[ -f $1 && -f $original ]] || return
   IFS= read -rd '' before <"$original"
   IFS= read -rd '' now 2>/dev/null <"$1"
@@ -44,7 +44,7 @@ track_command() {
   (($#)) || return 0
   # A file command, as in `chmod +x SCRIPT`, names a script without running it.
   IFS=$' \t\n;&|()"\'' read -rd '' -a words < <(echo "$*" | sed -E 's/\b(cat|chmod|chown|cp|ls|sed) [^;&|]*//g')
-  for path in "${start_scripts[@]}" "${setup_scripts[@]}"; do
+  for path in "${_zk_start_scripts[@]}" "${_zk_setup_scripts[@]}"; do
     for word in "${words[@]}"; do
       [[ $word -ef $path ]] && is_replaced "$path" && ! was_called "$path" && export START_SCRIPTS_CALLED+=":$path"
     done

@@ -18,7 +18,7 @@ const startAliases = [
   ...[official, '@/opt/docker-entrypoint.sh', `${confluent}/run`, `${confluent}/launch`],
   ...['@', bitnami].flatMap((directory) => [`${directory}/entrypoint.sh`, `${directory}/run.sh`]),
 ];
-const nodeStub = `[ $command_name = zk-entrypoint ] || exec echo $command_name "$@"
+const nodeStub = `[ $_zk_command_name = zk-entrypoint ] || exec echo $_zk_command_name "$@"
 case $1 in '' | -* | zkServer.sh) STARTED_BY_ENTRYPOINT=true exec zkServer.sh start-foreground ;; esac
 exec "$@"`;
 const serverStub = `ZOOCFG=@/conf/zoo.cfg; . ${bin}/internal/warn-unprotected.sh
