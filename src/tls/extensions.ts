@@ -54,7 +54,8 @@ export function hasUnknownExtension(x509: X509Certificate): boolean {
 /** Returns the maximum number of intermediate CAs below this CA, or undefined if there is no limit. */
 export function pathLength(x509: X509Certificate): number | undefined {
   const fields = parseDer(findExtensionContent(x509, basicConstraintsOid));
-  return fields.find(({ tag }) => tag === integerTag)?.content.readUInt8();
+  const bytes = fields.find(({ tag }) => tag === integerTag)?.content;
+  return bytes?.reduce((value, byte) => value * 256 + byte, 0);
 }
 
 /** Returns the DNS subtrees in a CA's name constraints. An empty `permitted` list permits every name. */
