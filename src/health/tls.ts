@@ -84,8 +84,12 @@ export function hasCertificateFlag({ ca, cert, pkcs12 }: TargetFlags): boolean {
   return [ca, cert, pkcs12].some((file) => file !== undefined);
 }
 
+function usesKeyFlags({ cert, pkcs12 }: Omit<TargetFlags, 'timeout'>): boolean {
+  return cert !== undefined || pkcs12 !== undefined;
+}
+
 export function checkKeyFlags(flags: Omit<TargetFlags, 'timeout'>): readonly Problem[] {
-  if (flags.cert !== undefined || flags.pkcs12 !== undefined) return [];
+  if (usesKeyFlags(flags)) return [];
   const unused = (['key', 'passphrase-file'] as const).filter((flag) => flags[flag] !== undefined);
   return unused.map((flag) => ({
     id: 'setting-ignored',
@@ -99,6 +103,7 @@ export function checkKeyFlags(flags: Omit<TargetFlags, 'timeout'>): readonly Pro
 function readFlagFiles(flags: TargetFlags): OpenSslFiles {
   const read = (flag: 'ca' | 'cert' | 'key' | 'passphrase-file') =>
     flags[flag] === undefined ? undefined : readFile(`--${flag}`, flags[flag]);
+  if (!usesKeyFlags(flags)) return { options: { ca: read('ca') }, pathBySetting: {} };
   const cert = read('cert');
   const pfx = flags.pkcs12 === undefined ? undefined : readStore('--pkcs12', flags.pkcs12).content;
   const passphrase = read('passphrase-file')

@@ -47,6 +47,13 @@ describe('readTls with files from flags', () => {
     ).toBeDefined();
   });
 
+  it('reads no key or passphrase without a certificate', async () => {
+    using directory = temporaryDirectory();
+    const { cert } = await createCredentials(directory.path);
+    for (const unused of [{ key: '/nowhere' }, { key: cert }, { 'passphrase-file': '/nowhere' }])
+      expect(readTls({ ca: cert, ...unused }, undefined, new Map()).secureContext).toBeDefined();
+  });
+
   it('rejects unreadable and unusable files', async () => {
     using directory = temporaryDirectory();
     const { cert, store } = await createCredentials(directory.path);
@@ -54,8 +61,6 @@ describe('readTls with files from flags', () => {
     expect(read({ cert: '/nowhere' })).toThrow(usageError('tls-file-unreadable', '--cert'));
     expect(read({ ca: directory.path })).toThrow(usageError('tls-file-unreadable', '--ca'));
     expect(read({ cert })).toThrow(usageError('tls-files-unusable', '--cert'));
-    expect(read({ ca: cert, key: cert })).toThrow(usageError('tls-files-unusable', '--key'));
-    expect(read({ ca: cert, key: cert })).toThrow(`--key=${cert} cannot`);
     expect(read({ cert, key: store })).toThrow(`--cert=${cert} with --key=${store} cannot`);
     expect(read({ pkcs12: store })).toThrow(usageError('tls-files-unusable', '--pkcs12'));
     expect(read({ pkcs12: cert })).toThrow(usageError('tls-files-unusable', '--pkcs12'));
