@@ -78,7 +78,9 @@ describe('a value without an evident meaning', () => {
   });
 
   it("gets no assignment for another image's server ID", () => {
-    expect(fixesFor(buildImageServer({ ZOO_MY_ID: 'two' }))).toEqual(['correct ZOO_MY_ID']);
+    expect(fixesFor(buildImageServer({ ZOO_MY_ID: 'two' }))).toEqual([
+      'correct ZOO_MY_ID, or unset it to derive the ID from the host name',
+    ]);
   });
 });
 

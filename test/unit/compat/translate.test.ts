@@ -147,9 +147,43 @@ describe('server ID', () => {
   };
   const zoo1 = buildHost('zoo1', false);
 
+  it("notes that it ignores a pod's name in favor of myid", () => {
+    const { translation } = translateEnvironment(
+      { ZOO_MY_ID: 'zk-2', ZOO_SERVERS: threeMembers },
+      { volume },
+    );
+    expect(translation.problems).toContainEqual(
+      expect.objectContaining({ id: 'foreign-variables-ignored', severity: 'note', subject: 'ZOO_MY_ID' }),
+    );
+  });
+
+  it("offers to remove a pod's name if there is no myid, which then derives the ID", () => {
+    const { settings } = translateEnvironment(
+      { ZOO_MY_ID: 'zoo1', ZOO_SERVERS: threeMembers },
+      { host: zoo1 },
+    );
+    expect(settings.problems).toMatchObject([
+      { id: 'invalid-value', fix: expect.stringContaining('unset it') },
+    ]);
+    expect(resolveId({ ZOO_SERVERS: threeMembers }, { host: zoo1 })).toBe(1);
+  });
+
   it.each([
     ['prefers the variable', { ZOO_MY_ID: '3', ZOO_SERVERS: threeMembers }, {}, 3],
     ['falls back to myid on the volume', { ZOO_SERVERS: threeMembers }, { volume }, 3],
+    ["prefers myid to a pod's name", { ZOO_MY_ID: 'zk-2', ZOO_SERVERS: threeMembers }, { volume }, 3],
+    [
+      'rejects a number that differs from myid',
+      { ZOO_MY_ID: '2', ZOO_SERVERS: threeMembers },
+      { volume },
+      ['id-differs-from-volume'],
+    ],
+    [
+      'rejects a number that is out of range',
+      { ZOO_MY_ID: '1000', ZOO_SERVERS: threeMembers },
+      { volume },
+      ['invalid-value'],
+    ],
     [
       'reads only the first line of myid',
       { ZOO_SERVERS: threeMembers },

@@ -27,14 +27,14 @@ it.each([
   });
 });
 
-it.each(['3', 'x'])(
-  'ZOO_MY_ID=%s takes precedence over a myid of 3, and the translation reports no error',
-  (text) => {
-    const { settings, translation } = translateEnvironment({ ZOO_MY_ID: text }, volumeWithId('3\n'));
-    expect(errorIds(translation.problems)).toEqual([]);
-    expect(settings.origins.myId).toMatchObject({ displayName: 'ZOO_MY_ID', text });
-  },
-);
+it.each([
+  ['3', 'ZOO_MY_ID'],
+  ['x', '/data/myid'],
+])('with ZOO_MY_ID=%s and a myid of 3, takes the ID from %s without an error', (text, displayName) => {
+  const { settings, translation } = translateEnvironment({ ZOO_MY_ID: text }, volumeWithId('3\n'));
+  expect(errorIds(translation.problems)).toEqual([]);
+  expect(settings.origins.myId).toMatchObject({ displayName, text: '3' });
+});
 
 it("prefers ZK_MY_ID to the image's variable when selecting the local member in zoo.cfg", () => {
   const text = 'dataDir=/data\ninitLimit=5\nsyncLimit=2\nserver.1=a:1:2;2191\nserver.2=b:1:2;2192';
