@@ -167,6 +167,28 @@ describe('a custom script that writes zoo.cfg', () => {
   });
 });
 
+it('has one match for the pattern with which scripts find the release', async () => {
+  const command = ['sh', '-c', 'ls "$(echo /apache-zookeeper-*)/bin/zkCli.sh"'];
+  expect(await runContainer({ image, command })).toMatchObject({
+    stdout: '/apache-zookeeper-bin/bin/zkCli.sh',
+  });
+});
+
+it("warns that Bitnami's directory is on none of the image's volumes, unless the user mounts one", async () => {
+  const preview = {
+    image,
+    command: ['zk-gen-config', '--print'],
+    env: { ALLOW_ANONYMOUS_LOGIN: 'yes', ZK_STRICT: 'true' },
+  };
+  expect(await runContainer(preview)).toMatchObject({
+    status: 0,
+    stderr: expect.stringContaining('warning[data-not-on-volume]'),
+  });
+  await using volume = await createVolume();
+  const { status, stderr } = await runContainer({ ...preview, volumes: [`${volume.name}:/bitnami`] });
+  expect({ status, stderr }).toEqual({ status: 0, stderr: expect.not.stringContaining('warning[') });
+});
+
 const confPaths = ['/conf', '/opt/zookeeper/conf', '/opt/bitnami/zookeeper/conf'];
 
 it.each(confPaths)('shows a mount at %s in every configuration directory', async (path) => {

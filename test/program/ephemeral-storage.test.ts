@@ -82,6 +82,37 @@ describe.runIf(process.getuid?.() === 0)('in a container', () => {
     expect(await validate(server)).toEqual({ status, ids });
   });
 
+  it.each<readonly [string, Deployment['environment'], 'mount' | 'mountTmpfs', readonly string[], string[]]>([
+    [
+      "warns about Bitnami's directory",
+      { ALLOW_ANONYMOUS_LOGIN: 'yes' },
+      'mount',
+      [],
+      ['data-not-on-volume'],
+    ],
+    ["accepts Bitnami's directory on a volume", { ALLOW_ANONYMOUS_LOGIN: 'yes' }, 'mount', ['/bitnami'], []],
+    [
+      "accepts Bitnami's directory on a tmpfs",
+      { ALLOW_ANONYMOUS_LOGIN: 'yes' },
+      'mountTmpfs',
+      ['/bitnami'],
+      [],
+    ],
+    ["accepts the official image's directory", { ZOO_MY_ID: '1' }, 'mount', [], []],
+    ['accepts a chosen directory', { ZK_REPLICAS: '1', ZK_DATA_DIR: '/zk' }, 'mount', [], []],
+  ])("%s alongside the image's anonymous volumes", async (_title, variables, mount, paths, ids) => {
+    using server = new Deployment();
+    server.environment = {
+      ...compatImage,
+      ...variables,
+      ...strict,
+      ZK_CONF_DIR: '/conf',
+    };
+    for (const path of ['/data', '/datalog']) server.mountAnonymous(path);
+    server[mount](...paths);
+    expect(await validate(server)).toEqual({ status: 0, ids });
+  });
+
   it.each([
     [1, 'zk-restore'],
     [2, 'zk-restore'],
