@@ -137,7 +137,7 @@ function suggestFix(definition: SettingDefinition, origin: Origin): string {
     return `set ${origin.displayName} to ${intended} (quotes must not become part of the value)`;
   if (intended !== undefined) return assign(intended);
   if (definition === settingsTable.members) return `${correct}, in the form ${definition.example}`;
-  if (definition === settingsTable.myId)
+  if (definition === settingsTable.myId && origin.source !== 'file')
     return `${correct}, or ${remove} to derive the ID from the host name`;
   return definition.default === undefined ? correct : `${correct}, or ${remove} for the default`;
 }

@@ -157,6 +157,14 @@ describe('server ID', () => {
     );
   });
 
+  it('does not offer to unset an invalid myid file', () => {
+    const { settings } = translateEnvironment(
+      { ZOO_SERVERS: threeMembers },
+      { volume: { ...volume, myId: '300' } },
+    );
+    expect(settings.problems).toMatchObject([{ fix: 'correct the file' }]);
+  });
+
   it("offers to remove a pod's name if there is no myid, which then derives the ID", () => {
     const { settings } = translateEnvironment(
       { ZOO_MY_ID: 'zoo1', ZOO_SERVERS: threeMembers },
@@ -171,6 +179,12 @@ describe('server ID', () => {
   it.each([
     ['prefers the variable', { ZOO_MY_ID: '3', ZOO_SERVERS: threeMembers }, {}, 3],
     ['falls back to myid on the volume', { ZOO_SERVERS: threeMembers }, { volume }, 3],
+    [
+      'rejects a quoted number',
+      { ZOO_MY_ID: '"2"', ZOO_SERVERS: threeMembers },
+      { volume },
+      ['invalid-value'],
+    ],
     ["prefers myid to a pod's name", { ZOO_MY_ID: 'zk-2', ZOO_SERVERS: threeMembers }, { volume }, 3],
     [
       'rejects a number that differs from myid',
