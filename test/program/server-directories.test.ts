@@ -149,7 +149,7 @@ describe.each<[keyof typeof endings, string, string, string[]]>([
   });
 });
 
-describe('a startup that ended with another log directory than zoo.cfg', () => {
+describe('a startup that has ended, and whose log directory differs from zoo.cfg', () => {
   async function createWithEndedStartup() {
     const container = await createContainer();
     const { exec, flagsOf, hold, startup, path } = container;
@@ -177,6 +177,12 @@ describe('a startup that ended with another log directory than zoo.cfg', () => {
       expect(hasRestoredLogs(`${path}/live-log`)).toBe(true);
     },
   );
+
+  it('is not running merely because its log directory is locked', async () => {
+    const { path, findTarget } = await createWithEndedStartup();
+    using _lock = await holdLock(`${path}/other-log`);
+    expect(await findTarget()).toEqual({ volume: 'live', warnsOf: ['live'] });
+  });
 
   it("restores to that startup's directories with the flags in the warning", async () => {
     const { exec, backup, environment, startup, savedFlags, path } = await createWithEndedStartup();

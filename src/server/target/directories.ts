@@ -1,5 +1,6 @@
 // Resolves the data and log directories that zk-backup and zk-restore act on. A command under `kubectl exec` or in a temporary
-// container does not see the server's flags, so it relies on the files that startup has written.
+// container does not see the server's flags, so it relies on the files that startup has written. zk-member needs more than
+// the directories, so it takes all of the latest startup's flags instead, and uses this result only to check its own flags.
 import { existsSync, realpathSync } from 'node:fs';
 import { ignoreErrors, readText } from '../../base/files.ts';
 import { isLocked } from '../../base/lock.ts';
@@ -13,7 +14,7 @@ export interface LocalTarget {
   readonly settings: Settings;
   /** The directories that the command acts on. */
   readonly dirs: DataDirs;
-  /** The server's directories from step 2 or 3. A second pair is from a startup that has ended, and that zoo.cfg outranks. */
+  /** The server's directories from step 2 or 3. If no server is running, the pair from step 5 follows. */
   readonly serverDirs: readonly DataDirs[];
   /** The log directory that the server pairs with `dirs.dataDir`, even if a setting overrides it. */
   readonly serverLogDir: string | undefined;

@@ -23,7 +23,7 @@ export function buildRestoreFix(
       : `to keep the other members' data, wait until the restore expires, or ${resync}`;
   // A member that is already waiting must not restart, because it could then miss this server and resume the old ensemble.
   const complete = unnamedId
-    ? `restore again while the other members run, because this restore does not name their ensemble; run this here with any earlier --to-time or --to-zxid, and add any flag that it prints: zk-restore --replace-ensemble=${unnamedId} FILE`
+    ? `restore again while the other members run, because this restore does not name their ensemble; run this here with the server's flags and any earlier --to-time or --to-zxid, and add any flag that it prints: zk-restore --replace-ensemble=${unnamedId} FILE`
     : `restart all other members that are not waiting yet: ${[...running.values()].join(', ')}; restart only the process or container, because a firewall can admit a new address too late (docs/restore.md#restart-in-place)`;
   return `${undo}; to complete the restore, which discards every write that is not in the backup, ${complete}`;
 }
