@@ -58,6 +58,40 @@ it('raises a short grace period for auto membership, with a warning', async () =
   expect(await renderNotes(values)).toContain('terminationGracePeriodSeconds was raised from 30 to 60');
 });
 
+describe('the rollingUpdate options that an earlier upgrade left in the values', () => {
+  // Bitnami's values have the empty map.
+  it.each([{ partition: 2 }, { partition: 0 }, { maxUnavailable: 1 }, {}, null])(
+    'are omitted with OnDelete: %j',
+    async (rollingUpdate) => {
+      const { spec } = await statefulSetWith({ updateStrategy: { type: 'OnDelete', rollingUpdate } });
+      expect(spec.updateStrategy).toEqual({ type: 'OnDelete' });
+    },
+  );
+
+  const withPartition = (partition: number | null, type = 'RollingUpdate') => ({
+    updateStrategy: { type, rollingUpdate: { partition } },
+  });
+
+  it.each([1, 2, 3])('cause a warning that names the reset while partition %i applies', async (partition) => {
+    expect(await renderNotes(withPartition(partition))).toMatch(
+      new RegExp(
+        `^Warning: .*partition is ${partition}\\b.*\\n.* updateStrategy.rollingUpdate.partition: 0`,
+        'm',
+      ),
+    );
+  });
+
+  it.each([
+    {},
+    withPartition(0),
+    withPartition(null),
+    withPartition(2, 'OnDelete'),
+    { ...withPartition(2), diagnosticMode: true },
+  ])('cause no warning with %j', async (values) => {
+    expect(await renderNotes(values)).not.toContain('partition');
+  });
+});
+
 describe('a change to the PVC templates', () => {
   const logs = (storage: string) => ({ persistence: { logs: { enabled: true, storage } } });
 

@@ -11,7 +11,6 @@ import {
   helmTemplate,
   type Manifest,
   parseManifests,
-  renderChart,
   renderNotes,
 } from '../support/kubernetes/manifests.ts';
 import { incubatorValues } from '../support/kubernetes/renderings.ts';
@@ -172,14 +171,6 @@ const invalidValues: readonly (readonly [label: string, values: object, messages
     'an unknown strategy',
     { updateStrategy: { type: 'Recreate' } },
     ['updateStrategy.type: expected one of RollingUpdate, OnDelete'],
-  ],
-  [
-    'a partition without a rolling update',
-    { updateStrategy: { type: 'OnDelete', rollingUpdate: { partition: 1 } } },
-    [
-      'updateStrategy.rollingUpdate cannot be combined with updateStrategy.type: OnDelete',
-      'fix: set updateStrategy.rollingUpdate: null',
-    ],
   ],
   [
     'an unknown log level',
@@ -551,11 +542,6 @@ it.each([
   ['global values from a parent chart', { global: { storageClass: 'fast' } }],
 ])('the chart accepts %s', async (_label, values) => {
   expect(await helmTemplate(values)).toMatchObject({ status: 0, stderr: '' });
-});
-
-it("omits the empty rollingUpdate of Bitnami's values with OnDelete", async () => {
-  const manifests = await renderChart({ updateStrategy: { type: 'OnDelete', rollingUpdate: {} } });
-  expect(findManifest(manifests, 'StatefulSet').spec.updateStrategy).toEqual({ type: 'OnDelete' });
 });
 
 it('renders a custom Istio proxy configuration without a duplicate key', async () => {

@@ -247,6 +247,7 @@ it("prints repair steps with the parent chart's value names", async () => {
     'upgrade',
   );
   expect(stderr).toContain(' zookeeper.updateStrategy.type=OnDelete');
+  expect(stderr).toContain(' zookeeper.updateStrategy.rollingUpdate.partition=0');
   expect(stderr).toContain(' zookeeper.rolloutCheck.enabled=false');
   expect(stderr).toContain('kubectl -n default delete pod myzk-zookeeper-0');
 });

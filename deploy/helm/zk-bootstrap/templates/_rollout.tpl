@@ -19,9 +19,16 @@ isPair: true
 {{- if eq (include "zk.membership" .) "static" }}
 staticServers: {{ int .Values.servers }}
 {{- end }}
-{{- if and (eq .Values.updateStrategy.type "RollingUpdate") (not .Values.diagnosticMode) }}
-partition: {{ get .Values.updateStrategy "rollingUpdate" | default dict | dig "partition" 0 | int }}
+{{- with include "zk.partition" . }}
+partition: {{ . }}
 {{- end }}
+{{- end -}}
+
+{{/* Returns the lowest ordinal that a rolling update replaces, or nothing if the StatefulSet uses OnDelete. */}}
+{{- define "zk.partition" -}}
+{{- if and (eq .Values.updateStrategy.type "RollingUpdate") (not .Values.diagnosticMode) -}}
+{{- get .Values.updateStrategy "rollingUpdate" | default dict | dig "partition" 0 | int -}}
+{{- end -}}
 {{- end -}}
 
 {{/* Returns the path of this chart's values in its parent charts, such as "zookeeper.". It is empty without a parent. */}}

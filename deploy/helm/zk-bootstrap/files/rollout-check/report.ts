@@ -61,6 +61,8 @@ function listRepairSteps(operation: Operation, { unready }: QuorumLoss): readonl
   const kubectl = `kubectl -n ${operation.namespace}`;
   const pods = podNames(operation, unready);
   const strategy = `${operation.valuePrefix}updateStrategy.type`;
+  // The values may still have the partition of a trial, which would leave the other pods as they are.
+  const partition = `${operation.valuePrefix}updateStrategy.rollingUpdate.partition`;
   return [
     `Wait for ${pods} or repair the cause, then repeat the ${operation.action}. This command shows the cause:`,
     `  ${kubectl} describe pod ${pods}`,
@@ -69,7 +71,8 @@ function listRepairSteps(operation: Operation, { unready }: QuorumLoss): readonl
     `2. Recreate ${pods}. If the log then says that startup is on hold, run its fix while you wait:`,
     `  ${kubectl} delete pod ${pods}`,
     `  until ${kubectl} wait --for=condition=Ready pod ${pods} --timeout=5m; do sleep 1; done`,
-    `3. When every pod is ready, deploy with those values and ${strategy}=RollingUpdate, which updates the other pods.`,
+    `3. When every pod has been ready for minReadySeconds, update the other pods: deploy with those values,`,
+    `   ${strategy}=RollingUpdate and ${partition}=0.`,
   ];
 }
 
