@@ -68,7 +68,7 @@ describe('backups', () => {
     const variables = Object.entries(s3.environment).map(([name, value]) => `${name}=${value}\n`);
     release.namespace.write('s3.env', variables.join(''));
     await release.runShell(`${createSecret}${setDestination}`);
-    await release.runShell(`helm upgrade zk ${chart} --reuse-values --set diagnosticMode=true`);
+    await release.runShell(`helm upgrade zk ${chart} --reset-then-reuse-values --set diagnosticMode=true`);
     await stopServer('zk-0');
     const log = await release.runShell(runJob);
     expect(log).toContain('warning[backup-pod-skipped]: zk-0');

@@ -31,12 +31,13 @@ describe('a Helm release', () => {
       await release.runAndSettle('helm rollback zk', 3);
     });
 
-  scenario('reuse-values', () =>
-    release.measureDuring(3, async () => {
-      await release.runAndSettle(`helm upgrade zk ${chart} --reuse-values`, 3);
-      await release.runAndSettle('helm rollback zk', 3);
-    }),
-  );
+  for (const flag of ['reuse-values', 'reset-then-reuse-values'] as const)
+    scenario(flag, () =>
+      release.measureDuring(3, async () => {
+        await release.runAndSettle(`helm upgrade zk ${chart} --${flag}`, 3);
+        await release.runAndSettle('helm rollback zk', 3);
+      }),
+    );
 
   scenario('rollback-mode-and-size', () =>
     release.measureDuring(3, async () => {
@@ -63,7 +64,9 @@ describe('a Helm release', () => {
     'rollback-diagnostic',
     () =>
       release.measureDuring(3, async () => {
-        await release.runShell(`helm upgrade zk ${chart} --reuse-values --set diagnosticMode=true`);
+        await release.runShell(
+          `helm upgrade zk ${chart} --reset-then-reuse-values --set diagnosticMode=true`,
+        );
         expect(await release.runShell(readSectionCode(guide, 'Inspect a volume').join('\n'))).toContain(
           'currentEpoch',
         );
@@ -165,6 +168,19 @@ describe('a Helm release', () => {
     },
     whenDynamic,
   );
+});
+
+scenario('remove-value', async () => {
+  const release = await Release.create('remove-value');
+  const readPodSpec = async () => (await release.namespace.pod('zk-0')).spec;
+  const values = 'servers=1,settings.ZK_ENSEMBLE_STATE=new,resources.limits.memory=null';
+  await release.runAndSettle(`helm install zk ${chart} -f values.yaml --set ${values}`, 1);
+  expect(JSON.stringify(await readPodSpec())).toContain('ZK_ENSEMBLE_STATE');
+  await release.runAndSettle(readSectionCode(guide, 'Change or remove a value').join(''), 1);
+  const spec = await readPodSpec();
+  expect(JSON.stringify(spec)).not.toContain('ZK_ENSEMBLE_STATE');
+  expect(spec.containers[0].resources.limits).toBeUndefined();
+  return { note: 'an earlier `null` that means "none" is kept' };
 });
 
 scenario('rollback-rejected', async () => {

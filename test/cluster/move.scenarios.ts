@@ -1,7 +1,7 @@
 // Moves an ensemble of 100,000 znodes into the chart, as docs/moving.md describes, while one session keeps writing.
 import { expect } from 'vitest';
 import { stringify } from 'yaml';
-import { readSectionLines } from '../support/documents/blocks.ts';
+import { readSectionCode, readSectionLines } from '../support/documents/blocks.ts';
 import { until } from '../support/process/poll.ts';
 import { createAuthority } from '../support/tls/authority.ts';
 import { exportKey } from '../support/tls/secrets.ts';
@@ -129,6 +129,11 @@ async function move(source: Namespace, target: Namespace, values: object = {}): 
 
   await target.untilReplaced(['zk-1'], () => target.kubectl('delete', 'pod/zk-1'));
   await target.untilReady(['zk-1']);
+  expect(await check()).toMatch(/^ok: 3 of 3 serve, zk-\d leads$/m);
+
+  await target.runShell(`${readSectionCode('docs/moving.md', 'Retire the source').join('')}
+    kubectl rollout status statefulset/zk --timeout=5m`);
+  expect(await target.kubectl('get', 'statefulset,networkpolicy', '-o=yaml')).not.toContain(source.name);
   expect(await check()).toMatch(/^ok: 3 of 3 serve, zk-\d leads$/m);
   return measurements;
 }

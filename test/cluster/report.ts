@@ -54,6 +54,9 @@ export const scenarios = {
   'helm-3-5': '`helm upgrade` from 3 to 5 servers',
   'helm-5-3': '`helm upgrade` from 5 to 3 servers',
   'reuse-values': '`helm upgrade --reuse-values` with the values of an earlier release, then roll back',
+  'reset-then-reuse-values':
+    '`helm upgrade --reset-then-reuse-values` from an earlier release, then roll back',
+  'remove-value': 'Remove a value with `null`',
   'rollback-mode-and-size': 'Upgrade from static 3 to dynamic 3 to dynamic 5, then roll back to static 3',
   'rollback-static': 'Upgrade to `membership=static`, then roll back',
   'rollback-size': 'Upgrade to `servers=5`, then roll back',

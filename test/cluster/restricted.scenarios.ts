@@ -31,7 +31,7 @@ scenario('restricted', async () => {
     kubectl wait --for=condition=Complete job/backup-now --timeout=3m`);
   await release.runShell(asDeployer('helm test zk'));
 
-  const upgrade = `helm upgrade zk ${chart} --reuse-values --set backup.retain=3`;
+  const upgrade = `helm upgrade zk ${chart} --reset-then-reuse-values --set backup.retain=3`;
   const failure = await namespace.tryShell(asDeployer(`${upgrade},image.tag=mistyped --timeout=20s`));
   expect(failure.text).toContain('pre-upgrade hooks failed');
   const [, showCause = ''] = readSectionCode('docs/rollout-check.md', 'If the check fails');

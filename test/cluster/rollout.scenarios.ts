@@ -9,7 +9,7 @@ import { scenario, shareDeployment } from './scenario.ts';
 
 const voters = ['zk-0', 'zk-1', 'zk-2'];
 const smallServers = 'heap=128m,resources.requests.cpu=50m,resources.requests.memory=256Mi';
-const upgrade = `helm upgrade zk ${chart} --reuse-values`;
+const upgrade = `helm upgrade zk ${chart} --reset-then-reuse-values`;
 const changeTemplate = `${upgrade} --set podAnnotations.changed=once`;
 
 let release: Release;

@@ -1,7 +1,7 @@
 // Checks the flags, values and files in every kubectl and helm command in README.md, docs and deploy. No cluster is needed.
 
-import { globSync, readdirSync, writeFileSync } from 'node:fs';
-import { relative } from 'node:path';
+import { globSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, it } from 'vitest';
 import { parse, stringify } from 'yaml';
@@ -20,11 +20,12 @@ import { temporaryDirectory } from '../support/process/run.ts';
 const root = fileURLToPath(new URL('../..', import.meta.url));
 const [overlay = ''] = readSectionCode('docs/kubernetes.md', 'Install', 'yaml');
 
-const pages = globSync(['README.md', 'docs/*.md', 'deploy/**/README.md'], {
+const manual = globSync(['README.md', 'docs/*.md', 'deploy/**/README.md'], {
   cwd: root,
   exclude: ['docs/commands.md'],
-})
-  .sort()
+}).sort();
+
+const pages = manual
   .map((page) => ({ page, blocks: readBlocks(page) }))
   .filter(({ blocks }) => blocks.some(hasClusterCommand));
 
@@ -48,6 +49,21 @@ describe.each(pages)('$page', ({ blocks }) => {
     }
     expect(errors.filter(Boolean)).toEqual([]);
   });
+});
+
+// With --reuse-values, null removes nothing. With only --set, every other value returns to its default.
+it('passes a values file or --reset-then-reuse-values in every helm upgrade command', () => {
+  const commands = manual.flatMap(
+    (page) =>
+      readFileSync(join(root, page), 'utf8').match(/helm (?:-n \S+ )?upgrade (?:\\\n|[^`\n])*/g) ?? [],
+  );
+  const withFlags = commands.filter((command) => / -/.test(command));
+  expect(withFlags).not.toEqual([]);
+  expect(
+    withFlags.filter(
+      (command) => command.includes('--reuse-values') || !/ (?:-f|--reset-then-reuse-values) /.test(command),
+    ),
+  ).toEqual([]);
 });
 
 it.each(['Argo CD', 'Flux'])('renders the values of the example in %s', async (heading) => {

@@ -72,7 +72,7 @@ describe.each(['bitnami', 'incubator'])('migrateFrom: %s', (migrateFrom) => {
 });
 
 it('explains how to apply a value that equals a reused default', async () => {
-  expect(await renderNotes(bitnami(), { reusedValues })).toContain('without --reuse-values');
+  expect(await renderNotes(bitnami(), { reusedValues })).toContain('--reset-then-reuse-values');
 });
 
 it('keeps a supplied metrics policy while it admits every client', async () => {

@@ -82,6 +82,7 @@ export const exampleTests: Readonly<Record<string, Readonly<Record<string, reado
     Install: [chart, plain],
     Verify: [containers, genConfig],
     Update: [restricted, plain, lifecycle],
+    'Change or remove a value': ['test/cluster/lifecycle.scenarios.ts'],
     'Try a change on the last pod': [partition, partition],
     'Repair a pod before an update': [readme, readme, readme, readme],
     'Roll back': [plain],
@@ -126,7 +127,7 @@ export const exampleTests: Readonly<Record<string, Readonly<Record<string, reado
     Verify: [containers],
     'Change the configuration': [clientSide],
   },
-  'docs/moving.md': { Attach: [move], 'Cut over': [move], 'Retire the source': [clientSide] },
+  'docs/moving.md': { Attach: [move], 'Cut over': [move], 'Retire the source': [move] },
   'docs/repair.md': {
     Resync: [clientSide],
     'Delete set-aside data': [procedures, procedures],

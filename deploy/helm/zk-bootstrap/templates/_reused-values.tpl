@@ -14,7 +14,7 @@ the defaults of migrateFrom. Resets each of them to its null or placeholder. */}
     {{- end -}}
   {{- end -}}
   {{- if .Values.migrateFrom -}}
-    {{- include "zk.warn" (list . "the values include an earlier chart's defaults, so a value that equals one of them, such as a memory limit of 2Gi, is treated as unset. To apply it, upgrade with only your own values and without --reuse-values.") -}}
+    {{- include "zk.warn" (list . "the values include an earlier chart's defaults, so a value that equals one of them, such as a memory limit of 2Gi, is treated as unset. To apply it, pass only your own values, and replace --reuse-values with --reset-then-reuse-values.") -}}
   {{- end -}}
 {{- end -}}
 {{- end -}}
