@@ -63,7 +63,9 @@ scenario('readme-repair', () =>
 for (const pod of ['zk-0', 'zk-1'] as const)
   scenario(`readme-hold-${pod}`, () =>
     measure(withoutHold, async (namespace) => {
-      const steps = readSectionCode('docs/kubernetes.md', 'Repair a pod before an update');
+      const steps = readSectionCode('docs/kubernetes.md', 'Repair a pod before an update').filter(
+        (step) => !step.includes('helm upgrade'),
+      );
       const healthy = pods.filter((name) => name !== pod);
       await namespace.withoutReplacing(healthy, async () => {
         await corrupt(namespace, pod);

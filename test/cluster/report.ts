@@ -99,6 +99,7 @@ export const scenarios = {
   'mistyped-tag': 'Upgrade to an image that does not exist: no pod restarts, and the correction passes',
   partition:
     'Try a broken change on the last pod, restart another server, roll back, then apply a good change',
+  'partition-repair': 'Try a change on the last pod, repair zk-0, then restore rolling updates',
   'passes-degraded': 'zk-0 is not ready: an unchanged template, `OnDelete` and `diagnosticMode` pass',
   'passes-no-quorum': 'No quorum: an upgrade and a rollback pass',
   'passes-single': 'One server: an upgrade and a rollback pass',

@@ -7,6 +7,7 @@ import { until } from '../support/process/poll.ts';
 import { dataDirectory, Release } from './release.ts';
 import { scenario, shareDeployment } from './scenario.ts';
 
+const guide = 'docs/kubernetes.md';
 const voters = ['zk-0', 'zk-1', 'zk-2'];
 const smallServers = 'heap=128m,resources.requests.cpu=50m,resources.requests.memory=256Mi';
 const upgrade = `helm upgrade zk ${chart} --reset-then-reuse-values`;
@@ -34,10 +35,17 @@ async function whileUnready(pod: string, action: () => Promise<void>): Promise<v
   await release.namespace.untilReady(voters);
 }
 
+/** Restarts a pod with a corrupt volume. Without automatic resync, it stays on hold. */
+async function corruptVolume(pod: string): Promise<void> {
+  await release.runShell(`kubectl exec ${pod} -- truncate -s 0 ${dataDirectory}/version-2/currentEpoch
+    kubectl delete pod ${pod}`);
+  await release.untilHeld(pod);
+}
+
 /** Verifies that the check rejects a command because of `pod`, and returns a command that prints the report. */
-async function expectRejection(command: string, pod: string): Promise<string> {
+async function expectRejection(command: string, pod: string, restarted = 'zk-2'): Promise<string> {
   const { status, text } = await release.namespace.tryShell(command);
-  expect(text).toContain(`would lose the quorum when it restarts zk-2, because ${pod} is not ready`);
+  expect(text).toContain(`would lose the quorum when it restarts ${restarted}, because ${pod} is not ready`);
   expect(status).toBe(1);
   return /kubectl -n \S+ logs job\/[\w-]+/.exec(text)?.[0] ?? 'false';
 }
@@ -129,19 +137,18 @@ describe('three voters', () => {
   scenario('printed-repair', () =>
     release.measureDuring(3, async () => {
       const repair = `${upgrade} --set settings.ZK_AUTO_RESYNC=true`;
-      await release.runShell(`kubectl exec zk-0 -- truncate -s 0 ${dataDirectory}/version-2/currentEpoch
-        kubectl delete pod zk-0`);
-      await release.untilHeld('zk-0');
+      await corruptVolume('zk-0');
       const output = await release.runShell(await expectRejection(repair, 'zk-0'));
       const [describePod = '', ...recreatePod] = extractCommands(output);
-      const [pauseFlag, resumeFlag] =
-        output.match(/updateStrategy\.type=\w+/g)?.map((value) => `--set ${value}`) ?? [];
+      const [pauseFlag, ...resumeFlags] =
+        output.match(/updateStrategy[.\w]+=\w+/g)?.map((value) => `--set ${value}`) ?? [];
+      const resume = `${repair} ${resumeFlags.join(' ')}`;
       await release.namespace.withoutReplacing(['zk-1', 'zk-2'], async () => {
         await release.runShell(`${describePod}\n${repair} ${pauseFlag}`);
-        await expectRejection(`${repair} ${resumeFlag}`, 'zk-0');
+        await expectRejection(resume, 'zk-0');
         await release.runShell(recreatePod.join('\n'));
       });
-      await release.runAndSettle(`${repair} ${resumeFlag}`, 3);
+      await release.runAndSettle(resume, 3);
     }),
   );
 
@@ -205,11 +212,9 @@ scenario('rendered-hook', async () => {
   });
 });
 
+const [tryOnLastPod = '', updateOthers = ''] = readSectionCode(guide, 'Try a change on the last pod');
+
 scenario('partition', async () => {
-  const [tryOnLastPod = '', updateOthers = ''] = readSectionCode(
-    'docs/kubernetes.md',
-    'Try a change on the last pod',
-  );
   release = await Release.create('partition');
   const { namespace } = release;
   const others = ['zk-0', 'zk-1'];
@@ -236,4 +241,39 @@ scenario('partition', async () => {
   });
   for (const pod of voters) expect((await namespace.pod(pod)).metadata.annotations.changed).toBe('once');
   return { ...measurements, note: 'no quorum during the restart' };
+});
+
+scenario('partition-repair', async () => {
+  const [, stopUpdates = '', recreatePod, resync, , resumeUpdates = ''] = readSectionCode(
+    guide,
+    'Repair a pod before an update',
+  );
+  release = await Release.create('partition-repair');
+  const { namespace } = release;
+  // With minReadySeconds, the repaired pod is ready before it is available.
+  const values = `${smallServers},settings.ZK_AUTO_RESYNC=false,minReadySeconds=10`;
+  await release.runAndSettle(`helm install zk ${chart} -f values.yaml --set ${values}`, 3);
+  const untilAvailable = 'kubectl wait --for=jsonpath={.status.availableReplicas}=3 sts/zk --timeout=3m';
+  await release.runShell(untilAvailable);
+  const measurements = await release.measureDuring(3, async () => {
+    await namespace.untilReplaced(['zk-2'], async () => {
+      const notes = await release.runShell(
+        `${tryOnLastPod.trim()} --set ${values},podAnnotations.changed=once`,
+      );
+      expect(notes).toContain('set updateStrategy.rollingUpdate.partition: 0');
+    });
+    await namespace.untilReady(voters);
+    await namespace.withoutReplacing(['zk-1', 'zk-2'], async () => {
+      await corruptVolume('zk-0');
+      await expectRejection(updateOthers.replace(/^.*&&\n/gm, ''), 'zk-0', 'zk-1');
+      await release.runShell(`POD=zk-0\n${stopUpdates}${recreatePod}${resync}`);
+    });
+    await release.runAndSettle(resumeUpdates, 3);
+  });
+  for (const pod of voters)
+    expect(await namespace.pod(pod)).toMatchObject({
+      metadata: { annotations: { changed: 'once' } },
+      spec: { containers: [{ resources: { limits: { memory: '4Gi' } } }] },
+    });
+  return { ...measurements, note: 'every pod has both changes' };
 });
