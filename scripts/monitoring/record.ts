@@ -44,7 +44,7 @@ export const states: Readonly<Record<string, State>> = {
       await using ensemble = await MonitoredEnsemble.start(release);
       const [follower] = await ensemble.followers();
       const leader = await ensemble.leader();
-      follower.freeze();
+      await follower.freeze();
       await until('the leader to drop it', async () => (await leader.value('synced_followers')) === 1);
       return await recordScrapes(ensemble.servers);
     },
@@ -267,7 +267,7 @@ async function freezeLeaders(ensemble: MonitoredEnsemble, signal: AbortSignal): 
   while (!signal.aborted) {
     const leader = await ensemble.leader();
     const others = ensemble.servers.filter((server) => server !== leader);
-    leader.freeze();
+    await leader.freeze();
     await until('another leader', async () => {
       for (const server of others) if ((await server.value('leader_uptime')) !== undefined) return true;
       return false;

@@ -48,7 +48,7 @@ export const faults = {
 
   'frozen servers': async (ensemble, random) => {
     const [frozen, other] = random.shuffled(ensemble.members) as [Pod, Pod];
-    frozen.freeze();
+    await frozen.freeze();
     try {
       await other.kill();
       ensemble.start(other);
@@ -85,7 +85,7 @@ export const faults = {
 
     // Without a restart, the server continues in the same log, so the gap is inside one file.
     const isFrozen = random.isHeads();
-    if (isFrozen) gapped.freeze();
+    if (isFrozen) await gapped.freeze();
     await killAll(isFrozen ? others : [gapped]);
     for (const pod of others) if (!pod.isRunning) ensemble.start(pod);
     await ensemble.untilWritten(writesInMemory + 1);

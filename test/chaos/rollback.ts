@@ -67,14 +67,17 @@ async function restoreInBetween(first: string, second: string, membership: strin
 }
 
 async function truncateInBetween(first: string, second: string, membership: string): Promise<void> {
-  await using pods = await Pods.create(3, { ZK_MEMBERSHIP: membership, ZK_AUTO_RESYNC: 'true' }, current);
+  // Sessions must not expire, because an expiry is a transaction.
+  const longSessions = { ZK_MIN_SESSION_TIMEOUT: '600000', ZK_MAX_SESSION_TIMEOUT: '600000' };
+  const settings = { ZK_MEMBERSHIP: membership, ZK_AUTO_RESYNC: 'true', ...longSessions };
+  await using pods = await Pods.create(3, settings, current);
   await restart(first, ...pods.all);
   const leader = pods.pod((await pods.untilAllServe()).indexOf('leader') + 1);
   const followers = pods.all.filter((pod) => pod !== leader);
   await withSession(leader.address, async (client) => {
     await createWith(client, '/committed', '');
     await untilPersisted(pods.all, '/committed');
-    for (const pod of followers) pod.signal('SIGSTOP');
+    for (const pod of followers) await pod.freeze();
     client.create('/uncommitted', () => {});
     await until('the leader to log the proposal', () =>
       readFileSync(lastLog(leader)).includes('/uncommitted'),

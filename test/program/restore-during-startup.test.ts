@@ -195,8 +195,7 @@ it.each([
 ])('%s only after zk-restore has released its lock', async (_, flags, result, isApplied) => {
   const { startup, start, restore, readOutput, dirs } = await createServer(3);
   await start(waiting);
-  startup.freeze();
-  await startup.untilFrozen();
+  await startup.freeze();
   const [, deadline] = /expires at (\S+)/.exec((await restore(...flags)).stderr) ?? [];
   if (deadline) await until('the deadline', () => Date.now() > Date.parse(deadline));
   const holder = execa('flock', [restoreLockPath(dirs.dataDir), '-c', 'echo locked; cat']);

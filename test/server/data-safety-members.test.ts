@@ -59,8 +59,7 @@ describe('growing from three servers to five', () => {
     const leader = pods.pod((await pods.untilAllServe()).indexOf('leader') + 1);
     // Only the leader gets the new member list. The added servers miss the election that its restart causes, because
     // they would otherwise sometimes follow the winner.
-    for (const pod of added) pod.freeze();
-    for (const pod of added) await pod.untilFrozen();
+    await Promise.all(added.map((pod) => pod.freeze()));
     await leader.stop();
     await until('a new leader among the first three servers', () => findLeader(three));
     for (const pod of added) pod.thaw();

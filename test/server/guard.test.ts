@@ -157,7 +157,9 @@ describe('the guard', () => {
   });
 
   it('withdraws the recorded commit when a leader truncates it', async () => {
-    await using pods = await Pods.create(3, { ZK_AUTO_RESYNC: 'true' }, current);
+    // An expiry is a transaction, after which the new leader sends a snapshot instead of truncating the log.
+    const longSessions = { ZK_MIN_SESSION_TIMEOUT: '600000', ZK_MAX_SESSION_TIMEOUT: '600000' };
+    await using pods = await Pods.create(3, { ZK_AUTO_RESYNC: 'true', ...longSessions }, current);
     for (const pod of pods.all) pod.start();
     const leader = pods.pod((await pods.untilAllServe()).indexOf('leader') + 1);
     const followers = pods.all.filter((pod) => pod !== leader);
@@ -165,7 +167,7 @@ describe('the guard', () => {
     await withSession(leader.address, async (client) => {
       await createWith(client, '/committed', '');
       await untilPersisted(pods.all, '/committed');
-      for (const pod of followers) pod.signal('SIGSTOP');
+      for (const pod of followers) await pod.freeze();
       client.create('/uncommitted', () => {});
       await until('the leader to log the proposal', () =>
         readFileSync(lastLog(leader)).includes('/uncommitted'),

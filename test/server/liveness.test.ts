@@ -54,6 +54,6 @@ it('is alive at its connection limit, but not once it is frozen', async () => {
     await new Promise((resolve) => socket.once('connect', resolve).once('close', resolve));
     return (await pod.query('ruok')) === undefined && /^ok: .*ZK_MAX_CNXNS/.test(await probe());
   });
-  pod.signal('SIGSTOP');
+  await pod.freeze();
   expect(await probe()).toMatch(/^timeout: /);
 });

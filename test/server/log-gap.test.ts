@@ -117,7 +117,7 @@ it.each([
     // Without a restart, server 3 continues in the same log file after it has received a snapshot.
     const restarts = gap === 'between log files';
     if (restarts) await three.stop();
-    else three.freeze();
+    else await three.freeze();
     await stop(one, two);
     await start([one, two], supportsGuard(release) ? withoutLogSync : {});
     const writer = await write(one);
@@ -150,10 +150,7 @@ it.each(guardedReleases)(
     const [first, second] = voters.filter((pod) => pod !== truncated) as [Pod, Pod];
     // The leader logs a proposal that no follower receives, and must truncate it when it rejoins.
     await withSession(truncated.address, async (client) => {
-      for (const follower of [first, second]) {
-        follower.freeze();
-        await follower.untilFrozen();
-      }
+      for (const follower of [first, second]) await follower.freeze();
       client.create('/uncommitted', () => {});
       await until('the leader to log the proposal', () => hasLogged(truncated, '/uncommitted'));
       await Promise.all(voters.map((pod) => pod.kill()));

@@ -191,8 +191,7 @@ describe.skipIf(!isRoot)('dynamic membership in a StatefulSet (needs root)', () 
       set.pods.map(({ id, host }) => parseListedServer(id, `${host}:2888:3888:participant`)),
     );
     // Propose all three as voters while the new pods are frozen, so that the change is recorded but never committed.
-    for (const pod of added) pod.freeze();
-    for (const pod of added) await pod.untilFrozen();
+    await Promise.all(added.map((pod) => pod.freeze()));
     const change = session.reconfigure({ servers, from: -1n });
     // The leader steps down after the sync limit, which closes the connection.
     await expect(change).rejects.toMatchObject({ code: 'ConnectionLoss' });

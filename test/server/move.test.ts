@@ -186,8 +186,7 @@ describe.skipIf(!isRoot)('a move from a StatefulSet (needs root)', { timeout }, 
     const settings = buildSettings({ ZK_CONF_DIR: join(first.directory, 'conf') });
     const password = readFileSync(passwordPath(settings), 'utf8').trim();
     const session = await openSession({ host: first.address, port: 2181, password, timeoutMs: 20_000 });
-    for (const server of followers) server.freeze();
-    for (const server of followers) await server.untilFrozen();
+    await Promise.all(followers.map((server) => server.freeze()));
     const { servers } = parseMemberList(newServerLines());
     const request = session.reconfigure({ servers, from: -1n }).catch(() => undefined);
     await until('the new servers to log the change', () => added.every(hasPendingCutOver));

@@ -91,7 +91,7 @@ describe.each(releaseMatrix('3.4'))('three voters and an observer of ZooKeeper %
     await observer.kill();
     await untilReported(ensemble, /^ok: 3 of 3 voters serve, .*; 0 of 1 observers serve$/m);
 
-    follower.signal('SIGSTOP');
+    await follower.freeze();
     const frozen = ['--timeout', '5000'];
     // Run these concurrently, because each waits for the frozen server until its timeout.
     const [strict] = await Promise.all([
@@ -101,7 +101,7 @@ describe.each(releaseMatrix('3.4'))('three voters and an observer of ZooKeeper %
       untilReported(ensemble, /^not-synced: 2 of 4 in sync; /m, ['--synced', ...frozen]),
     ]);
     expect(strict.status).toBe(1);
-    follower.signal('SIGCONT');
+    follower.thaw();
     await untilReported(ensemble, /^ok: 3 of 3 /m);
 
     await leader.kill();

@@ -106,7 +106,7 @@ describe('three servers', () => {
     expect(kinds).toContain('not-serving');
 
     // The kernel still accepts connections for a frozen JVM.
-    two.signal('SIGSTOP');
+    await two.freeze();
     try {
       for (const flags of [[], ['--ready'], ['--session']])
         expect(await run('zk-ok', [...flags, String(two.port), '--timeout', '700'])).toMatchObject({
@@ -115,7 +115,7 @@ describe('three servers', () => {
         });
       expect((await run('zk-ok', [String(two.port)])).stdout).toMatch(/^timeout: /);
     } finally {
-      two.signal('SIGCONT');
+      two.thaw();
     }
     await untilProbePrints([String(two.port)], /^ok: /);
   });

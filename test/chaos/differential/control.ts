@@ -41,8 +41,8 @@ export async function runControl(members: readonly Member[], workload: Workload)
  * Copies ZooKeeper's own files when the faults have ended. A later copy would not show what plain ZooKeeper had to start from:
  * the toolkit may have set data aside, or its majority may have replicated the write that the refusal protected.
  */
-export function copyVolumes(members: readonly Member[]): void {
-  for (const { server } of members) server.freeze();
+export async function copyVolumes(members: readonly Member[]): Promise<void> {
+  await Promise.all(members.map(({ server }) => server.freeze()));
   for (const member of members) {
     const { disk, dataDir, dataLogDir } = member;
     const directories = [...new Set([dataDir, dataLogDir])].map((directory) => join(directory, 'version-2'));

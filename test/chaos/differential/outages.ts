@@ -13,7 +13,7 @@ export type Target = 'the leader' | 'a follower' | 'a majority' | 'all';
 export async function end(members: readonly Member[], ending: Ending): Promise<void> {
   const cut = ending === 'power cut' ? members : [];
   // The disk is saved before the process exits, because closing a file can start its writeback.
-  for (const { server } of cut) server.freeze();
+  await Promise.all(cut.map(({ server }) => server.freeze()));
   for (const { disk } of cut) disk.save();
   await Promise.all(members.map((member) => member.stop(ending === 'stop' ? 'SIGTERM' : 'SIGKILL')));
   for (const { disk } of cut) disk.revert();
@@ -79,7 +79,7 @@ export function interruptedStartup(ending: Ending, changes: number): Step {
       let seen = 0;
       const watcher = watch(watched.disk.path, { recursive: true }, () => {
         if (++seen !== changes) return;
-        watched.server.freeze();
+        watched.server.signal('SIGSTOP');
         interrupted.resolve(true);
       });
       // Node reports an error if a directory is renamed before it has been scanned.

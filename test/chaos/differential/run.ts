@@ -46,7 +46,7 @@ export async function runHistory(
   try {
     for (const [round, steps] of history.rounds.entries()) {
       for (const step of steps) await step.run(deployment);
-      copyVolumes(members);
+      await copyVolumes(members);
       const unavailable = await settle(members);
       // With a broken testbed, plain ZooKeeper would stay down too, and so would justify the outage.
       if (steps.length === 0 && unavailable.length > 0)

@@ -41,7 +41,7 @@ export async function writeEventfulData(release: string, destination: string): P
   // More than the 500 transactions that a leader can send instead of a snapshot.
   await write(leader, '/missed', 200);
   await withSession(`127.0.0.1:${leader.port}`, async (client) => {
-    follower.signal('SIGSTOP');
+    await follower.freeze();
     const before = readLastWrite(volumePath(leader), null)?.zxid;
     client.create('/never-committed', () => {});
     await until(

@@ -63,14 +63,12 @@ export class ServerProcess implements AsyncDisposable {
     if (this.isRunning) this.#child?.kill(signal);
   }
 
-  freeze(): void {
+  /** Sends SIGSTOP and waits for it to take effect. The other threads keep running until the main thread handles it. */
+  async freeze(): Promise<void> {
     this.signal('SIGSTOP');
-  }
-
-  /** Waits until `freeze` has taken effect. The other threads keep running until the main thread handles the signal. */
-  async untilFrozen(): Promise<void> {
-    await this.waitFor('to freeze', () =>
-      /^State:\tT/m.test(readFileSync(`/proc/${this.pid}/status`, 'utf8')),
+    await this.waitFor(
+      'to freeze',
+      () => !this.isRunning || /^State:\tT/m.test(readFileSync(`/proc/${this.pid}/status`, 'utf8')),
     );
   }
 
