@@ -42,6 +42,7 @@ export const volumeCommits = [
   'c4fe57e2',
   '2dbbd596',
   '32e275c4',
+  '2b07cfe2',
 ] as const;
 
 /** The recorded releases that support dynamic membership and backups. */
@@ -65,6 +66,7 @@ export const dynamicCommits = [
   'c4fe57e2',
   '2dbbd596',
   '32e275c4',
+  '2b07cfe2',
 ] as const;
 
 export type Scenario = 'served' | 'start-failed' | 'dynamic';
