@@ -8,7 +8,7 @@ import { logInfo, logProblems } from '../base/log.ts';
 import { errorCode } from '../base/problem.ts';
 import type { Plan } from '../server/render.ts';
 import { selectErrors, toOperationalError } from '../server/report.ts';
-import { removeStartOverRequest, writePassword } from '../server/runtime-files.ts';
+import { removeStartOverRequest, removeStartupDirs, writePassword } from '../server/runtime-files.ts';
 import type { MemberServer } from '../server/server.ts';
 import { buildPlan } from '../server/validate.ts';
 import { writeFiles } from '../server/write.ts';
@@ -70,6 +70,8 @@ function prepareStoredMemberList(program: string, { settings, superUser }: Membe
   const link = join(confDir, 'zoo.cfg');
   try {
     ensureSymlink(zooCfgPath(dataDir), link);
+    // The link dangles once the volume is gone, and the saved directories would then redirect a restore.
+    removeStartupDirs(settings);
   } catch (error) {
     // Startup can continue, because ZooKeeper is passed the path on the volume.
     const advice = `run zk-ok --all and zkServer.sh with ZK_CONF_DIR and ZOOCFGDIR set to ${dirname(zooCfgPath(dataDir))}`;

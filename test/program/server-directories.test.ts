@@ -1,5 +1,5 @@
 // Tests how zk-backup and zk-restore find the directories of a server that received them as flags.
-import { existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { describe, expect, it, onTestFinished } from 'vitest';
 import { historyPath, lockPath } from '../../src/volume/paths.ts';
 import { writeData } from '../support/data-files/data-directories.ts';
@@ -95,6 +95,14 @@ async function startOnOldVolume(container: Container, mode: string): Promise<voi
   writeData(dirsOf('old'));
 }
 
+/** Leaves other data at that path, by which `findTarget` can tell whether a command still selects it. */
+async function detachOldVolume(container: Container, mode: string): Promise<void> {
+  await startOnOldVolume(container, mode);
+  await container.startup.stop();
+  rmSync(`${container.path}/old`, { recursive: true });
+  writeData(container.dirsOf('old'));
+}
+
 /** The ways in which a startup with the volume `live` can end. */
 const endings = {
   'is on hold': ({ hold }: Container) => hold(),
@@ -110,6 +118,10 @@ const endings = {
     startOnOldVolume(server, 'static').then(() => server.startup.stop()),
   'was followed by a dynamic run': (server: Container) =>
     startOnOldVolume(server, 'dynamic').then(() => server.startup.stop()),
+  'was followed by a static run on a detached volume': (server: Container) =>
+    detachOldVolume(server, 'static'),
+  'was followed by a dynamic run on a detached volume': (server: Container) =>
+    detachOldVolume(server, 'dynamic'),
 };
 
 // The generated zoo.cfg names the volume `old`. Each row has the chosen volume without that file, the chosen volume with it,
@@ -125,6 +137,8 @@ describe.each<[keyof typeof endings, string, string, string[]]>([
   ['was followed by a dynamic startup', 'old', 'old', []],
   ['was followed by a static run', 'old', 'old', []],
   ['was followed by a dynamic run', 'old', 'old', []],
+  ['was followed by a static run on a detached volume', 'old', 'old', []],
+  ['was followed by a dynamic run on a detached volume', 'default', 'default', []],
 ])('a startup that %s', (ending, withoutZooCfg, withZooCfg, warnsOf) => {
   const size = ending.includes('wait') ? 3 : 1;
 
@@ -214,6 +228,23 @@ it('pairs the data directory of an ended startup with its log directory', async 
   await hold();
   await startup.stop();
   expect(await findTarget({ ZK_DATA_DIR: `${path}/live` })).toEqual({ volume: 'live', warnsOf: ['old'] });
+});
+
+it("takes the log directory from the zoo.cfg on a dynamic member's volume", async () => {
+  const container = await createContainer();
+  const { findTarget, path } = container;
+  await endings['was followed by a dynamic run'](container);
+  const backupPod = { ZK_CONF_DIR: `${path}/new-conf`, ZK_DATA_DIR: `${path}/old` };
+  expect(await findTarget(backupPod)).toEqual({ volume: 'old', warnsOf: [] });
+});
+
+it('detects a running startup whose log directory is a symbolic link', async () => {
+  const { exec, flagsOf, hold, expectTarget, path } = await createContainer();
+  await exec('zk-gen-config', flagsOf('old'));
+  mkdirSync(`${path}/disk`);
+  symlinkSync(`${path}/disk`, `${path}/live-log`);
+  await hold();
+  await expectTarget('live');
 });
 
 it('ignores a second startup that failed alongside the running server', async () => {
