@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { ignoreErrors } from './files.ts';
-import { hasContainerRoot, type Mount, parseMounts } from './mounts.ts';
+import { findMount, hasContainerRoot, type Mount, parseMounts } from './mounts.ts';
 import { runsInPod } from './pod.ts';
 
 export interface Host {
@@ -58,6 +58,12 @@ export function readContainerMounts({ isPod }: Host): readonly Mount[] {
   const mountinfo = readMountInfo();
   const isContainer = isPod || hasContainerRoot(mountinfo) || runtimeMarkers.some((path) => existsSync(path));
   return isContainer ? parseMounts(mountinfo) : [];
+}
+
+/** True in a pod whose spec has no volume for the directory. A pod has no system partitions, so a mount at /tmp is a volume. */
+export function lacksPodVolume({ isPod }: Host, directory: string): boolean {
+  const { kind, path } = findMount(directory, parseMounts(readMountInfo(), ['/']));
+  return isPod && (path === '/' || kind === 'anonymous');
 }
 
 /** Docker and Podman create these files, whatever their storage driver. */

@@ -20,11 +20,11 @@ const anonymousVolumePath = /\/[0-9a-f]{64}(?:\/_data)?$/;
 const systemPartitions = ['/', '/var', '/var/lib', '/tmp'];
 
 /** Parses the format of proc_pid_mountinfo(5). A read-only mount cannot store data and has the kind `none`. */
-export function parseMounts(mountinfo: string): readonly Mount[] {
+export function parseMounts(mountinfo: string, skipped = systemPartitions): readonly Mount[] {
   return mountinfo.split('\n').flatMap((line): readonly Mount[] => {
     // The fourth field is the mounted directory's path within its own file system, and the fifth is the mount point.
     const [, , , sourcePath = '', escapedPath, options = ''] = line.split(' ');
-    if (escapedPath === undefined || systemPartitions.includes(escapedPath)) return [];
+    if (escapedPath === undefined || skipped.includes(escapedPath)) return [];
     // The kernel writes whitespace and backslashes as octal escapes, such as \040.
     const path = escapedPath.replace(/\\([0-7]{3})/g, (_, octal) =>
       String.fromCharCode(Number.parseInt(octal, 8)),

@@ -38,9 +38,18 @@ export function buildPlan(server: Server, outcome?: StartupOutcome, options?: Re
     problems.push(...checkOverriddenFlags(server, listZooCfgEntries(server, configuration, options)));
   return {
     plan: canRender ? renderPlan(server, { ...configuration, heap }, outcome, options) : undefined,
-    problems,
+    problems: problems.some(isError) ? problems.map(deferMovingData) : problems,
     derived: deriveSettings(server, configuration),
   };
+}
+
+/** The warning's usual steps need a running server, and would compete with an error's fix, which can change the directories. */
+function deferMovingData(problem: Problem): Problem {
+  if (problem.id !== 'data-not-on-volume') return problem;
+  const { inPod: _, ...warning } = problem;
+  const fix =
+    'fix the errors first, but copy any data out of the container before you replace it; if this warning remains, follow docs/problems.md#data-not-on-volume';
+  return { ...warning, fix };
 }
 
 export function findVolumeErrors(server: Server): readonly VolumeProblem[] {

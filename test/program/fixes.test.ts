@@ -179,9 +179,9 @@ describe.runIf(process.getuid?.() === 0)('a pod', () => {
   });
 
   it('does not search the mounts if its volume has a history', async () => {
-    using server = createServer(configure, ['old']);
+    using server = createServer(configure, ['old', 'data', 'log']);
     writeData({ dataDir: `${server.root}/old`, dataLogDir: `${server.root}/old` });
-    mkdirSync(`${server.root}/data`);
+    for (const name of ['data', 'log']) mkdirSync(`${server.root}/${name}`);
     writeHistory({ dataDir: `${server.root}/data`, dataLogDir: `${server.root}/log` }, {});
     expect(printedIds((await server.start()).stderr)).toEqual(['data-missing']);
   });

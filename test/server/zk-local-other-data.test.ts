@@ -31,3 +31,15 @@ it("confines the search for data to the ensemble's directory, but not for the us
   for (const name of ['data', 'log']) rmSync(`${old}/zk-0/${name}`, { recursive: true });
   expect((await startOld()).stderr).toContain('error[data-in-other-folder]');
 });
+
+it('does not warn that its servers have no volume in a CI pod', async () => {
+  await using sandbox = createSandbox();
+  const environment = { ...sandbox.environment(), KUBERNETES_SERVICE_HOST: '127.0.0.1' };
+  const args = ['--servers=1', '--', 'sh', '-c', 'cat "$ZK_LOCAL_DIR"/*/server.log'];
+  const { status, stdout, stderr } = await run('zk-local', args, environment);
+  expect({ status, stdout }, stderr).toEqual({
+    status: 0,
+    stdout: expect.stringContaining('zk-entrypoint: '),
+  });
+  expect(stdout + stderr).not.toContain('data-not-on-volume');
+});

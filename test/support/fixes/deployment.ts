@@ -169,11 +169,12 @@ export class Deployment {
     const script = [
       shell`mkdir -p ${root}; mount -t tmpfs -o mode=755 root ${root}; cd ${root}; mkdir tmp`,
       'for path in /usr /bin /lib /lib64 /etc /dev /proc; do [ ! -d $path ] || { mkdir .$path; mount --rbind $path .$path; }; done',
-      ...shared.map((path) => shell`mkdir -p .${path}; mount -o bind,ro ${path} .${path}`),
       ...this.#mountPoints().map(
         (path) => shell`mkdir -p .${path}; mount --bind ${this.hostPath(path)} .${path}`,
       ),
       ...this.#tmpfsPaths.map((path) => shell`mkdir -p .${path}; mount -t tmpfs tmpfs .${path}`),
+      // These come last, so that a volume at /tmp or /var does not hide them.
+      ...shared.map((path) => shell`mkdir -p .${path}; mount -o bind,ro ${path} .${path}`),
       shell`echo ${this.hostName} > /proc/sys/kernel/hostname`,
       shell`exec chroot . sh -c ${command}`,
     ];

@@ -1,0 +1,168 @@
+// Tests data-not-on-volume where it has its own rules: in a pod, alongside an error, and in zk-restore.
+import { describe, expect, it } from 'vitest';
+import { Deployment, defaultDirs } from '../support/fixes/deployment.ts';
+import { extract, findFix } from '../support/fixes/printed-fix.ts';
+import { printedIds } from '../support/process/run.ts';
+
+const id = 'data-not-on-volume';
+const imageVolume = '/var/lib/zookeeper';
+const isRoot = process.getuid?.() === 0;
+
+type Arrange = (server: Deployment) => void;
+
+function createServer(
+  place: 'pod' | 'container',
+  variables: Deployment['environment'] = { ZK_REPLICAS: '1' },
+): Deployment {
+  const server = new Deployment();
+  server.environment = { ...variables };
+  if (place === 'pod') server.usePod('zk-0');
+  server.mountAnonymous(imageVolume);
+  return server;
+}
+
+async function previewStrictly(server: Deployment) {
+  const { status, stderr } = await server.run('zk-gen-config --print --strict --heap=256m');
+  expect(status, stderr).toBe(0);
+  return [...stderr.matchAll(/warning\[(.*?)\]: (.*?);/g)].map(([, warning, text]) => `${warning}: ${text}`);
+}
+
+// Only root can mount a volume.
+describe.runIf(isRoot)('startup', () => {
+  const unmounted = [`${id}: ${defaultDirs.dataDir} is not on a mounted volume`];
+
+  it.each<readonly [string, Arrange]>([
+    ["only the image's anonymous volume", () => {}],
+    ['no volume at all', (server) => server.remount(imageVolume)],
+    ['its volume at another path', (server) => server.mount('/var/lib/kafka/data')],
+    ["a volume that the image's anonymous volume hides", (server) => server.mount('/var/lib')],
+  ])('warns only in a pod about %s', async (_title, arrange) => {
+    using server = createServer('pod');
+    arrange(server);
+    expect(await previewStrictly(server)).toEqual(unmounted);
+    server.environment.KUBERNETES_SERVICE_HOST = undefined;
+    expect(await previewStrictly(server)).toEqual([]);
+  });
+
+  it("does not send a pod with Confluent's variables to look for earlier anonymous volumes", async () => {
+    using server = createServer('pod', { ZOOKEEPER_CLIENT_PORT: '2181' });
+    expect(await previewStrictly(server)).toEqual(unmounted);
+  });
+
+  it.each([
+    ['mount', '/zk', '/zk'],
+    ['mount', '/zk/version-2', '/zk'],
+    ['mountEmptyDir', '/zk', '/zk/data'],
+    ['mountTmpfs', '/zk', '/zk/data'],
+    ['mountEmptyDir', '/tmp', '/tmp/zk'],
+    ['mount', '/var', '/var/zk'],
+    ['mount', '/var/lib', '/var/lib/zk'],
+  ] as const)('accepts %s at %s for %s in a pod', async (mount, path, directory) => {
+    using server = createServer('pod', {
+      ZK_REPLICAS: '1',
+      ZK_DATA_DIR: directory,
+      ZK_DATA_LOG_DIR: directory,
+    });
+    server[mount](path);
+    expect(await previewStrictly(server)).toEqual([]);
+  });
+
+  it('names no mount point if the user has mounted nothing', async () => {
+    using server = createServer('container', { ALLOW_ANONYMOUS_LOGIN: 'yes' });
+    expect(await previewStrictly(server)).toEqual([
+      `${id}: /bitnami/zookeeper/data is not on a mounted volume`,
+    ]);
+  });
+
+  it.each([
+    ['pod', '/old'],
+    ['container', '/data'],
+  ] as const)('leaves the steps to an error in a %s, until that is fixed', async (place, path) => {
+    using server = createServer(place);
+    server.mount(path);
+    server.addForeignData({ dataDir: path, dataLogDir: path });
+    const { stderr } = await server.start();
+    expect(printedIds(stderr)).toEqual([id, 'data-in-other-folder']);
+    expect(findFix(stderr, id)).toMatch(/^fix the errors first/);
+    expect(stderr).not.toContain('zk-restore');
+
+    await server.follow(extract(findFix(stderr, 'data-in-other-folder'), /to use the data, ([^;]*)/));
+    const { stdout, stderr: log } = await server.start();
+    expect(stdout, log).toContain('"/last"');
+    expect(printedIds(log)).not.toContain(id);
+  });
+
+  it('warns once, although it runs zk-restore', async () => {
+    using server = createServer('pod');
+    await server.succeed(
+      `mkdir ${defaultDirs.dataDir} && flock ${defaultDirs.dataDir}/zk-bootstrap.lock zk-restore ${server.addBackup()}`,
+    );
+    const { stdout, stderr } = await server.start();
+    expect(stdout, stderr).toContain('"/last"');
+    expect(printedIds(stderr)).toEqual([id]);
+  });
+});
+
+describe.runIf(isRoot)('zk-restore', () => {
+  const warnings = (stderr: string) => stderr.match(/warning\[data-not-on-volume\].*/g) ?? [];
+
+  it.each<readonly [string, 'pod' | 'container', string, Arrange, number]>([
+    ['a pod without a volume', 'pod', '', () => {}, 1],
+    ['a pod with a volume', 'pod', '', (server) => server.mount(imageVolume), 0],
+    ["a container with the image's anonymous volume", 'container', '', () => {}, 0],
+    [
+      'flags that miss the volume',
+      'container',
+      '--data-dir=/zk --data-log-dir=/zk',
+      (server) => server.mount(imageVolume),
+      1,
+    ],
+    [
+      'flags that select the volume',
+      'container',
+      '--data-dir=/data --data-log-dir=/data',
+      (server) => server.mount('/data'),
+      0,
+    ],
+    ['a default directory that misses a tmpfs', 'container', '', (server) => server.mountTmpfs('/data'), 1],
+  ])('warns as startup does about %s', async (_title, place, flags, arrange, count) => {
+    using server = createServer(place);
+    arrange(server);
+    const backup = server.addBackup();
+    const expected = warnings((await server.run(`zk-gen-config --print ${flags}`)).stderr);
+    expect(expected).toHaveLength(count);
+    for (const command of ['zk-restore --dry-run', 'zk-restore']) {
+      const { status, stderr } = await server.run(`${command} ${flags} ${backup}`);
+      expect({ status, warnings: warnings(stderr) }, stderr).toEqual({ status: 0, warnings: expected });
+    }
+  });
+
+  it('warns about a salvage, but not about a cancellation', async () => {
+    using server = createServer('pod');
+    server.addVolume('start-failed');
+    expect(warnings((await server.run('zk-restore --salvage --dry-run')).stderr)).toHaveLength(1);
+    expect(warnings((await server.run('zk-restore --cancel')).stderr)).toEqual([]);
+  });
+
+  it("warns before an earlier server's zoo.cfg redirects it in a temporary container, and its fix restores the volume", async () => {
+    using server = createServer('container');
+    server.mount('/opt/zookeeper/conf', imageVolume);
+    await server.succeed('zk-gen-config --data-dir=/old --data-log-dir=/old');
+    const backup = server.addBackup();
+    const { stderr } = await server.run(`zk-restore ${backup}`);
+    expect(stderr).toMatch(/^zk-restore: warning\[data-not-on-volume\]: \/old is not on.*: staged: /s);
+    expect(findFix(stderr, id)).toMatch(/^in a temporary container, repeat .*--data-dir and --data-log-dir/);
+
+    await server.succeed(
+      `zk-restore --data-dir=${defaultDirs.dataDir} --data-log-dir=${defaultDirs.dataLogDir} ${backup}`,
+    );
+    expect((await server.start()).stdout).toContain('"/last"');
+  });
+
+  it.each(['pod', 'container'] as const)("repeats startup's fix for the server's own %s", async (place) => {
+    using server = createServer(place, { ALLOW_ANONYMOUS_LOGIN: 'yes' });
+    const usualFix = findFix((await server.run('zk-gen-config --print')).stderr, id);
+    const fix = findFix((await server.run(`zk-restore ${server.addBackup()}`)).stderr, id);
+    expect(extract(fix, /in the server's own container, (.*)/)).toBe(usualFix);
+  });
+});
