@@ -137,6 +137,14 @@ describe.runIf(isRoot)('zk-restore', () => {
     }
   });
 
+  it('accepts the directories that the server got as flags, although the defaults are on no volume', async () => {
+    using server = createServer('pod');
+    server.mount('/opt/zookeeper/conf', '/zk');
+    await server.succeed('zk-gen-config --data-dir=/zk --data-log-dir=/zk');
+    const { status, stderr } = await server.run(`zk-restore ${server.addBackup()}`);
+    expect({ status, ids: printedIds(stderr) }).toEqual({ status: 0, ids: [] });
+  });
+
   it('warns about a salvage, but not about a cancellation', async () => {
     using server = createServer('pod');
     server.addVolume('start-failed');
