@@ -6,16 +6,21 @@ import { parseProperties } from '../zookeeper/zoo-cfg.ts';
 import type { ConfigContext } from './context.ts';
 import { findPropertyValue, type JvmFlag } from './jvm/flags.ts';
 
-/** Returns undefined if the AdminServer is disabled, and 0 if it binds any free port. */
+/** ZOOKEEPER-5050 turned the AdminServer off by default. */
+const isOptIn = ({ version }: ConfigContext): boolean =>
+  version !== undefined && isAtLeast(version, '3.10.0');
+
+/** Returns undefined if the AdminServer is disabled, and 0 if it binds any free port. In doubt, it counts as enabled. */
 export function findAdminPort(
   context: ConfigContext,
-  jvmFlags: readonly JvmFlag[] = context.certainJvmFlags,
+  jvmFlags: readonly JvmFlag[] = isOptIn(context) ? context.allJvmFlags : context.certainJvmFlags,
 ): number | undefined {
   const { settings, customConfig, version } = context;
   // A generated zoo.cfg always has the keys.
   if (!customConfig) return settings.values.adminPort;
   if (version !== undefined && !isAtLeast(version, '3.5.0')) return undefined;
-  if (findValue(context, jvmFlags, 'admin.enableServer') === 'false') return undefined;
+  const toggle = findValue(context, jvmFlags, 'admin.enableServer');
+  if (isOptIn(context) ? toggle?.toLowerCase() !== 'true' : toggle === 'false') return undefined;
   const port = Number(findValue(context, jvmFlags, 'admin.serverPort') || undefined);
   return port >= 0 && port <= 65_535 ? port : settings.values.adminPort;
 }

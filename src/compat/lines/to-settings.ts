@@ -69,7 +69,7 @@ interface OptionalFeature {
   readonly unusedLines: readonly ConfigLine[];
 }
 
-/** ZooKeeper enables the AdminServer by default, on port 8080. */
+/** Before 3.10, ZooKeeper enables the AdminServer by default, on port 8080. A generated zoo.cfg keeps that default. */
 function takeAdminServer(remaining: RemainingLines): OptionalFeature {
   const toggle = take(remaining, 'admin.enableServer');
   const port = take(remaining, 'admin.serverPort');

@@ -160,8 +160,8 @@ function isPeerPort(name: Port): name is 'serverPort' | 'electionPort' {
 /** Returns the ports that this server listens on. A standalone server opens no peer ports. */
 function listeningPorts(context: EnsembleContext) {
   const { members, myId } = context.ensemble;
-  const adminPort = findAdminPort(context);
-  // If a script may disable or move the AdminServer, a collision is not proven.
+  const adminPort = findAdminPort(context, context.certainJvmFlags);
+  // If a script may enable, disable or move the AdminServer, a collision is not proven.
   const isAdminPortCertain = adminPort === findAdminPort(context, context.allJvmFlags);
   const values = { ...context.settings.values, adminPort: isAdminPortCertain ? adminPort : undefined };
   const localMember = members.find(({ id }) => id === myId);

@@ -95,3 +95,22 @@ describe("the AdminServer's port with a user-supplied zoo.cfg", () => {
     expect(find('ports-collide', server)).toHaveLength(count);
   });
 });
+
+describe('the AdminServer of ZooKeeper 3.10 with a user-supplied zoo.cfg', () => {
+  const enable = '-Dzookeeper.admin.enableServer=true';
+
+  // Columns: title, ZK_JVM_FLAGS, zoo.cfg line, java.env, collisions, warnings about the secret.
+  it.each([
+    ['is off by default', '', '', undefined, 0, 0],
+    ['is not enabled by its port', '', 'admin.serverPort=8080', undefined, 0, 0],
+    ['is not enabled by yes', '-Dzookeeper.admin.enableServer=yes', '', undefined, 0, 0],
+    ['is enabled by the file, in any case', '', 'admin.enableServer=True', undefined, 1, 1],
+    ['is enabled by a flag', enable, '', undefined, 1, 1],
+    ['only warns if a script may enable it', '', '', `true && JVMFLAGS=${enable}`, 0, 1],
+  ])('%s', (_, ZK_JVM_FLAGS, line, javaEnv, collisions, warnings) => {
+    const text = `dataDir=/data\nclientPort=8080\n${secret}\n${line}`;
+    const server = buildCustomConfigServer({ ZK_JVM_FLAGS }, text, { javaEnv, version: '3.10.0' });
+    expect(find('ports-collide', server)).toHaveLength(collisions);
+    expect(find('admin-server-shows-secrets', server)).toHaveLength(warnings);
+  });
+});
