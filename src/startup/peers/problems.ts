@@ -9,7 +9,7 @@ import type { Member } from '../../zookeeper/member.ts';
 import type { BlockCause, Blocker } from '../decision/blocker.ts';
 import type { Decision } from '../decision/decision.ts';
 import { findStandaloneData } from '../decision/evidence.ts';
-import type { PeerStates } from '../decision/peer-state.ts';
+import type { PeerState, PeerStates } from '../decision/peer-state.ts';
 import type { WaitingPeer } from '../decision/state.ts';
 import { buildRestoreFix } from './restore-fix.ts';
 
@@ -185,7 +185,12 @@ function chooseAdvice(
   // The message also lists peers that need no action, or another one.
   const subset = ids.length < blockers.length ? ` (${ids.map((id) => `server ${id}`).join(', ')})` : '';
   const advice = buildFixes(`these servers${subset}`, waitedMs >= missingPodsAfterMs)[cause];
-  return typeof advice === 'string' ? { fix: advice } : advice;
+  if (typeof advice === 'string') return { fix: advice };
+  const isNotFound = (state?: PeerState): boolean =>
+    state?.kind === 'absent' && state.cause === 'name-not-found';
+  if (cause !== 'too-few-members' || !ids.some((id) => isNotFound(peers.get(id)))) return advice;
+  // The peers may only be unpublished, so this harmless check precedes the steps that can discard writes.
+  return { ...advice, inPod: { fix: `${headlessServiceFix}; if so, ${advice.inPod?.fix}` } };
 }
 
 function withPodSteps(fix: string, ...steps: readonly string[]): Advice {

@@ -79,6 +79,25 @@ it('names the pod management policy if too few members are present', () => {
   expect(fixFor({}, 'too-few-members')).toContain('podManagementPolicy: Parallel');
 });
 
+it.each([
+  [
+    'first if a name is not found in a pod',
+    'name-not-found',
+    true,
+    /^check that the headless Service.*; if so, start these.*zk-member recover/,
+  ],
+  ['nowhere if the names resolve', 'down', true, /^start these servers(?!.*headless)/],
+  ['nowhere outside a pod', 'name-not-found', false, /^start these servers(?!.*headless)/],
+] as const)('tells a member with data to check the headless Service %s', (_title, cause, isPod, expected) => {
+  const peers = new Map<number, PeerState>([
+    [2, { kind: 'absent', cause: 'down', reason: '' }],
+    [3, { kind: 'absent', cause, reason: '' }],
+  ]);
+  const blockers = [2, 3].map((id) => ({ id, reason: '', cause: 'too-few-members' as const }));
+  const note = waitingForPeers(blockers, { content: 'data' } as WaitingPeer, peers, []);
+  expect(selectFix(note, isPod).fix).toMatch(expected);
+});
+
 it.each(['too-few-members', 'tls-failed', 'unexpected-process'] as const)(
   'warns of a rolling update for %s only in a pod',
   (cause) => {
