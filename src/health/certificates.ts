@@ -2,7 +2,7 @@
 // checked in three places, which can differ after a renewal: the operator mounts it in a directory, the toolkit copies it
 // into a key store, and ZooKeeper serves it on a port. The CAs that it depends on are checked too, because they can expire
 // first. This file is bundled separately, so that other checks do not load it.
-import { X509Certificate } from 'node:crypto';
+import { createPrivateKey, X509Certificate } from 'node:crypto';
 import { connect, type SecureContext } from 'node:tls';
 import { ignoreErrors, readBytes, readText } from '../base/files.ts';
 import { formatColumns } from '../base/format.ts';
@@ -10,7 +10,7 @@ import { errorCode, exitCodes } from '../base/problem.ts';
 import type { Environment } from '../settings/sources.ts';
 import { type Purpose, storePaths } from '../tls/certificate.ts';
 import { listNeededCas } from '../tls/chain.ts';
-import { describeCertificate, type ParsedCertificate, parseCertificates } from '../tls/x509.ts';
+import { describeCertificate, matchesKey, type ParsedCertificate, parseCertificates } from '../tls/x509.ts';
 import { parseServerLine } from '../zookeeper/server-line.ts';
 import { readTrustStore } from '../zookeeper/trust-store.ts';
 import { now } from './clock.ts';
@@ -36,6 +36,8 @@ export interface CertificateCheck {
   readonly output: 'table' | 'json' | 'quiet';
   readonly timeoutMs: number;
 }
+
+const binaryStoreNote = 'a PKCS12 or JKS store can be inspected only through its TLS port';
 
 interface ExpiryResult {
   readonly isHealthy: boolean;
@@ -74,7 +76,8 @@ export function encodeCertificates(
 export function checkExpiry(certificates: readonly CertificateStatus[], minDays: number): ExpiryResult {
   const fail = (text: string) => ({ isHealthy: false, text });
   const missing = certificates.find(({ daysLeft }) => daysLeft === undefined);
-  if (missing) return fail(`missing: ${missing.location}: ${missing.note}`);
+  const reason = missing?.note?.startsWith(binaryStoreNote) ? 'unchecked' : 'missing';
+  if (missing) return fail(`${reason}: ${missing.location}: ${missing.note}`);
   const [earliest] = certificates.toSorted((a, b) => (a.daysLeft ?? 0) - (b.daysLeft ?? 0));
   if (!earliest) return fail('no-tls: zoo.cfg has no certificate, and no certificate directory is mounted');
   const { location, expiresAt, daysLeft = 0 } = earliest;
@@ -136,7 +139,7 @@ interface TlsListener {
 }
 
 async function inspectListener(
-  { prefix, directory, host, port }: TlsListener,
+  { purpose, prefix, directory, host, port }: TlsListener,
   configuration: ReadonlyMap<string, string>,
   deadline: number,
 ): Promise<readonly CertificateStatus[]> {
@@ -147,9 +150,11 @@ async function inspectListener(
       ? await fetchCertificate(host, port, loadKeyStore(prefix, configuration), deadline)
       : undefined;
   // Node cannot list the certificates in a PKCS12 or JKS store, so the served certificate represents such a store.
-  const stored =
-    keyStorePath && !(served && isBinaryStore(keyStorePath)) ? readCertificateFile(keyStorePath) : undefined;
-  const readings = [served, stored, mounted].filter((reading) => reading !== undefined);
+  const isBinary = keyStorePath !== undefined && isBinaryStore(keyStorePath);
+  const error = `${binaryStoreNote}, and ${purpose === 'client' ? 'zoo.cfg has no secureClientPort' : 'quorum TLS is off'}`;
+  const unchecked = isBinary ? { location: keyStorePath, certificate: undefined, error } : undefined;
+  const stored = keyStorePath && !isBinary ? readCertificateFile(keyStorePath) : undefined;
+  const readings = [served ?? unchecked, stored, mounted].filter((reading) => reading !== undefined);
   return readings.map((reading) => describeReading(reading, mounted?.certificate));
 }
 
@@ -182,8 +187,7 @@ function readNeededCas(
   readTrusted: (path: string) => readonly ParsedCertificate[],
 ): readonly CertificateReading[] {
   const certificates = readPemFile(chainPath);
-  // The file may list its certificates in any order.
-  const leaf = certificates.find(({ x509 }) => !x509.ca) ?? certificates[0];
+  const leaf = selectLeaf(chainPath, certificates);
   if (leaf === undefined) return [];
   // A renewal replaces the outgoing CA only once it is valid.
   const authorities = readTrusted(trustPath).filter(({ x509 }) => Date.parse(x509.validFrom) <= Date.now());
@@ -191,6 +195,12 @@ function readNeededCas(
     location: authorities.includes(ca) ? trustPath : chainPath,
     certificate: ca.x509,
   }));
+}
+
+/** Selects the same certificate as startup. If the key is encrypted or unreadable, selects the first that is not a CA. */
+function selectLeaf(path: string, certificates = readPemFile(path)): ParsedCertificate | undefined {
+  const key = ignoreErrors(() => createPrivateKey(readText(path.replace(/\/tls\.crt$/, '/tls.key'))));
+  return certificates.find(({ x509 }) => (key ? matchesKey(x509, key) : !x509.ca)) ?? certificates[0];
 }
 
 /** Returns no certificates for a missing, corrupt or binary file. */
@@ -232,10 +242,10 @@ function describeReading(
   };
 }
 
-/** Reads the first certificate in a PEM file. */
+/** Reads the server's certificate from a PEM file. If there is none, the second attempt supplies the reason. */
 function readCertificateFile(path: string): CertificateReading {
   try {
-    return { location: path, certificate: new X509Certificate(readBytes(path)) };
+    return { location: path, certificate: selectLeaf(path)?.x509 ?? new X509Certificate(readBytes(path)) };
   } catch (error) {
     return { location: path, certificate: undefined, error: errorCode(error) };
   }

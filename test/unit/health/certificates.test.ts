@@ -189,6 +189,34 @@ describe('the CAs of a chain', () => {
     });
   });
 
+  const key = String(leaf.key.export({ type: 'pkcs8', format: 'pem' }));
+  const outdated = rootFor(long).issue({ commonName: 'outdated', validity: expired });
+
+  it.each([
+    ['the CA', { 'tls.crt': pem(rootFor(long), leaf), 'tls.key': key }],
+    ['the CA, if the key is unreadable', { 'tls.crt': pem(rootFor(long), leaf) }],
+    ["another key's certificate", { 'tls.crt': pem(outdated, leaf), 'tls.key': key }],
+    ["another key's certificate in one file", { 'tls-combined.pem': key + pem(outdated, leaf) }],
+  ])("finds the server's certificate behind %s", async (_, files) => {
+    expect((await check(files, 'ZK_TLS_DIR')).rows).toEqual([expect.stringMatching(/ CN=zk$/)]);
+  });
+
+  it.each([
+    ['ssl', '30820100', 'no secureClientPort'],
+    ['ssl.quorum', 'feedfeed', 'quorum TLS is off'],
+  ])(
+    'reports why it cannot inspect the binary store in %s.keyStore.location',
+    async (prefix, magic, reason) => {
+      const files = {
+        'zoo.cfg': `${prefix}.keyStore.location=DIR/store\n`,
+        store: Buffer.from(magic, 'hex'),
+      };
+      expect((await check(files)).text).toMatch(
+        new RegExp(`^unchecked: store: a PKCS12 or JKS store .*${reason}$`),
+      );
+    },
+  );
+
   it.each([
     ['is absent', {}],
     ['is corrupt', { 'ca.crt': '-----BEGIN CERTIFICATE-----' }],
