@@ -70,10 +70,13 @@ function chooseOrigin(name: SettingName, sources: SettingSources): Origin | Prob
   const native = findNativeOrigin(name, sources);
   if (native === undefined || translated === undefined) return native ?? translated;
 
-  const { separator }: SettingDefinition = settingsTable[name];
+  const { separator, parser }: SettingDefinition = settingsTable[name];
   if (separator === undefined || isProblem(native)) return native;
   if (isProblem(translated)) return translated;
-  return { ...native, text: `${translated.text}${separator}${native.text}` };
+  const joined = { ...native, text: `${translated.text}${separator}${native.text}` };
+  // An invalid part stays separate, so that the error and its fix refer to one variable.
+  const isInvalid = ({ text }: Origin): boolean => !parser.parse(text).ok;
+  return isInvalid(joined) ? ([translated, native].find(isInvalid) ?? joined) : joined;
 }
 
 export function isSetNatively(name: SettingName, sources: SettingSources): boolean {

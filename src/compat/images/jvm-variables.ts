@@ -2,7 +2,7 @@
 // settings for the heap size and the JVM flags. Variables that zkServer.sh reads itself, such as JVMFLAGS, stay in its
 // environment, adjusted so that they have the same effect as in that image.
 
-import { heap } from '../../base/parsers.ts';
+import { jvmFlags as flagList, heap } from '../../base/parsers.ts';
 import { isProblem } from '../../base/problem.ts';
 import { findNativeOrigin, type Origin, type SettingSources } from '../../settings/sources.ts';
 import type { SettingName } from '../../settings/table.ts';
@@ -22,9 +22,13 @@ const sizeOf = (heapFlag: string) => heapFlag.slice('-Xmx'.length);
 
 /** Splits the flags into the settings `heapSize` and `jvmFlags`. */
 export function jvmFlagsToSettings(variables: readonly ConfiguredVariable[], imageTitle: string): Origins {
-  const flags = variables
-    .filter(({ definition }) => definition.treatedAs === 'jvm flags')
-    .flatMap(({ text, displayName }) => text.split(/\s+/).map((flag) => ({ text: flag, from: displayName })));
+  const lists = variables.filter(({ definition }) => definition.treatedAs === 'jvm flags');
+  // An invalid variable stays whole, because the error's fix derives a new value from this text.
+  const invalid = lists.find(({ text }) => !flagList.parse(text).ok);
+  if (invalid) return new Map([['jvmFlags', variableOrigin(invalid.displayName, invalid.text, imageTitle)]]);
+  const flags = lists.flatMap(({ text, displayName }) =>
+    text.split(/\s+/).map((flag) => ({ text: flag, from: displayName })),
+  );
   const heapSize = findHeapSize(flags, imageTitle);
   const otherFlags = heapSize
     ? flags.filter(({ text }) => !isReplacedByHeapSize(text, heapSize.text))

@@ -26,7 +26,9 @@ export function readKafkaLauncher(environment: Environment, { fileExists }: Mach
     const path = /^-(?:javaagent|agentpath):([^=]+)/.exec(flag)?.[1];
     return path !== undefined && fileExists?.(path) === false ? [{ flag, path }] : [];
   });
-  const text = flags.filter((flag) => !missingAgents.some((agent) => agent.flag === flag)).join(' ');
+  const kept = flags.filter((flag) => !missingAgents.some((agent) => agent.flag === flag)).join(' ');
+  // The fix for a quoted value repeats its text, which must therefore be complete.
+  const text = environment[name]?.trim().match(/^["'].*/s)?.[0] ?? kept;
   return {
     variables: text === '' ? [] : [{ name, displayName: name, text, definition: { treatedAs: 'jvm flags' } }],
     problems: [...missingAgents.map(({ path }) => agentMissing(name, path)), ...checkJmxPort(environment)],

@@ -50,7 +50,7 @@ const settingAndFileVariables = [...settingVariables, ...settingVariables.map((n
 const imageVariables = dialects.flatMap(({ variables }) => Object.keys(variables));
 
 /** The settings that replace the TLS and authentication variables of every image. */
-export const securitySettings = `${settingsTable.tlsDir.env}, ${settingsTable.quorumTlsDir.env}, ${settingsTable.saslUsers.env} or ${settingsTable.quorumPassword.env}`;
+const securitySettings = `${settingsTable.tlsDir.env}, ${settingsTable.quorumTlsDir.env}, ${settingsTable.saslUsers.env} or ${settingsTable.quorumPassword.env}`;
 
 /** Warns about each unknown ZK_, ZOO_ or ZOOKEEPER_ variable, and suggests the closest known name. */
 export function unknownVariables(environment: Environment, activeDialect?: DialectName): readonly Problem[] {

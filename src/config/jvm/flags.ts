@@ -66,6 +66,13 @@ export function splitFlags(from: string, text = ''): readonly JvmFlag[] {
     .map((flag) => ({ flag, from }));
 }
 
+/** Returns the word that java takes for its main class: the first that is not an option, an argument file or an argument. */
+export function findMainClass(text = ''): string | undefined {
+  const words = text.match(/\S+/g) ?? [];
+  const mayTakeArgument = /^(?:--[\w-]+|-cp|-classpath|-p|@.*)$/;
+  return words.find((word, index) => !/^[-@]/.test(word) && !mayTakeArgument.test(words[index - 1] ?? ''));
+}
+
 /** Returns the last flag that sets a system property. */
 export function findProperty(jvmFlags: readonly JvmFlag[], name: string): JvmFlag | undefined {
   return jvmFlags.findLast(({ flag }) => flag.startsWith(`-D${name}=`));

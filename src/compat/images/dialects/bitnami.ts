@@ -66,6 +66,7 @@ const clientAuthVariables: VariableTable = {
 const anonymousSwitch: VariableDefinition = {
   treatedAs: 'security switch',
   effect: 'requires authentication',
+  replacement: 'ZK_SASL_USERS and ZK_REQUIRE_AUTH=sasl',
   offValue: 'yes',
   isOff: isYes,
   isMetByClientAuth: true,
@@ -75,9 +76,9 @@ const anonymousSwitch: VariableDefinition = {
 const securitySwitches: VariableTable = {
   ALLOW_ANONYMOUS_LOGIN: anonymousSwitch,
   ALLOW_EMPTY_PASSWORD: anonymousSwitch,
-  ZOO_ENABLE_QUORUM_AUTH: enables('SASL authentication between the servers'),
-  ZOO_TLS_CLIENT_ENABLE: enables('TLS for clients'),
-  ZOO_TLS_QUORUM_ENABLE: enables('TLS between the servers'),
+  ZOO_ENABLE_QUORUM_AUTH: enables('SASL authentication between the servers', 'ZK_QUORUM_PASSWORD'),
+  ZOO_TLS_CLIENT_ENABLE: enables('TLS for clients', 'ZK_TLS_DIR'),
+  ZOO_TLS_QUORUM_ENABLE: enables('TLS between the servers', 'ZK_QUORUM_TLS_DIR'),
 };
 
 /** These variables have an effect only together with a security switch. */
@@ -169,8 +170,8 @@ export function isYes(text: string): boolean {
 }
 
 /** A switch that turns a security feature on if it is yes. */
-function enables(feature: string): VariableDefinition {
-  return securitySwitch(`enables ${feature}`, 'no', (text) => !isYes(text));
+function enables(feature: string, replacement: string): VariableDefinition {
+  return securitySwitch(`enables ${feature}`, replacement, 'no', (text) => !isYes(text));
 }
 
 function storeVariables(store: string): readonly string[] {

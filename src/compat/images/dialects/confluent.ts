@@ -67,16 +67,19 @@ const kafkaScriptVariables: VariableTable = {
 
 /** Except for a SASL provider's class, these are not translated. Ignoring one would leave the server unprotected, so startup fails instead. */
 const securitySwitches: VariableTable = {
-  ZOOKEEPER_SECURE_CLIENT_PORT: enables('TLS for clients'),
-  ZOOKEEPER_X509_AUTHENTICATION_PROVIDER_SUPER_USER: enables('authentication by certificates'),
-  ZOOKEEPER_SSL_AUTH_PROVIDER: enables('authentication by certificates'),
-  ZOOKEEPER_SSL_QUORUM: enables('TLS between the servers'),
-  ZOOKEEPER_AUTH_PROVIDER_X509: enables('authentication by certificates'),
+  ZOOKEEPER_SECURE_CLIENT_PORT: enables('TLS for clients', 'ZK_TLS_DIR'),
+  ZOOKEEPER_X509_AUTHENTICATION_PROVIDER_SUPER_USER: enables(
+    'authentication by certificates',
+    'ZK_TLS_DIR and ZK_SUPER_USER=x509:SUBJECT',
+  ),
+  ZOOKEEPER_SSL_AUTH_PROVIDER: enables('authentication by certificates', 'ZK_TLS_DIR'),
+  ZOOKEEPER_SSL_QUORUM: enables('TLS between the servers', 'ZK_QUORUM_TLS_DIR'),
+  ZOOKEEPER_AUTH_PROVIDER_X509: enables('authentication by certificates', 'ZK_TLS_DIR'),
   ZOOKEEPER_AUTH_PROVIDER_SASL: {
-    ...enables('SASL authentication of clients'),
+    ...enables('SASL authentication of clients', 'ZK_SASL_USERS'),
     classKey: 'authProvider.sasl',
   },
-  ZOOKEEPER_CLIENT_PORT_UNIFICATION: enables('TLS for clients'),
+  ZOOKEEPER_CLIENT_PORT_UNIFICATION: enables('TLS for clients', 'ZK_TLS_DIR'),
 };
 
 const tlsSuffixes = [
@@ -152,8 +155,8 @@ export const confluent: Dialect = {
 };
 
 /** A variable that turns a security feature on if it has any value but false. */
-function enables(feature: string): SecuritySwitch {
-  return securitySwitch(`enables ${feature}`, 'false', (text) => text.toLowerCase() === 'false');
+function enables(feature: string, replacement: string): SecuritySwitch {
+  return securitySwitch(`enables ${feature}`, replacement, 'false', (text) => text.toLowerCase() === 'false');
 }
 
 const memberPattern = new RegExp(`^${serverAddressPattern}$`, 'i');

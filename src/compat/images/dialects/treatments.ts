@@ -33,6 +33,8 @@ type Treatment =
       readonly treatedAs: 'security switch';
       /** The effect for messages, such as "enables TLS for clients". */
       readonly effect: string;
+      /** The settings that give the same protection, for the fix. */
+      readonly replacement: string;
       /** True if the value requests no security, so that startup may continue. */
       readonly isOff: (text: string) => boolean;
       /** The value that turns the feature off. */
@@ -84,10 +86,11 @@ export function zooCfgLines(
 /** A variable that turns on authentication or encryption. `isOff` recognizes the values that leave it off. */
 export function securitySwitch(
   effect: string,
+  replacement: string,
   offValue: string,
   isOff: (text: string) => boolean,
 ): SecuritySwitch {
-  return { treatedAs: 'security switch', effect, offValue, isOff };
+  return { treatedAs: 'security switch', effect, replacement, offValue, isOff };
 }
 
 /** Returns the definition that applies to a value if the image's variables are read. */

@@ -479,4 +479,11 @@ export const ruleCases: Readonly<Record<keyof typeof rules, RuleCase>> = {
     subject: '-XX:+UseConcMarkSweepGC',
     passing: { ZK_JVM_FLAGS: '-XX:+UseG1GC' },
   },
+  'invalid-value': {
+    failing: {},
+    machine: { jvmEnvironment: { JVMFLAGS: '"-Dname=x"' } },
+    subject: 'JVMFLAGS',
+    passing: {},
+    passingMachine: { jvmEnvironment: { JVMFLAGS: '-Dname="x"' } },
+  },
 };

@@ -1,0 +1,74 @@
+// Tests the problems for literal quotes in JVM variables, which an env file or Compose's list form leaves in the value.
+import { describe, expect, it } from 'vitest';
+import type { Server } from '../../../../src/server/server.ts';
+import { buildPlan } from '../../../../src/server/validate.ts';
+import { buildCustomConfigServer, buildImageServer } from '../../../support/fixtures/dialects.ts';
+
+type Variables = Readonly<Record<string, string>>;
+
+const findInvalid = (server: Server) => buildPlan(server).problems.filter(({ id }) => id === 'invalid-value');
+const atStartup = (variables: Variables) =>
+  findInvalid({ ...buildImageServer(variables), startsServer: true });
+const official = { ZOO_MY_ID: '1' };
+const confluent = { ZOOKEEPER_CLIENT_PORT: '2181' };
+
+describe.each(['JVMFLAGS', 'SERVER_JVMFLAGS'])('%s', (name) => {
+  it.each(['"-Da=b"', "'-Da=b -Dc=d'", '-Da=b "-Dc=d"', '-Da="b c"', '--add-opens a/b=c "-Da=b"'])(
+    'rejects %s',
+    (text) => {
+      expect(atStartup({ ...official, [name]: text })).toMatchObject([{ severity: 'error', subject: name }]);
+    },
+  );
+
+  it.each([
+    '-Dname="x"',
+    ' -Da=b\n-Dc=d ',
+    '--add-opens java.base/java.lang=ALL-UNNAMED',
+    '--add-opens "java.base/java.lang=ALL-UNNAMED"',
+    '-p "/modules"',
+    '@/conf/flags',
+    'org.example.Launcher "argument"',
+  ])('accepts %j', (text) => {
+    expect(atStartup({ ...official, [name]: text })).toEqual([]);
+  });
+
+  it('hides a part of a secret', () => {
+    expect(atStartup({ ...official, [name]: '-Dpassword="one two"' })[0]?.message).toContain('"[hidden]"');
+  });
+});
+
+it.each<readonly [Variables, readonly string[]]>([
+  [{ ...official, JMXPORT: '"9999"' }, ['JMXPORT']],
+  [{ ...official, JMXPORT: '"9999"', JMXDISABLE: 'true' }, []],
+  [{ ...official, JMXPORT: '9999', JMXHOSTNAME: '"zk"' }, []],
+  [{ ...confluent, KAFKA_JMX_PORT: '"9999"' }, ['KAFKA_JMX_PORT']],
+  [{ ...confluent, JVMFLAGS: '"-Da=b"' }, []],
+])('with %j, rejects %j', (variables, subjects) => {
+  expect(atStartup(variables).map(({ subject }) => subject)).toEqual(subjects);
+});
+
+it('only warns if a script can still change the variable', () => {
+  const variables = { JVMFLAGS: '"-Da=b"' };
+  const build = (javaEnv?: string) =>
+    buildCustomConfigServer(variables, 'dataDir=/data\nclientPort=2181', { javaEnv });
+  const warning = [{ severity: 'warning', isExemptFromStrict: true }];
+  expect(findInvalid({ ...build(), startsServer: false, isPreview: true })).toMatchObject([
+    { severity: 'error' },
+  ]);
+  expect(findInvalid({ ...build(), startsServer: false })).toMatchObject(warning);
+  expect(findInvalid({ ...build('JVMFLAGS=-Da=b'), startsServer: true })).toMatchObject(warning);
+});
+
+// Columns: the quoted variable, its text, and the other variables.
+it.each<readonly [string, string, Variables]>([
+  ['KAFKA_HEAP_OPTS', '-Xms64M -Xmx96M -verbose:gc', {}],
+  ['KAFKA_HEAP_OPTS', '-Da=b -Xms96M -Xmx96M -Dc=d', { KAFKA_OPTS: '-De=f' }],
+  ['KAFKA_OPTS', '-Da=b -Dc=d', { KAFKA_HEAP_OPTS: '-Xms64M -Xmx96M', ZK_JVM_FLAGS: '-De=f' }],
+  ['ZK_JVM_FLAGS', '-Da=b -Dc=d', { KAFKA_OPTS: '-De=f' }],
+  ['EXTRA_ARGS', '-Da=b -loggc -Dc=d', {}],
+])('suggests the whole text of a quoted %s: %s', (name, text, others) => {
+  expect(atStartup({ ...confluent, ...others, [name]: `"${text}"` })).toMatchObject([
+    { subject: name, fix: expect.stringContaining(`set ${name} to ${text} (`) },
+  ]);
+  expect(atStartup({ ...confluent, ...others, [name]: text })).toEqual([]);
+});
