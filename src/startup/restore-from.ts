@@ -69,8 +69,10 @@ async function stageBackup({ values }: Settings, flags: readonly string[]): Prom
   const target =
     values.restoreToTime === undefined ? [] : [`--to-time=${new Date(values.restoreToTime).toISOString()}`];
   const args = [...flags, '--for-startup', ...target, values.restoreFrom ?? ''];
+  // This process has dropped root, so the child may be unable to read the files that chose the directories.
+  const dirs = { STARTUP_DATA_DIR: values.dataDir, STARTUP_LOG_DIR: values.dataLogDir };
   const child = spawn(toolkitCommand('zk-restore'), args, {
-    env: { ...process.env, ...forwardingEnvironment },
+    env: { ...process.env, ...forwardingEnvironment, ...dirs },
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   // A signal that stops startup must stop the restore too.

@@ -88,3 +88,25 @@ describe.runIf(process.getuid?.() === 0).each(Object.entries(configurations))(
     });
   },
 );
+
+it.runIf(process.getuid?.() === 0)(
+  'restores ZK_RESTORE_FROM to a directory that only root can look up',
+  async () => {
+    using server = new Deployment();
+    server.mount('/bitnami', '/zk');
+    server.addBackup();
+    server.environment = {
+      ALLOW_ANONYMOUS_LOGIN: 'yes',
+      ZOO_DATA_LOG_DIR_FILE: '/log-directory',
+      ZK_RESTORE_FROM: "/backups/last night's.tar",
+      ZK_USER: '1000:1000',
+    };
+    // The checkout may be private, so the server's user gets a copy of the toolkit and of Node.js.
+    server.startCommand = `set -e; echo /zk > /log-directory; chmod 600 /log-directory
+    bin=$(dirname "$(command -v zk-entrypoint)"); mkdir /toolkit; cp -r "$bin" "$bin/../dist" "$ZK_HOME" /toolkit
+    cp "$(command -v node)" /toolkit/bin; chmod -R a+rX /toolkit /backups
+    PATH=/toolkit/bin:/usr/bin:/bin ZK_HOME=/toolkit/zookeeper zk-entrypoint`;
+    const { status, stdout, stderr } = await server.start();
+    expect({ status, stdout }, stderr).toEqual({ status: 0, stdout: expect.stringContaining('"/last"') });
+  },
+);
