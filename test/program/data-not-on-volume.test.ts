@@ -67,6 +67,18 @@ describe.runIf(isRoot)('startup', () => {
     expect(await previewStrictly(server)).toEqual([]);
   });
 
+  it('accepts a version-2 that links to a volume in a pod', async () => {
+    using server = createServer('pod', { ZK_REPLICAS: '1', ZK_DATA_DIR: '/zk', ZK_DATA_LOG_DIR: '/zk' });
+    server.mount('/disk');
+    const { status, stderr } = await server.run(
+      'mkdir /zk && ln -s /disk /zk/version-2 && zk-gen-config --print',
+    );
+    expect({ status, ids: printedIds(stderr) }, stderr).toEqual({
+      status: 0,
+      ids: expect.not.arrayContaining([id]),
+    });
+  });
+
   it('names no mount point if the user has mounted nothing', async () => {
     using server = createServer('container', { ALLOW_ANONYMOUS_LOGIN: 'yes' });
     expect(await previewStrictly(server)).toEqual([
