@@ -151,7 +151,7 @@ async function inspectListener(
       : undefined;
   // Node cannot list the certificates in a PKCS12 or JKS store, so the served certificate represents such a store.
   const isBinary = keyStorePath !== undefined && isBinaryStore(keyStorePath);
-  const error = `${binaryStoreNote}, and ${purpose === 'client' ? 'zoo.cfg has no secureClientPort' : 'quorum TLS is off'}`;
+  const error = `${binaryStoreNote}, and ${purpose === 'client' ? 'zoo.cfg has no secureClientPort' : 'this server has no TLS election port'}`;
   const unchecked = isBinary ? { location: keyStorePath, certificate: undefined, error } : undefined;
   const stored = keyStorePath && !isBinary ? readCertificateFile(keyStorePath) : undefined;
   const readings = [served ?? unchecked, stored, mounted].filter((reading) => reading !== undefined);

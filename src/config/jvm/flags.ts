@@ -13,6 +13,7 @@ export interface JvmEnvironment {
   /** Read by the JVM itself. It overrides the command line. */
   readonly _JAVA_OPTIONS?: string | undefined;
   readonly JAVA_HOME?: string | undefined;
+  readonly ZK_SERVER_HEAP?: string | undefined;
   readonly JMXDISABLE?: string | undefined;
   readonly JMXPORT?: string | undefined;
   readonly JMXAUTH?: string | undefined;
@@ -64,13 +65,6 @@ export function splitFlags(from: string, text = ''): readonly JvmFlag[] {
     .split(/\s+/)
     .filter((token) => token !== '')
     .map((flag) => ({ flag, from }));
-}
-
-/** Returns the word that java takes for its main class: the first that is not an option, an argument file or an argument. */
-export function findMainClass(text = ''): string | undefined {
-  const words = text.match(/\S+/g) ?? [];
-  const mayTakeArgument = /^(?:--[\w-]+|-cp|-classpath|-p|@.*)$/;
-  return words.find((word, index) => !/^[-@]/.test(word) && !mayTakeArgument.test(words[index - 1] ?? ''));
 }
 
 /** Returns the last flag that sets a system property. */

@@ -2,16 +2,16 @@
 // ZooKeeper version. Each rule is keyed by the ID of the problem that it reports. `withCustomConfig: 'unchanged'` means
 // that the rule also applies if the user supplies zoo.cfg.
 
-import { quote, visiblePart } from '../../base/problem.ts';
+import { quote } from '../../base/problem.ts';
 import { formatRemoval } from '../../settings/definition.ts';
 import { displayName, nativeName, type Settings, suggestSetting } from '../../settings/resolve.ts';
 import { settingEntries, settingsTable } from '../../settings/table.ts';
 import { isNewerThanTested, newestTestedLine } from '../../zookeeper/release-lines.ts';
 import { enforcesSchemes, isAtLeast, isKnownIn } from '../../zookeeper/version.ts';
 import type { ConfigContext } from '../context.ts';
-import { findMainClass, type JvmEnvironment, jmxVariable } from '../jvm/flags.ts';
-import { findJavaHomeScript, findScript } from '../jvm/scripts.ts';
+import { findJavaHomeScript } from '../jvm/scripts.ts';
 import { suggestRequiredAuth } from '../require-auth.ts';
+import { findLiteralQuotes } from './literal-quotes.ts';
 import { findRemovedFlags } from './removed-flags.ts';
 import type { Finding, Rules } from './rule.ts';
 
@@ -73,25 +73,9 @@ export const machineRules = {
     severity: 'error',
     reads: [],
     withCustomConfig: 'unchanged',
-    find: (context) =>
-      (['SERVER_JVMFLAGS', 'JVMFLAGS', 'JMXPORT'] as const).flatMap((name) => checkQuotes(context, name)),
+    find: findLiteralQuotes,
   },
 } as const satisfies Rules;
-
-/** zkServer.sh passes the quotes in a variable on to Java, which exits if they are in its main class or its JMX port. */
-function checkQuotes(context: ConfigContext, name: keyof JvmEnvironment): readonly Finding[] {
-  const { jvmEnvironment, userScripts, startsServer, isPreview } = context;
-  const text = jvmEnvironment[name] ?? '';
-  const word = name === 'JMXPORT' ? jmxVariable(jvmEnvironment) && text : findMainClass(text);
-  if (!word || !/["']/.test(word)) return [];
-  const subject =
-    name === 'JMXPORT' && jvmEnvironment.KAFKA_JMX_PORT?.trim() === text ? 'KAFKA_JMX_PORT' : name;
-  const message = `${subject} has literal quotes in ${quote(visiblePart(text, word))}; Java would fail to start`;
-  const fix = `remove the quotes from the value of ${subject}${name === 'JMXPORT' ? '' : '; move any flag that contains a space to JAVA_TOOL_OPTIONS, with its quotes'}`;
-  // A script can still change the variable, if zkServer.sh sources that script or it runs after zk-gen-config.
-  const isCertain = (startsServer || isPreview) && !findScript(userScripts, /JVMFLAGS|JMX/);
-  return [{ subject, message, fix, ...(!isCertain && { severity: 'warning', isExemptFromStrict: true }) }];
-}
 
 export const versionRules = {
   'setting-needs-newer-zookeeper': {

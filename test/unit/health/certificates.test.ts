@@ -203,7 +203,7 @@ describe('the CAs of a chain', () => {
 
   it.each([
     ['ssl', '30820100', 'no secureClientPort'],
-    ['ssl.quorum', 'feedfeed', 'quorum TLS is off'],
+    ['ssl.quorum', 'feedfeed', 'no TLS election port'],
   ])(
     'reports why it cannot inspect the binary store in %s.keyStore.location',
     async (prefix, magic, reason) => {

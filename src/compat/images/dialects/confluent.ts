@@ -67,7 +67,10 @@ const kafkaScriptVariables: VariableTable = {
 
 /** Except for a SASL provider's class, these are not translated. Ignoring one would leave the server unprotected, so startup fails instead. */
 const securitySwitches: VariableTable = {
-  ZOOKEEPER_SECURE_CLIENT_PORT: enables('TLS for clients', 'ZK_TLS_DIR'),
+  ZOOKEEPER_SECURE_CLIENT_PORT: enables(
+    'TLS for clients',
+    'ZK_TLS_DIR (ZK_SECURE_CLIENT_PORT sets the port)',
+  ),
   ZOOKEEPER_X509_AUTHENTICATION_PROVIDER_SUPER_USER: enables(
     'authentication by certificates',
     'ZK_TLS_DIR and ZK_SUPER_USER=x509:SUBJECT',

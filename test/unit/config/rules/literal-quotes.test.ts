@@ -47,6 +47,16 @@ it.each<readonly [Variables, readonly string[]]>([
   expect(atStartup(variables).map(({ subject }) => subject)).toEqual(subjects);
 });
 
+it('warns about ZK_SERVER_HEAP, unless it is already rejected as a setting', () => {
+  const heap = { ZK_SERVER_HEAP: '"512"' };
+  expect(atStartup({ ...heap, ZK_REPLICAS: '1' })).toMatchObject([
+    { severity: 'warning', subject: 'ZK_SERVER_HEAP' },
+  ]);
+  expect(atStartup({ ...heap, ...official })).toMatchObject([
+    { severity: 'error', subject: 'ZK_SERVER_HEAP' },
+  ]);
+});
+
 it('only warns if a script can still change the variable', () => {
   const variables = { JVMFLAGS: '"-Da=b"' };
   const build = (javaEnv?: string) =>
@@ -56,7 +66,7 @@ it('only warns if a script can still change the variable', () => {
     { severity: 'error' },
   ]);
   expect(findInvalid({ ...build(), startsServer: false })).toMatchObject(warning);
-  expect(findInvalid({ ...build('JVMFLAGS=-Da=b'), startsServer: true })).toMatchObject(warning);
+  expect(findInvalid({ ...build('. /conf/site.sh'), startsServer: true })).toMatchObject(warning);
 });
 
 // Columns: the quoted variable, its text, and the other variables.
