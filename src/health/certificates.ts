@@ -242,7 +242,7 @@ function describeReading(
   };
 }
 
-/** Reads the server's certificate from a PEM file. If there is none, the second attempt supplies the reason. */
+/** Reads the server's certificate from a PEM file. If the file has none, Node's parser supplies the error code. */
 function readCertificateFile(path: string): CertificateReading {
   try {
     return { location: path, certificate: selectLeaf(path)?.x509 ?? new X509Certificate(readBytes(path)) };
