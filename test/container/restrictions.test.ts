@@ -191,7 +191,8 @@ describe('docker run', () => {
   ])('exits with code 78 and reports every problem for %s', async (_label, variables, ids) => {
     const options = { image, hostname: 'zk-0', env: { KUBERNETES_SERVICE_HOST: '10.96.0.1', ...variables } };
     const { status, stderr } = await runContainer(options);
-    expect({ status, ids: printedIds(stderr) }).toEqual({ status: 78, ids });
+    // This pod also has no volume.
+    expect({ status, ids: printedIds(stderr) }).toEqual({ status: 78, ids: ['data-not-on-volume', ...ids] });
     expect(stderr).toMatch(/\n {2}fix: \S/);
   });
 
