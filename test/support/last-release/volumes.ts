@@ -43,6 +43,7 @@ export const volumeCommits = [
   '2dbbd596',
   '32e275c4',
   '2b07cfe2',
+  '0a71cc5f',
 ] as const;
 
 /** The recorded releases that support dynamic membership and backups. */
@@ -67,6 +68,7 @@ export const dynamicCommits = [
   '2dbbd596',
   '32e275c4',
   '2b07cfe2',
+  '0a71cc5f',
 ] as const;
 
 export type Scenario = 'served' | 'start-failed' | 'dynamic';
