@@ -8,8 +8,8 @@ import { deadlineAfter, poll } from '../base/poll.ts';
 import { exitCodes, OperationalError } from '../base/problem.ts';
 import { toolkitCommand } from '../base/toolkit-command.ts';
 import { reloadRestoredServer } from '../server/load.ts';
+import { buildRestoreEnvironment } from '../server/restore-environment.ts';
 import type { Server } from '../server/server.ts';
-import { forwardingEnvironment } from '../settings/cli/used-settings.ts';
 import {
   cancelRestore,
   findRestoreExpiryReason,
@@ -44,7 +44,7 @@ export async function applyPendingRestore(
     return isSettled ? reloadRestoredServer(server) : undefined;
   }
   if (!server.startsServer || startup.hasAcquiredVolume || startup.hasRunRestore) return undefined;
-  runRestoreCommand(startup);
+  runRestoreCommand(startup, server.settings.values);
   return load();
 }
 
@@ -62,10 +62,10 @@ export function isInterruptedByRestore(error: unknown, { volume }: Server): bool
  * zk-restore needs the volume's lock, so it must run before this process takes that lock.
  * @throws {OperationalError} with the exit code of zk-restore, which has logged its own problems
  */
-function runRestoreCommand(startup: StartupProcess): void {
+function runRestoreCommand(startup: StartupProcess, dirs: DataDirs): void {
   startup.hasRunRestore = true;
   const { status, signal } = spawnSync(toolkitCommand('zk-restore'), startup.flags, {
-    env: { ...process.env, ...forwardingEnvironment },
+    env: { ...process.env, ...buildRestoreEnvironment(dirs) },
     stdio: 'inherit',
   });
   if (signal)

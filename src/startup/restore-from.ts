@@ -10,8 +10,8 @@ import { deadlineAfter, poll } from '../base/poll.ts';
 import { exitCodes, OperationalError, type Problem } from '../base/problem.ts';
 import { deferCleanup } from '../base/signals.ts';
 import { toolkitCommand } from '../base/toolkit-command.ts';
+import { buildRestoreEnvironment } from '../server/restore-environment.ts';
 import type { MemberServer, Server } from '../server/server.ts';
-import { forwardingEnvironment } from '../settings/cli/used-settings.ts';
 import { displayName, type Settings } from '../settings/resolve.ts';
 import { finishRestore, isRestorePending } from '../volume/changes/staged-restore.ts';
 import { buildHello, encodeHello } from './peers/hello.ts';
@@ -69,10 +69,8 @@ async function stageBackup({ values }: Settings, flags: readonly string[]): Prom
   const target =
     values.restoreToTime === undefined ? [] : [`--to-time=${new Date(values.restoreToTime).toISOString()}`];
   const args = [...flags, '--for-startup', ...target, values.restoreFrom ?? ''];
-  // This process has dropped root, so the child may be unable to read the files that chose the directories.
-  const dirs = { STARTUP_DATA_DIR: values.dataDir, STARTUP_LOG_DIR: values.dataLogDir };
   const child = spawn(toolkitCommand('zk-restore'), args, {
-    env: { ...process.env, ...forwardingEnvironment, ...dirs },
+    env: { ...process.env, ...buildRestoreEnvironment(values) },
     stdio: ['ignore', 'pipe', 'inherit'],
   });
   // A signal that stops startup must stop the restore too.

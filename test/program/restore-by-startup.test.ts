@@ -14,6 +14,14 @@ const configurations: Record<string, (server: Deployment) => DataDirs> = {
     server.environment.ZK_REPLICAS = '1';
     return defaultDirs;
   },
+  "its own variables that resemble startup's": (server) => {
+    Object.assign(server.environment, {
+      ZK_REPLICAS: '1',
+      STARTUP_DATA_DIR: '/tmp/a',
+      STARTUP_LOG_DIR: '/tmp/b',
+    });
+    return defaultDirs;
+  },
   flags: (server) => {
     server.startCommand = `zk-entrypoint --replicas=1 ${flagsOf(customDirs)}`;
     return customDirs;
@@ -89,24 +97,36 @@ describe.runIf(process.getuid?.() === 0).each(Object.entries(configurations))(
   },
 );
 
-it.runIf(process.getuid?.() === 0)(
-  'restores ZK_RESTORE_FROM to a directory that only root can look up',
-  async () => {
+it.runIf(process.getuid?.() === 0).each([
+  ['log', '/bitnami', { ALLOW_ANONYMOUS_LOGIN: 'yes', ZOO_DATA_LOG_DIR_FILE: '/directory' }],
+  ['data', '/other', { ALLOW_ANONYMOUS_LOGIN: 'yes', ZOO_DATA_DIR_FILE: '/directory' }],
+])(
+  'restores ZK_RESTORE_FROM to a %s directory that only root can look up',
+  async (_kind, volume, variables) => {
     using server = new Deployment();
-    server.mount('/bitnami', '/zk');
+    server.mount(volume, '/zk');
     server.addBackup();
-    server.environment = {
-      ALLOW_ANONYMOUS_LOGIN: 'yes',
-      ZOO_DATA_LOG_DIR_FILE: '/log-directory',
-      ZK_RESTORE_FROM: "/backups/last night's.tar",
-      ZK_USER: '1000:1000',
-    };
+    server.environment = { ...variables, ZK_RESTORE_FROM: "/backups/last night's.tar", ZK_USER: '1000:1000' };
     // The checkout may be private, so the server's user gets a copy of the toolkit and of Node.js.
-    server.startCommand = `set -e; echo /zk > /log-directory; chmod 600 /log-directory
+    server.startCommand = `set -e; echo /zk > /directory; chmod 600 /directory
     bin=$(dirname "$(command -v zk-entrypoint)"); mkdir /toolkit; cp -r "$bin" "$bin/../dist" "$ZK_HOME" /toolkit
     cp "$(command -v node)" /toolkit/bin; chmod -R a+rX /toolkit /backups
     PATH=/toolkit/bin:/usr/bin:/bin ZK_HOME=/toolkit/zookeeper zk-entrypoint`;
     const { status, stdout, stderr } = await server.start();
     expect({ status, stdout }, stderr).toEqual({ status: 0, stdout: expect.stringContaining('"/last"') });
+  },
+);
+
+it.runIf(process.getuid?.() === 0)(
+  "restores to the server's flags from a script that the server sources",
+  async () => {
+    using server = new Deployment();
+    server.mount('/zk');
+    server.environment.ZK_REPLICAS = '1';
+    const script = `STARTED_BY_ENTRYPOINT=true zk-restore ${server.addBackup()}`;
+    await server.succeed(`zk-gen-config ${flagsOf(customDirs)} && ${script}`);
+    server.startCommand = `zk-entrypoint ${flagsOf(customDirs)}`;
+    const { stdout, stderr } = await server.start();
+    expect(stdout, stderr).toContain('"/last"');
   },
 );
