@@ -118,8 +118,16 @@ export const storageRules = {
   'purging-disabled': {
     severity: 'warning',
     reads: ['purgeInterval'],
-    find({ settings }) {
+    withCustomConfig: 'unchanged',
+    find({ settings, customConfig }) {
       if (settings.values.purgeInterval !== 0) return undefined;
+      if (customConfig)
+        return {
+          subject: customConfig.path,
+          message: `${customConfig.path} does not enable purging; snapshots and transaction logs will fill the volume`,
+          fix: 'set autopurge.purgeInterval=1 in that file to purge hourly, unless another job purges the volume',
+          isExemptFromStrict: true,
+        };
       return {
         subject: displayName(settings, 'purgeInterval'),
         message: `${formatAssignment(settings, 'purgeInterval')} disables purging; snapshots and transaction logs will fill the volume`,

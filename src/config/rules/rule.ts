@@ -26,7 +26,7 @@ export interface Rule<S extends ConfigContext> {
   readonly reads: readonly SettingName[];
   /**
    * How the rule applies to a user-supplied zoo.cfg. By default, only errors are reported, with a fix that points to that
-   * file. A rule about generated files is `skipped`, and a rule that zoo.cfg cannot satisfy is `unchanged`.
+   * file. A rule about generated files is `skipped`, and a rule whose fix also suits that file is `unchanged`.
    */
   readonly withCustomConfig?: 'skipped' | 'unchanged';
   find(context: S): Finding | readonly Finding[] | undefined;

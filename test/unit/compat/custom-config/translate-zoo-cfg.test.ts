@@ -2,6 +2,7 @@
 // leaves it unchanged, and lists the variables without effect in the note zoo-cfg-adopted.
 import { describe, expect, it } from 'vitest';
 import { buildPlan } from '../../../../src/server/validate.ts';
+import { extract } from '../../../support/fixes/printed-fix.ts';
 import { buildCustomConfigServer } from '../../../support/fixtures/dialects.ts';
 import { buildHost, errorIds } from '../../../support/fixtures/settings.ts';
 
@@ -277,6 +278,25 @@ describe('startup plan with a user-supplied zoo.cfg', () => {
   });
 });
 
+describe('purging', () => {
+  const findWarnings = (...args: Parameters<typeof planWithZooCfg>) =>
+    planWithZooCfg(...args).problems.filter(({ id }) => id === 'purging-disabled');
+
+  it.each([
+    ['omits the interval', '', {}],
+    ['sets the interval to 0', 'autopurge.purgeInterval=0\n', {}],
+    ['misspells the key', 'autopurge.purgeInteval=1\n', {}],
+    ["overrides the image's variable", '', { ZOO_MY_ID: '1', ZOO_AUTOPURGE_PURGEINTERVAL: '1' }],
+  ])('warns if the file %s, until the fix is applied', (_title, line, environment) => {
+    const warnings = findWarnings(`${standalone}${line}`, environment);
+    expect(warnings).toMatchObject([
+      { severity: 'warning', subject: '/conf/zoo.cfg', isExemptFromStrict: true },
+    ]);
+    const addedLine = extract(warnings[0]?.fix ?? '', /^set (\S+) in that file/);
+    expect(findWarnings(`${standalone}${line}${addedLine}\n`, environment)).toEqual([]);
+  });
+});
+
 describe('invalid lines', () => {
   const list = [1, 2, 3].map((id) => `server.${id}=zoo${id}:2888:3888`).join('\n');
   const ensemble = `${standalone}initLimit=5\nsyncLimit=2\n${list}\n`;
@@ -409,7 +429,9 @@ it('does not suggest an invalid value that precedes a trailing comment', () => {
 });
 
 it('names ZK_DIALECT in the conflict if it selected the image', () => {
-  expect(planWithZooCfg(standalone, { ZK_DIALECT: 'confluent' }).problems).toMatchObject([
+  expect(
+    planWithZooCfg(`${standalone}autopurge.purgeInterval=1`, { ZK_DIALECT: 'confluent' }).problems,
+  ).toMatchObject([
     { id: 'existing-zoo-cfg', message: expect.stringContaining('conflicts with ZK_DIALECT') },
   ]);
 });

@@ -13,8 +13,11 @@ describe('rules with a user-supplied zoo.cfg', () => {
   });
 
   it('points errors to the file and drops warnings', () => {
-    const environment = { ZK_CLIENT_PORT: '2181', ZK_METRICS_PORT: '2181', ZK_PURGE_INTERVAL: '0' };
-    expect(findRuleProblems(environment).map(({ id }) => id)).toEqual(['purging-disabled', 'ports-collide']);
+    const environment = { ZK_CLIENT_PORT: '2181', ZK_METRICS_PORT: '2181', ZK_SNAP_RETAIN_COUNT: '1' };
+    expect(findRuleProblems(environment).map(({ id }) => id)).toEqual([
+      'snapshots-below-minimum',
+      'ports-collide',
+    ]);
     const problems = findRuleProblems(environment, { customConfig });
     expect(problems).toMatchObject([{ id: 'ports-collide', fix: expect.stringContaining('/conf/zoo.cfg') }]);
   });
