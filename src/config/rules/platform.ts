@@ -11,9 +11,9 @@ import { enforcesSchemes, isAtLeast, isKnownIn } from '../../zookeeper/version.t
 import type { ConfigContext } from '../context.ts';
 import { findJavaHomeScript } from '../jvm/scripts.ts';
 import { suggestRequiredAuth } from '../require-auth.ts';
-import { findLiteralQuotes } from './literal-quotes.ts';
 import { findRemovedFlags } from './removed-flags.ts';
 import type { Finding, Rules } from './rule.ts';
+import { checkZkServerVariables } from './zk-server-variables.ts';
 
 const providerKey = 'metricsProvider.className';
 
@@ -73,7 +73,7 @@ export const machineRules = {
     severity: 'error',
     reads: [],
     withCustomConfig: 'unchanged',
-    find: findLiteralQuotes,
+    find: checkZkServerVariables,
   },
 } as const satisfies Rules;
 

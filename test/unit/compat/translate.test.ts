@@ -131,6 +131,20 @@ it.each([
   ]);
 });
 
+it.each([
+  ['official', 'ZOO_SERVERS', 'server.1=a:2888:3888;2181 server.2=b:2888:3888;2181'],
+  ['official', 'ZOO_CFG_EXTRA', 'snapCount=5000 preAllocSize=1024'],
+  ['bitnami', 'ZOO_SERVERS', 'a:2888:3888,b:2888:3888'],
+  ['confluent', 'ZOOKEEPER_SERVERS', 'a:2888:3888;b:2888:3888'],
+])("names the quotes around the %s image's %s", (dialect, name, text) => {
+  const findFixes = (value: string) =>
+    translateEnvironment({ ZK_DIALECT: dialect, [name]: value }).settings.problems.map(({ fix }) => fix);
+  for (const quote of ['"', "'"])
+    expect(findFixes(`${quote}${text}${quote}`)).toEqual([`remove the quotes from ${name}`]);
+  expect(findFixes(text)).toEqual([]);
+  expect(findFixes(`"a" ${text} "b"`)).toEqual([expect.stringMatching(/^correct /)]);
+});
+
 it('rejects a ZOOCFG that points zkServer.sh to another file', () => {
   const isRejected = (text: string) =>
     problemIds(official({ ZOOCFG: text })).includes('variable-misleads-server');

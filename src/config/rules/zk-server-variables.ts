@@ -1,10 +1,11 @@
-// Reports quotes in the variables of zkServer.sh, which passes them on unchanged, wherever they keep Java from starting.
-import { quote, visiblePart } from '../../base/problem.ts';
+// Reports quotes and stray words in the variables of zkServer.sh, which passes them on unchanged, wherever they keep Java
+// from starting.
+import { hasSecret, quote, visiblePart } from '../../base/problem.ts';
 import type { ConfigContext } from '../context.ts';
 import { jmxVariable } from '../jvm/flags.ts';
 import type { Finding } from './rule.ts';
 
-export function findLiteralQuotes(context: ConfigContext): readonly Finding[] {
+export function checkZkServerVariables(context: ConfigContext): readonly Finding[] {
   const { jvmEnvironment: variables, settings, userScripts, startsServer, isPreview } = context;
   const portName = variables.KAFKA_JMX_PORT?.trim() === variables.JMXPORT ? 'KAFKA_JMX_PORT' : 'JMXPORT';
   return [
@@ -13,13 +14,23 @@ export function findLiteralQuotes(context: ConfigContext): readonly Finding[] {
     [portName, jmxVariable(variables) && variables.JMXPORT] as const,
     ['ZK_SERVER_HEAP', settings.invalid.has('heapSize') ? undefined : variables.ZK_SERVER_HEAP] as const,
   ].flatMap(([subject, word = '']) => {
-    if (!/["']/.test(word)) return [];
+    if (!/["']/.test(word))
+      return subject.endsWith('JVMFLAGS') ? checkMainClass(subject, word, variables[subject] ?? '') : [];
     const message = `${subject} has literal quotes, so Java would fail to start: ${quote(visiblePart(variables[subject] ?? '', word))}`;
     const fix = `remove the quotes from the value of ${subject}${subject.endsWith('JVMFLAGS') ? '; move any flag that contains a space to JAVA_TOOL_OPTIONS, with its quotes' : ''}`;
     // A sourced script, or a script that runs after zk-gen-config, can change the variable. Not every zkEnv.sh reads the heap.
     const isCertain = (startsServer || isPreview) && userScripts.length === 0 && subject !== 'ZK_SERVER_HEAP';
     return { subject, message, fix, ...(!isCertain && { severity: 'warning', isExemptFromStrict: true }) };
   });
+}
+
+/** A qualified class name may be a deliberate launcher. */
+function checkMainClass(subject: string, word: string, flags: string): readonly Finding[] {
+  if (word === '' || /^[a-z_]\w*(?:\.[a-z_][\w$]*)+$/i.test(word)) return [];
+  // The word can be the rest of a password that contains a space.
+  const message = `${subject} has a word that is not a flag, so Java would take it for the main class: ${quote(hasSecret(flags) ? '[hidden]' : word)}`;
+  const fix = `keep only flags in ${subject}, without comments or $VARIABLE references; move any flag that contains a space to JAVA_TOOL_OPTIONS, in quotes`;
+  return [{ subject, message, fix, severity: 'warning', isExemptFromStrict: true }];
 }
 
 /** Java takes the first word that is neither an option, an option's argument nor an argument file. */

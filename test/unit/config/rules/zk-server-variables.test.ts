@@ -1,4 +1,4 @@
-// Tests the problems for literal quotes in JVM variables, which an env file or Compose's list form leaves in the value.
+// Tests the problems for literal quotes and stray words in JVM variables, which an env file or Compose's list form leaves in the value.
 import { describe, expect, it } from 'vitest';
 import type { Server } from '../../../../src/server/server.ts';
 import { buildPlan } from '../../../../src/server/validate.ts';
@@ -26,14 +26,30 @@ describe.each(['JVMFLAGS', 'SERVER_JVMFLAGS'])('%s', (name) => {
     '--add-opens java.base/java.lang=ALL-UNNAMED',
     '--add-opens "java.base/java.lang=ALL-UNNAMED"',
     '-p "/modules"',
+    '-cp /lib/a.jar',
+    '-classpath /lib/a.jar',
     '@/conf/flags',
+    '@/conf/ends-with-an-option argument',
     'org.example.Launcher "argument"',
   ])('accepts %j', (text) => {
     expect(atStartup({ ...official, [name]: text })).toEqual([]);
   });
 
-  it('hides a part of a secret', () => {
-    expect(atStartup({ ...official, [name]: '-Dpassword="one two"' })[0]?.message).toContain('"[hidden]"');
+  it.each([
+    ['-Da=b # note', '#'],
+    ['$JVMFLAGS -Da=b', '$JVMFLAGS'],
+    ['-Da=b c', 'c'],
+    ['Dzookeeper.snapCount=9', 'Dzookeeper.snapCount=9'],
+    ['-cp /lib/a.jar /lib/b.jar', '/lib/b.jar'],
+  ])('warns about the stray word in %s', (text, word) => {
+    const message = expect.stringContaining(`main class: "${word}"`);
+    expect(atStartup({ ...official, [name]: text })).toMatchObject([
+      { severity: 'warning', isExemptFromStrict: true, subject: name, message },
+    ]);
+  });
+
+  it.each(['-Dpassword="one two"', '-Dpassword=one two'])('hides the rest of the secret in %s', (text) => {
+    expect(atStartup({ ...official, [name]: text })[0]?.message).toContain('"[hidden]"');
   });
 });
 
