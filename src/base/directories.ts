@@ -208,7 +208,7 @@ function notWritableError(path: string, cause: unknown, owner: Owner | undefined
   const failure = explainWriteFailure(path, code, owner);
   const fallbackFix = ['EEXIST', 'ENOTDIR'].includes(code)
     ? 'correct the path or its mount: the path or one of its parents exists, but is not a directory'
-    : `mount a volume at ${dirname(path)} that this user may write (fsGroup in the pod, or chown), or choose another directory`;
+    : `check the path, and the storage that holds ${dirname(path)}`;
   const problem: Problem = {
     id: 'folder-not-writable',
     severity: 'error',

@@ -120,7 +120,7 @@ export const directoryCases: readonly FixCase[] = [
     },
     async follow(fix, server) {
       await server.succeed(saveAndVerify(fix));
-      server.mount(...extract(fix, /mount volumes at (.*), then/).split(' and '));
+      server.mount(...extract(fix, /mount separate volumes, .* at (.*), then/).split(' and '));
       await server.succeed(`${extract(fix, /then run (\S+)$/)} /backups/saved.tar`);
     },
   },
@@ -157,7 +157,7 @@ export const directoryCases: readonly FixCase[] = [
     async follow(fix, server) {
       // Each command runs in a new container, so the container that takes the backup must first get its data.
       await server.succeed(`zk-restore ${server.addBackup()} && ${saveAndVerify(fix)}`);
-      server.mount(extract(fix, /mount volumes at (.*), then/));
+      server.mount(extract(fix, /mount a volume at (.*), then/));
       await server.succeed(`${extract(fix, /then run (\S+)$/)} /backups/saved.tar`);
     },
   },

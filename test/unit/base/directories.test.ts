@@ -59,6 +59,16 @@ describe('makeDirectory', () => {
     expect(error.message).toContain(code);
     expect(existsSync(join(directory.path, 'file'))).toBe(true);
   });
+
+  it('does not suggest a new volume for an unexplained error, because it could hide data', () => {
+    using directory = temporaryDirectory();
+    const error = catchOperationalError(() =>
+      makeDirectory(join(directory.path, 'a'.repeat(300)), undefined),
+    );
+    expect(error.problems).toMatchObject([
+      { fix: `check the path, and the storage that holds ${directory.path}` },
+    ]);
+  });
 });
 
 // The server's user can plant links in its directories before root runs the next startup.

@@ -73,8 +73,13 @@ describe('explainWriteFailure', () => {
     expect(output).toContain('belongs to');
   });
 
+  it('suggests a volume for a read-only directory on the root file system', () => {
+    expect(explainWriteFailure('/absent', 'EROFS')?.fix).toBe(
+      'mount a separate volume or subPath at /absent: its file system is read-only',
+    );
+  });
+
   it.each([
-    ['EROFS', 'mount a volume at /data: its file system is read-only'],
     ['ENOSPC', 'free space on the volume that holds /data, or enlarge it'],
     ['ENOTDIR', undefined],
   ])('chooses the fix for %s', (code, fix) => {
