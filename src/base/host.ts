@@ -60,10 +60,10 @@ export function readContainerMounts({ isPod }: Host): readonly Mount[] {
   return isContainer ? parseMounts(mountinfo) : [];
 }
 
-/** True in a pod whose spec has no volume for the directory. A pod has no system partitions, so a mount at /tmp is a volume. */
-export function lacksPodVolume({ isPod }: Host, directory: string): boolean {
+/** True if the operator has mounted no volume for the directory. A container has no system partitions, so a mount at /tmp counts. */
+export function lacksMountedVolume(directory: string): boolean {
   const { kind, path } = findMount(directory, parseMounts(readMountInfo(), ['/']));
-  return isPod && (path === '/' || kind === 'anonymous');
+  return path === '/' || kind === 'anonymous';
 }
 
 /** Docker and Podman create these files, whatever their storage driver. */

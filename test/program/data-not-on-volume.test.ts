@@ -21,6 +21,9 @@ function createServer(
   return server;
 }
 
+/** The container's shell is PID 1. Under `exec`, a command is neither that process nor its child. */
+const underExec = (command: string) => `(${command}; exit); exit`;
+
 async function previewStrictly(server: Deployment) {
   const { status, stderr } = await server.run('zk-gen-config --print --strict --heap=256m');
   expect(status, stderr).toBe(0);
@@ -47,6 +50,15 @@ describe.runIf(isRoot)('startup', () => {
   it("does not send a pod with Confluent's variables to look for earlier anonymous volumes", async () => {
     using server = createServer('pod', { ZOOKEEPER_CLIENT_PORT: '2181' });
     expect(await previewStrictly(server)).toEqual(unmounted);
+    server.mount(imageVolume);
+    expect(await previewStrictly(server)).toEqual([]);
+  });
+
+  it('offers subPaths to a pod, whose only claim cannot serve as both directories', async () => {
+    using server = createServer('pod');
+    expect(findFix((await server.run('zk-gen-config --print')).stderr, id)).toContain(
+      `mount separate volumes, or different subPaths of one volume, at ${defaultDirs.dataDir} and ${defaultDirs.dataLogDir}`,
+    );
   });
 
   it.each([
@@ -144,7 +156,7 @@ describe.runIf(isRoot)('zk-restore', () => {
     const expected = warnings((await server.run(`zk-gen-config --print ${flags}`)).stderr);
     expect(expected).toHaveLength(count);
     for (const command of ['zk-restore --dry-run', 'zk-restore']) {
-      const { status, stderr } = await server.run(`${command} ${flags} ${backup}`);
+      const { status, stderr } = await server.run(underExec(`${command} ${flags} ${backup}`));
       expect({ status, warnings: warnings(stderr) }, stderr).toEqual({ status: 0, warnings: expected });
     }
   });
@@ -155,6 +167,61 @@ describe.runIf(isRoot)('zk-restore', () => {
     await server.succeed('zk-gen-config --data-dir=/zk --data-log-dir=/zk');
     const { status, stderr } = await server.run(`zk-restore ${server.addBackup()}`);
     expect({ status, ids: printedIds(stderr) }).toEqual({ status: 0, ids: [] });
+  });
+
+  describe("as a container's command", () => {
+    const atZk = '--data-dir=/zk --data-log-dir=/zk';
+
+    it.each([
+      ['PID 1', 'exec zk-restore BACKUP', 1],
+      ['the child of an init', 'zk-restore BACKUP; exit', 1],
+      ['a dry run', 'exec zk-restore --dry-run BACKUP', 0],
+    ])('warns about an unused anonymous volume as %s: %s', async (_title, command, count) => {
+      using server = createServer('container');
+      const { status, stderr } = await server.run(command.replace('BACKUP', server.addBackup()));
+      expect(status, stderr).toBe(0);
+      expect(warnings(stderr)).toHaveLength(count);
+    });
+
+    it.each<readonly [string, string, Arrange]>([
+      ['a named volume', '', (server) => server.mount(imageVolume)],
+      ['a tmpfs', atZk, (server) => server.mountTmpfs('/zk')],
+      ['an emptyDir', atZk, (server) => server.mountEmptyDir('/zk')],
+      ['a volume at /tmp', '--data-dir=/tmp/zk --data-log-dir=/tmp/zk', (server) => server.mount('/tmp')],
+      [
+        'an anonymous volume with a history',
+        '',
+        (server) => server.write(`${defaultDirs.dataDir}/zk-bootstrap.json`, '{}'),
+      ],
+      ["an anonymous volume with another image's data", '', (server) => server.addForeignData(defaultDirs)],
+    ])('does not warn about %s', async (_title, flags, arrange) => {
+      using server = createServer('container');
+      arrange(server);
+      const { stderr } = await server.run(`exec zk-restore ${flags} ${server.addBackup()}`);
+      expect(stderr).toMatch(/: staged: |restore-over-data/);
+      expect(warnings(stderr)).toEqual([]);
+    });
+
+    it('follows a link to a volume', async () => {
+      using server = createServer('container');
+      server.mount('/volume');
+      const { status, stderr } = await server.run(
+        `ln -s /volume /zk; exec zk-restore ${atZk} ${server.addBackup()}`,
+      );
+      expect({ status, warnings: warnings(stderr) }, stderr).toEqual({ status: 0, warnings: [] });
+    });
+
+    it('accepts --volumes-from only for a directory that the option shares', async () => {
+      using server = createServer('container');
+      const backup = server.addBackup();
+      const findExemption = async (flags: string) =>
+        extract(
+          findFix((await server.run(`exec zk-restore ${flags} ${backup}`)).stderr, id),
+          /^(none needed.*?);/,
+        );
+      expect(await findExemption('')).toContain('--volumes-from');
+      expect(await findExemption(atZk)).not.toContain('--volumes-from');
+    });
   });
 
   it('warns about a salvage, but not about a cancellation', async () => {

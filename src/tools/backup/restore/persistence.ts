@@ -1,0 +1,35 @@
+// Warns if zk-restore writes to storage that is removed with its container, so that the server may never see the backup.
+import { lacksMountedVolume, readContainerMounts, readHost } from '../../../base/host.ts';
+import { editAdvice, type Problem } from '../../../base/problem.ts';
+import { checkOnVolume } from '../../../server/load-settings.ts';
+import { createStorageReader, resolveLayout } from '../../../server/read-storage.ts';
+import type { LocalTarget } from '../../../server/target/directories.ts';
+
+const repeatOnServerVolumes =
+  "repeat the command with the server's volumes (--volumes-from), --data-dir and --data-log-dir (docs/restore.md#use-a-temporary-container)";
+
+/** The command cannot tell a temporary container from the server's, so each fix covers both. */
+export function checkRestorePersists({ settings, dirs }: LocalTarget, isDryRun: boolean): readonly Problem[] {
+  const host = readHost(process.env);
+  // The settings can have the warning already, because startup has an additional check for an inferred directory.
+  const problem =
+    settings.problems.find(({ id, subject }) => id === 'data-not-on-volume' && subject === dirs.dataDir) ??
+    checkOnVolume(dirs, host)[0];
+  const forBoth = (fix: string): string =>
+    `in a temporary container, ${repeatOnServerVolumes}; in the server's own container, ${fix}`;
+  if (problem) return [{ ...problem, ...editAdvice(problem, forBoth) }];
+  // An init, such as Docker's, runs the container's command as its child. Under `exec`, the parent's PID is 0.
+  const isContainerCommand = [process.pid, process.ppid].includes(1) && readContainerMounts(host).length > 0;
+  return isContainerCommand && !isDryRun ? checkUnusedStorage(resolveLayout(dirs).dataDir) : [];
+}
+
+/** Only a server's files show that the server's container shares an anonymous volume. */
+function checkUnusedStorage(dataDir: string): readonly Problem[] {
+  const { mount, isManaged, hasData } = createStorageReader()(dataDir);
+  if (isManaged || hasData || !lacksMountedVolume(dataDir)) return [];
+  const message = `${dataDir} is not on a mounted volume, and no server has used it; the restore may be lost with this container`;
+  // --volumes-from does not share a container's own file system.
+  const orShared = mount.kind === 'anonymous' ? ', or in the one that --volumes-from names' : '';
+  const fix = `none needed if the server will use this directory in this container${orShared}; otherwise, ${repeatOnServerVolumes}`;
+  return [{ id: 'data-not-on-volume', severity: 'warning', subject: dataDir, message, fix }];
+}
