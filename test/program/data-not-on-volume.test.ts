@@ -54,7 +54,7 @@ describe.runIf(isRoot)('startup', () => {
     expect(await previewStrictly(server)).toEqual([]);
   });
 
-  it('offers subPaths to a pod, whose only claim cannot serve as both directories', async () => {
+  it('offers subPaths to a pod, whose only PVC cannot serve as both directories', async () => {
     using server = createServer('pod');
     expect(findFix((await server.run('zk-gen-config --print')).stderr, id)).toContain(
       `mount separate volumes, or different subPaths of one volume, at ${defaultDirs.dataDir} and ${defaultDirs.dataLogDir}`,
@@ -200,6 +200,15 @@ describe.runIf(isRoot)('zk-restore', () => {
       const { stderr } = await server.run(`exec zk-restore ${flags} ${server.addBackup()}`);
       expect(stderr).toMatch(/: staged: |restore-over-data/);
       expect(warnings(stderr)).toEqual([]);
+    });
+
+    it('does not warn outside a container, where PID 1 is a service manager', async () => {
+      using server = createServer('container');
+      // Without a mount table, nothing identifies a container.
+      const { status, stderr } = await server.run(
+        `(read pid _ </proc/self/stat; mount --bind /dev/null /proc/$pid/mountinfo; exec zk-restore ${server.addBackup()}); exit`,
+      );
+      expect({ status, warnings: warnings(stderr) }, stderr).toEqual({ status: 0, warnings: [] });
     });
 
     it('follows a link to a volume', async () => {

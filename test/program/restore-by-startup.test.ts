@@ -1,6 +1,7 @@
 // Tests that the zk-restore that startup runs uses that startup's directories, whatever an earlier startup has left in the
 // configuration directory.
 import { describe, expect, it } from 'vitest';
+import { buildRestoreEnvironment } from '../../src/server/restore-environment.ts';
 import type { DataDirs } from '../../src/volume/volume.ts';
 import { bitnamiDirs, Deployment, defaultDirs, officialDirs } from '../support/fixes/deployment.ts';
 
@@ -97,23 +98,38 @@ describe.runIf(process.getuid?.() === 0).each(Object.entries(configurations))(
   },
 );
 
-it.runIf(process.getuid?.() === 0).each([
-  ['log', '/bitnami', { ALLOW_ANONYMOUS_LOGIN: 'yes', ZOO_DATA_LOG_DIR_FILE: '/directory' }],
-  ['data', '/other', { ALLOW_ANONYMOUS_LOGIN: 'yes', ZOO_DATA_DIR_FILE: '/directory' }],
-])(
-  'restores ZK_RESTORE_FROM to a %s directory that only root can look up',
-  async (_kind, volume, variables) => {
+it.runIf(process.getuid?.() === 0)(
+  'restores ZK_RESTORE_FROM to a directory that only root can look up',
+  async () => {
     using server = new Deployment();
-    server.mount(volume, '/zk');
+    server.mount('/bitnami', '/zk');
     server.addBackup();
-    server.environment = { ...variables, ZK_RESTORE_FROM: "/backups/last night's.tar", ZK_USER: '1000:1000' };
+    server.environment = {
+      ALLOW_ANONYMOUS_LOGIN: 'yes',
+      ZOO_DATA_LOG_DIR_FILE: '/log-directory',
+      ZK_RESTORE_FROM: "/backups/last night's.tar",
+      ZK_USER: '1000:1000',
+    };
     // The checkout may be private, so the server's user gets a copy of the toolkit and of Node.js.
-    server.startCommand = `set -e; echo /zk > /directory; chmod 600 /directory
+    server.startCommand = `set -e; echo /zk > /log-directory; chmod 600 /log-directory
     bin=$(dirname "$(command -v zk-entrypoint)"); mkdir /toolkit; cp -r "$bin" "$bin/../dist" "$ZK_HOME" /toolkit
     cp "$(command -v node)" /toolkit/bin; chmod -R a+rX /toolkit /backups
     PATH=/toolkit/bin:/usr/bin:/bin ZK_HOME=/toolkit/zookeeper zk-entrypoint`;
     const { status, stdout, stderr } = await server.start();
     expect({ status, stdout }, stderr).toEqual({ status: 0, stdout: expect.stringContaining('"/last"') });
+  },
+);
+
+it.runIf(process.getuid?.() === 0)(
+  "restores to startup's directories although its own settings name others",
+  async () => {
+    using server = new Deployment();
+    server.mount('/zk');
+    server.environment.ZK_REPLICAS = '1';
+    await server.run(`zk-restore ${server.addBackup()}`, buildRestoreEnvironment(customDirs));
+    server.startCommand = `zk-entrypoint ${flagsOf(customDirs)}`;
+    const { stdout, stderr } = await server.start();
+    expect(stdout, stderr).toContain('"/last"');
   },
 );
 

@@ -1,6 +1,7 @@
-// Reports quotes and stray words in the variables of zkServer.sh, which passes them on unchanged, wherever they keep Java
+// Reports quotes and stray arguments in the variables of zkServer.sh, which passes them on unchanged, wherever they keep Java
 // from starting.
-import { hasSecret, quote, visiblePart } from '../../base/problem.ts';
+import { quote, visiblePart } from '../../base/problem.ts';
+import { isSecretName } from '../../settings/misplaced-secrets.ts';
 import type { ConfigContext } from '../context.ts';
 import { jmxVariable } from '../jvm/flags.ts';
 import type { Finding } from './rule.ts';
@@ -27,8 +28,9 @@ export function checkZkServerVariables(context: ConfigContext): readonly Finding
 /** A qualified class name may be a deliberate launcher. */
 function checkMainClass(subject: string, word: string, flags: string): readonly Finding[] {
   if (word === '' || /^[a-z_]\w*(?:\.[a-z_][\w$]*)+$/i.test(word)) return [];
-  // The word can be the rest of a password that contains a space.
-  const message = `${subject} has a word that is not a flag, so Java would take it for the main class: ${quote(hasSecret(flags) ? '[hidden]' : word)}`;
+  // A space before or inside a password makes the rest of it an argument.
+  const shown = flags.split(/[\s=]/).some(isSecretName) ? '[hidden]' : word;
+  const message = `${subject} has an argument that is not a flag, so Java would treat it as the main class: ${quote(shown)}`;
   const fix = `keep only flags in ${subject}, without comments or $VARIABLE references; move any flag that contains a space to JAVA_TOOL_OPTIONS, in quotes`;
   return [{ subject, message, fix, severity: 'warning', isExemptFromStrict: true }];
 }

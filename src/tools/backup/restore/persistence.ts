@@ -6,7 +6,7 @@ import { createStorageReader, resolveLayout } from '../../../server/read-storage
 import type { LocalTarget } from '../../../server/target/directories.ts';
 
 const repeatOnServerVolumes =
-  "repeat the command with the server's volumes (--volumes-from), --data-dir and --data-log-dir (docs/restore.md#use-a-temporary-container)";
+  "repeat the command with the server's volumes, --data-dir and --data-log-dir (docs/restore.md#use-a-temporary-container)";
 
 /** The command cannot tell a temporary container from the server's, so each fix covers both. */
 export function checkRestorePersists({ settings, dirs }: LocalTarget, isDryRun: boolean): readonly Problem[] {
@@ -29,7 +29,8 @@ function checkUnusedStorage(dataDir: string): readonly Problem[] {
   if (isManaged || hasData || !lacksMountedVolume(dataDir)) return [];
   const message = `${dataDir} is not on a mounted volume, and no server has used it; the restore may be lost with this container`;
   // --volumes-from does not share a container's own file system.
-  const orShared = mount.kind === 'anonymous' ? ', or in the one that --volumes-from names' : '';
+  const orShared =
+    mount.kind === 'anonymous' ? ', or in the container specified by docker run --volumes-from' : '';
   const fix = `none needed if the server will use this directory in this container${orShared}; otherwise, ${repeatOnServerVolumes}`;
   return [{ id: 'data-not-on-volume', severity: 'warning', subject: dataDir, message, fix }];
 }

@@ -1,4 +1,4 @@
-// Tests the problems for literal quotes and stray words in JVM variables, which an env file or Compose's list form leaves in the value.
+// Tests the problems for literal quotes and stray arguments in JVM variables, which an env file or Compose's list form leaves in the value.
 import { describe, expect, it } from 'vitest';
 import type { Server } from '../../../../src/server/server.ts';
 import { buildPlan } from '../../../../src/server/validate.ts';
@@ -41,16 +41,19 @@ describe.each(['JVMFLAGS', 'SERVER_JVMFLAGS'])('%s', (name) => {
     ['-Da=b c', 'c'],
     ['Dzookeeper.snapCount=9', 'Dzookeeper.snapCount=9'],
     ['-cp /lib/a.jar /lib/b.jar', '/lib/b.jar'],
-  ])('warns about the stray word in %s', (text, word) => {
+  ])('warns about the stray argument in %s', (text, word) => {
     const message = expect.stringContaining(`main class: "${word}"`);
     expect(atStartup({ ...official, [name]: text })).toMatchObject([
       { severity: 'warning', isExemptFromStrict: true, subject: name, message },
     ]);
   });
 
-  it.each(['-Dpassword="one two"', '-Dpassword=one two'])('hides the rest of the secret in %s', (text) => {
-    expect(atStartup({ ...official, [name]: text })[0]?.message).toContain('"[hidden]"');
-  });
+  it.each(['-Dpassword="one two"', '-Dpassword=one two', '-Da=b -Dpassword= two', '-Dpassword two'])(
+    'hides the rest of the secret in %s',
+    (text) => {
+      expect(atStartup({ ...official, [name]: text })[0]?.message).toContain('"[hidden]"');
+    },
+  );
 });
 
 it.each<readonly [Variables, readonly string[]]>([
