@@ -117,7 +117,12 @@ describe('disruptions under client traffic', () => {
 
   scenario('refused', () =>
     measureDuring(async () => {
-      await namespace.kubectl('set', 'env', 'statefulset/zk', 'ZK_TICK_TIME=2s');
+      const overlay = readFileSync(join(namespace.directory, 'kustomization.yaml'), 'utf8');
+      const value = { name: 'ZK_TICK_TIME', value: '2s' };
+      const patch = JSON.stringify([{ op: 'add', path: '/spec/template/spec/containers/0/env/-', value }]);
+      const patches = JSON.stringify([{ target: { kind: 'StatefulSet' }, patch }]);
+      namespace.write('kustomization.yaml', `${overlay}patches: ${patches}\n`);
+      await namespace.runShell('kubectl apply -k .');
       await until(
         'kubectl describe to show the error for zk-2',
         async () => /error\[invalid-value\]: ZK_TICK_TIME: .*\n\s*fix: /.test(await describePod('zk-2')),
@@ -125,7 +130,9 @@ describe('disruptions under client traffic', () => {
       );
       expect(await namespace.isReady('zk-0')).toBe(true);
       expect(await namespace.isReady('zk-1')).toBe(true);
-      await namespace.runShell(readSectionLines(guide, 'Roll back', 'kubectl')[0] ?? '');
+      namespace.write('kustomization.yaml', overlay);
+      const output = await namespace.runShell(readSectionLines(guide, 'Roll back', 'kubectl').join('\n'));
+      expect(output).toMatch(/^ok: zk:2181 is ready/m);
     }),
   );
 

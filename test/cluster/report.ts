@@ -21,7 +21,7 @@ export const scenarios = {
   'delete-all': 'Delete all pods',
   force: 'Force-delete one pod',
   frozen: 'Freeze one server',
-  refused: 'Roll out an invalid setting, then `kubectl rollout undo`',
+  refused: 'Roll out an invalid setting, then apply the earlier overlay',
   'lost-claim': 'Replace one PVC',
   'lost-majority': 'Lose two of three PVCs: no server serves',
   'recover-last-pod': 'Lose two volumes with a quorum password, and recover on the last pod',
