@@ -172,7 +172,7 @@ describe.runIf(process.getuid?.() === 0)('in a container', () => {
     server.environment = { ...pod, ZK_REPLICAS: '3', ZK_DATA_DIR: '/zk' };
     server.mount('/data');
     const fix = findFix((await server.run('zk-gen-config --print')).stderr, 'data-not-on-volume');
-    expect(fix).toMatch(/zk-backup verify.*OnDelete.*mount volumes.*delete all pods.*zk-restore/);
+    expect(fix).toMatch(/zk-backup verify.*OnDelete.*mount separate volumes.*delete all pods.*zk-restore/);
   });
 
   it("protects the other pods' logs after one pod has lost a restore's logs", async () => {
