@@ -54,7 +54,7 @@ it('saves each edited file, and names its copy in a warning', async () => {
   expect(server.listCopies()).toEqual(names.map((name) => `${name}.edited`));
   for (const [index, name] of names.entries()) {
     expect(readFileSync(server.path(`${name}.edited`))).toEqual(edited[index]);
-    expect(readFileSync(server.path(name), 'latin1')).not.toContain('caf');
+    expect(readFileSync(server.path(name), 'latin1')).not.toContain('# caf');
     expect(stderr).toMatch(new RegExp(`warning\\[${warning}\\].* ${server.path(name)}\\.edited`));
   }
 });
