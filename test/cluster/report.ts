@@ -88,6 +88,7 @@ export const scenarios = {
   'served-wait-reinstall-3': 'Three servers: keep waiting after a reinstallation, then start over',
   'served-wait-forbidden-3': 'Three servers: keep waiting without the Role, then start over',
   'served-reinstall-3': 'Three servers: reinstall with the PVCs, then without them',
+  'served-sasl': 'Three static servers that require SASL: lose every PVC, wait, and clear the record',
   'rollback-rejected': 'Roll back from 3 static servers to 1: rejected',
   'rollback-static-size': 'Upgrade from 3 static servers to 4, then roll back',
   'unready-0': 'zk-0 is not ready: an upgrade and a rollback are rejected',

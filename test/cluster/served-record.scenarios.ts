@@ -176,7 +176,7 @@ describe.each([1, 3] as const)('a release of size %i', (servers) => {
     `served-wait-forbidden-${servers}`,
     async () => {
       await loseAllVolumes();
-      await release.runShell('kubectl delete role/zk');
+      await release.runShell('kubectl delete role/zk role/zk-served');
       await untilLogged('--start-over');
       // A volume that has not seen the record gives up on a 403 after a minute.
       const isWaiting = async () => !(await release.namespace.isReady('zk-0'));
@@ -210,4 +210,31 @@ describe.each([1, 3] as const)('a release of size %i', (servers) => {
     },
     whenServed,
   );
+});
+
+scenario('served-sasl', async () => {
+  const release = await Release.create('served-sasl');
+  const { namespace } = release;
+  const pods = ['zk-0', 'zk-1', 'zk-2'];
+  const readLog = async (pod: string) => (await namespace.tryShell(`kubectl logs ${pod}`)).text;
+  const untilLogged = (pod: string, text: string) =>
+    until(`${pod} to log ${text}`, async () => (await readLog(pod)).includes(text), 180_000);
+  await release.runShell(`kubectl create secret generic users --from-literal=users=app:secret
+    helm install zk ${chart} -f values.yaml --set 'auth.require={sasl},auth.users.secretName=users'`);
+  await namespace.untilReady(pods);
+  await untilLogged('zk-0', 'recorded in the ConfigMap zk-served');
+
+  await namespace.kubectl(
+    'delete',
+    ...pods.flatMap((pod) => [`pvc/data-${pod}`, `pod/${pod}`]),
+    '--timeout=3m',
+  );
+  for (const pod of pods) {
+    await untilLogged(pod, 'error[ensemble-has-served]');
+    expect(await namespace.isReady(pod)).toBe(false);
+  }
+  const [, clear = ''] = (await readLog('zk-0')).match(/kubectl -n [^;\n]+/g) ?? [];
+  await release.runShell(clear);
+  await namespace.untilReady(pods);
+  return {};
 });

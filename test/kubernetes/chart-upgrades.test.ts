@@ -132,7 +132,7 @@ describe('a rollback between membership modes', () => {
   });
 
   it.each(['ServiceAccount', 'Role', 'RoleBinding'])('keeps the %s for terminating pods', async (kind) => {
-    expect(findManifest(await render({}), kind).metadata.annotations).toEqual({
+    expect(findManifest(await render({}), kind, 'zookeeper').metadata.annotations).toEqual({
       'helm.sh/resource-policy': 'keep',
     });
   });

@@ -100,11 +100,7 @@ describe.each(deployments)('$name', ({ all, statefulSet, pod, server }) => {
       // Kubernetes looks up a ServiceAccount without a namespace in the RoleBinding's namespace.
       expect(subjects).toEqual([{ kind: 'ServiceAccount', name: pod.spec.serviceAccountName ?? 'default' }]);
       const { rules } = all.find(({ kind, metadata }) => kind === 'Role' && metadata.name === roleRef.name);
-      const record = containerEnvironment(statefulSet).ZK_SERVED_RECORD;
-      expect(rules).toMatchObject([
-        { resourceNames: [statefulSet.metadata.name], verbs: ['get'] },
-        ...(record ? [{ resourceNames: [record], verbs: ['get', 'patch'] }] : []),
-      ]);
+      expect(rules).toMatchObject([{ resourceNames: [statefulSet.metadata.name], verbs: ['get'] }]);
     }
   });
 

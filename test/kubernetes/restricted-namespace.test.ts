@@ -111,8 +111,8 @@ describe('rbac.create: false', () => {
         const named = (kind: string, name: string) =>
           objects.find((object) => object.kind === kind && object.metadata.name === name);
         const account = named('ServiceAccount', spec.serviceAccountName).metadata.name;
-        const binding = objects.find(({ subjects }) => subjects?.[0].name === account);
-        return named('Role', binding.roleRef.name).rules;
+        const bindings = objects.filter(({ subjects }) => subjects?.[0].name === account);
+        return bindings.flatMap(({ roleRef }) => named('Role', roleRef.name).rules);
       });
     };
     const record = findManifest(items, 'ConfigMap').metadata.name;

@@ -111,7 +111,23 @@ rules:
     resources: [statefulsets]
     resourceNames: ["myzk-zookeeper"]
     verbs: [get]
-  - apiGroups: [""] # the record that the ensemble has served
+---
+# Source: zk-bootstrap/templates/served-record.yaml
+# The record has its own Role, so that a rollback to a static revision leaves the Role that terminating pods need intact.
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: myzk-zookeeper-served
+  labels:
+    app: zookeeper
+    app.kubernetes.io/instance: myzk
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: zookeeper
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: zk-bootstrap-0.1.0
+    release: myzk
+rules:
+  - apiGroups: [""]
     resources: [configmaps]
     resourceNames: [myzk-zookeeper-served]
     verbs: [get, patch]
@@ -135,6 +151,27 @@ roleRef:
   apiGroup: rbac.authorization.k8s.io
   kind: Role
   name: "myzk-zookeeper"
+subjects:
+  - kind: ServiceAccount
+    name: "myzk-zookeeper"
+---
+# Source: zk-bootstrap/templates/served-record.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: myzk-zookeeper-served
+  labels:
+    app: zookeeper
+    app.kubernetes.io/instance: myzk
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: zookeeper
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: zk-bootstrap-0.1.0
+    release: myzk
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: myzk-zookeeper-served
 subjects:
   - kind: ServiceAccount
     name: "myzk-zookeeper"

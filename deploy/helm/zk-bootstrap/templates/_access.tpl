@@ -1,7 +1,7 @@
 {{/* Decides which ServiceAccounts and Roles the release creates, and which account each component uses. */}}
 
-{{/* Non-empty if the release has a Role for the servers. A release that was dynamic retains it: Helm 3 cannot roll back
-to a revision whose objects exist in the cluster but not in the current revision. */}}
+{{/* Non-empty if the servers may read their StatefulSet. A release that was dynamic retains that Role: Helm 3 cannot roll
+back to a revision whose objects exist in the cluster but not in the current revision. */}}
 {{- define "zk.hasAccess" -}}
 {{- $running := include "zk.running" . | fromYaml -}}
 {{- $previousMembership := default "static" (get $running "ZK_MEMBERSHIP") -}}
@@ -19,9 +19,13 @@ helm.sh/resource-policy: keep
 {{- end -}}
 {{- end -}}
 
-{{/* Non-empty if the release creates a ServiceAccount. A pod that reads its StatefulSet needs an account with a Role. */}}
+{{- define "zk.hasServerRole" -}}
+{{- if or (include "zk.hasAccess" .) (include "zk.servedRecord" .) }}true{{ end -}}
+{{- end -}}
+
+{{/* Non-empty if the release creates a ServiceAccount. Servers that have a Role need an account of their own. */}}
 {{- define "zk.createsAccount" -}}
-{{- if or .Values.serviceAccount.create (and (include "zk.hasAccess" .) (not .Values.serviceAccount.name)) -}}
+{{- if or .Values.serviceAccount.create (and (include "zk.hasServerRole" .) (not .Values.serviceAccount.name)) -}}
 true
 {{- end -}}
 {{- end -}}
@@ -45,7 +49,7 @@ true
 
 {{/* Non-empty if the release contains a Role other than a hook. Its deployer may therefore manage Roles. */}}
 {{- define "zk.hasRole" -}}
-{{- if and .Values.rbac.create (or (include "zk.hasAccess" .) (include "zk.hasBackups" .)) }}true{{ end -}}
+{{- if and .Values.rbac.create (or (include "zk.hasServerRole" .) (include "zk.hasBackups" .)) }}true{{ end -}}
 {{- end -}}
 
 {{/* Non-empty if the rollout check runs. Without permissions, it would reject every upgrade and rollback. */}}

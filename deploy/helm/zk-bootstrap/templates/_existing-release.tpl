@@ -1,14 +1,19 @@
 {{/* Checks the values against what an earlier release left in the cluster. Without cluster access, as under
 `helm template`, Helm finds nothing and the checks pass. */}}
 
-{{/* Returns the running servers' container as YAML, or nothing if Helm finds none. After a deletion with
+{{/* Returns the running servers' pod spec as YAML, or nothing if Helm finds none. After a deletion with
 --cascade=orphan, only the pods are left. */}}
-{{- define "zk.runningContainer" -}}
+{{- define "zk.runningPodSpec" -}}
 {{- $name := include "zk.fullname" . -}}
 {{- $pod := lookup "apps/v1" "StatefulSet" .Release.Namespace $name | dig "spec" "template" dict -}}
-{{- with or $pod (lookup "v1" "Pod" .Release.Namespace (print $name "-0")) -}}
-{{- $server := first .spec.containers -}}
-{{- range .spec.containers }}{{ if eq .name "zookeeper" }}{{ $server = . }}{{ end }}{{ end -}}
+{{- with or $pod (lookup "v1" "Pod" .Release.Namespace (print $name "-0")) }}{{ toYaml .spec }}{{ end -}}
+{{- end -}}
+
+{{/* Returns the running servers' container as YAML, or nothing. */}}
+{{- define "zk.runningContainer" -}}
+{{- with include "zk.runningPodSpec" . | fromYaml -}}
+{{- $server := first .containers -}}
+{{- range .containers }}{{ if eq .name "zookeeper" }}{{ $server = . }}{{ end }}{{ end -}}
 {{- toYaml $server -}}
 {{- end -}}
 {{- end -}}

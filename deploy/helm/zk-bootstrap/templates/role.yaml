@@ -11,12 +11,6 @@ rules:
     resources: [statefulsets]
     resourceNames: [{{ include "zk.fullname" . | quote }}]
     verbs: [get]
-  {{- with include "zk.servedRecord" . }}
-  - apiGroups: [""] # the record that the ensemble has served
-    resources: [configmaps]
-    resourceNames: [{{ . }}]
-    verbs: [get, patch]
-  {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
