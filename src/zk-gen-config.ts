@@ -130,7 +130,7 @@ async function main(argv: readonly string[]): Promise<number> {
   const reportKind = chooseReportKind(givenOptions);
   // The handlers keep a signal from interrupting a write. A report writes no files, so it needs none.
   if (reportKind === undefined) exitOnSignals(name);
-  const load = () => loadServer(settingFlags, process.env);
+  const load = () => loadServer(settingFlags, process.env, { leavesStartToUser: reportKind === undefined });
   const server = load();
   setLogFormat(server.settings.values.logFormat);
   if (givenOptions.has('renew-certificates')) {

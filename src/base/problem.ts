@@ -158,6 +158,12 @@ const urlCredentials = new RegExp(`(?<=://)(?:${userAndPassword}|${userOnly})(?=
 /** Matches a URL that has a query, and captures the part from `://` through `?`. */
 const urlWithQuery = /(:\/\/[^\s?]{0,2000}\?)[^\s"'=]*=[^\s"']*/g;
 
+/**
+ * Finds a secret in any of the forms that `redact` hides, if case is ignored. The server guard uses it too, so it must be valid in
+ * Java, and must not repeat a group, for which Java needs a stack frame each time.
+ */
+export const secretPattern = `${atKeyStart}${secretKey}${separator}|${urlCredentials.source}|${urlWithQuery.source}`;
+
 function redactUrls(text: string): string {
   return text.replace(urlCredentials, '[hidden]').replace(urlWithQuery, '$1[hidden]');
 }

@@ -18,6 +18,8 @@ export interface MachineInputs {
   readonly installation: Installation;
   /** True if this process will start the server, which requires ZooKeeper and Java. */
   readonly startsServer: boolean;
+  /** True if this process writes the configuration, after which the user runs zkServer.sh. */
+  readonly leavesStartToUser?: boolean;
   /** True if the configuration is only displayed, possibly on a machine that will never run the server. */
   readonly isPreview?: boolean;
   /** The user ID of this process; undefined on systems without user IDs. */
@@ -87,4 +89,9 @@ export function collectJvmFlags(machine: MachineInputs): UserJvmFlags {
     allJvmFlags: [...jvmFlags, ...indirectFlags],
     certainJvmFlags: [...configuredFlags, ...userScripts.flatMap(certainFlags), ...indirectFlags],
   };
+}
+
+/** Next to a user-supplied zoo.cfg, the generated JVM flags travel in the server's environment, which only zk-entrypoint sets. */
+export function dropsGeneratedFlags({ customConfig, leavesStartToUser = false }: MachineInputs): boolean {
+  return customConfig !== undefined && leavesStartToUser;
 }

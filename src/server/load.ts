@@ -45,6 +45,7 @@ declare const TOOLKIT_VERSION: string;
 interface LoadOptions {
   /** True if this process will start ZooKeeper. */
   readonly startsServer?: boolean;
+  readonly leavesStartToUser?: boolean;
   /** With `names`, snapshots and transaction logs are only listed by file name. With `contents`, they are parsed. */
   readonly inspection?: Inspection;
   readonly ignoresZooCfg?: boolean;
@@ -109,7 +110,12 @@ export function reloadCertificates(server: Server): Server {
 function readInputs(
   flags: Flags,
   environment: NodeJS.ProcessEnv,
-  { startsServer = false, inspection = 'contents', ignoresZooCfg = false }: LoadOptions,
+  {
+    startsServer = false,
+    leavesStartToUser = false,
+    inspection = 'contents',
+    ignoresZooCfg = false,
+  }: LoadOptions,
 ): ServerInputs {
   const host = readHost(environment);
   const { settings, untranslatedSettings, translation, customConfig } = readSettings(
@@ -140,6 +146,7 @@ function readInputs(
     serverEnvironment: translation.serverEnvironment,
     jvmEnvironment: { ...environment, ...translation.serverEnvironment },
     startsServer,
+    leavesStartToUser,
 
     host,
     uid,

@@ -22,6 +22,8 @@ public final class GuardedQuorumPeerMain extends QuorumPeerMain {
   /** The arguments are the name of ZooKeeper's main class, which tools look for in the process list, and zoo.cfg. */
   public static void main(String[] arguments) {
     String[] zooCfg = {arguments[arguments.length - 1]};
+    // This hook is independent of the rest, so it also applies to a build that runs unguarded.
+    AdminServerHook.install();
     Optional<String> incompatibility = findIncompatibility();
     if (incompatibility.isPresent()) {
       warnUnguarded(incompatibility.get());

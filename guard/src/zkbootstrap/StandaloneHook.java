@@ -13,9 +13,7 @@ import org.apache.zookeeper.server.ZooKeeperServer;
  * Gives a standalone server a {@link GuardedDatabase}. Only the connection factory receives that server before it has a
  * database, so the configured factory is replaced with a subclass.
  *
- * <p>A system property names the factory, and ZooKeeper overwrites it from zoo.cfg just before reading it. The name is
- * therefore replaced when it is read. That keeps zoo.cfg valid without the guard, and leaves the startup sequence, which
- * differs between releases, to ZooKeeper.
+ * <p>A system property names the factory. The name is replaced when it is read, which keeps zoo.cfg valid without the guard.
  */
 public final class StandaloneHook {
   private static final String PACKAGE = "org.apache.zookeeper.server.";
@@ -27,9 +25,7 @@ public final class StandaloneHook {
 
   static void install(String zooCfgPath) {
     zooCfg = zooCfgPath;
-    Properties properties = new FactoryReplacingProperties();
-    properties.putAll(System.getProperties());
-    System.setProperties(properties);
+    PropertyHooks.add(ServerCnxnFactory.ZOOKEEPER_SERVER_CNXN_FACTORY, name -> zooCfg == null ? name : chooseFactory(name));
   }
 
   static void disable() {
@@ -76,16 +72,6 @@ public final class StandaloneHook {
     } catch (ClassNotFoundException | LinkageError | SecurityException error) {
       // A sealed or signed JAR admits no other class to its package.
       return Optional.of(error.toString());
-    }
-  }
-
-  private static final class FactoryReplacingProperties extends Properties {
-    private static final long serialVersionUID = 1;
-
-    @Override
-    public String getProperty(String key) {
-      String value = super.getProperty(key);
-      return zooCfg != null && key.equals(ServerCnxnFactory.ZOOKEEPER_SERVER_CNXN_FACTORY) ? chooseFactory(value) : value;
     }
   }
 }

@@ -3,7 +3,7 @@
 // safe: a leader updates a lagging server from its transaction logs only if they have no gap, and otherwise sends a snapshot.
 import type { Ensemble } from '../../settings/members.ts';
 import { supportsGuard, supportsLogSync } from '../../zookeeper/guard.ts';
-import type { ConfigContext } from '../context.ts';
+import { type ConfigContext, dropsGeneratedFlags } from '../context.ts';
 import { disablesStandalone } from '../zoo-cfg.ts';
 import { findProperty } from './flags.ts';
 
@@ -27,6 +27,7 @@ export function chooseGuard(context: ConfigContext, ensemble: Ensemble | undefin
   if (directory === undefined) return off('the toolkit was built without it');
   // The guard is activated by pointing JAVA_HOME at its launcher, which a distribution's own zkEnv.sh may not honor.
   if (installation.packagedEnv) return off(`${installation.packagedEnv.path} is not ZooKeeper's own script`);
+  if (dropsGeneratedFlags(context)) return off('a user-supplied zoo.cfg needs zk-entrypoint');
   const isSingleServer = context.mode === 'static' && ensemble?.members.length === 1;
   if (isSingleServer && !disablesStandalone(settings.values.extraConfig ?? []))
     return { directory, flags: [], reason: 'a standalone server' };

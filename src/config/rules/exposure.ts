@@ -8,6 +8,7 @@ import { isAtLeast } from '../../zookeeper/version.ts';
 import type { ConfigEntry } from '../../zookeeper/zoo-cfg.ts';
 import { findAdminAddress, findAdminPort } from '../admin-server.ts';
 import type { ConfigContext } from '../context.ts';
+import { chooseGuard } from '../jvm/guard.ts';
 import { isSecretEntry } from '../private-entries.ts';
 import { isPlaintextLoopbackOnly } from '../security.ts';
 import { describeExtraConfig, type EnsembleContext, type Finding, type Rules } from './rule.ts';
@@ -15,13 +16,15 @@ import { describeExtraConfig, type EnsembleContext, type Finding, type Rules } f
 export const exposureRules = {
   'admin-server-shows-secrets': {
     severity: 'warning',
-    reads: ['adminPort', 'extraConfig'],
+    reads: ['adminPort', 'extraConfig', 'guard'],
     withCustomConfig: 'unchanged',
     find(context) {
       const [port, address] = [findAdminPort(context), findAdminAddress(context)];
       const hasCommand = context.version === undefined || isAtLeast(context.version, '3.6.0');
       if (port === undefined || !hasCommand) return undefined;
       if (address && isLoopback(canonicalHost(address.replace(/^\[|\]$/g, '')))) return undefined;
+      const guard = chooseGuard(context, context.ensemble);
+      if (guard.directory !== undefined) return undefined;
       const secrets = listSecretProperties(context);
       if (secrets.length === 0) return undefined;
       const restrict =
@@ -30,7 +33,7 @@ export const exposureRules = {
           : `change the AdminServer's address from ${address} to 127.0.0.1`;
       return {
         subject: 'AdminServer',
-        message: `the AdminServer's system_properties command shows ${secrets.join(', ')} to anyone who can reach ${port === 0 ? 'its port' : `port ${port}`}`,
+        message: `the AdminServer's system_properties command shows ${secrets.join(', ')} to anyone who can reach ${port === 0 ? 'its port' : `port ${port}`}, because the server guard is off (${guard.reason})`,
         fix: `${restrict}; first replace any HTTP probe of that port with zk-ok`,
       };
     },

@@ -32,6 +32,22 @@ describe('admin-server-shows-secrets', () => {
     expect(strictModeError(strict, warnings)).toBeUndefined();
   });
 
+  const custom = () => buildCustomConfigServer({}, `dataDir=/data\nclientPort=2181\n${secret}`);
+  const generated = (variables = {}) =>
+    buildImageServer({ ZOO_MY_ID: '1', ZOO_CFG_EXTRA: secret, ...variables });
+
+  it.each<[string, () => Server, number]>([
+    ['is silent where the guard hides the secrets', generated, 0],
+    ['is silent with the guard and a user-supplied zoo.cfg', custom, 0],
+    ['is silent if java.env starts the guard', () => ({ ...generated(), leavesStartToUser: true }), 0],
+    ['warns with ZK_GUARD=off', () => generated({ ZK_GUARD: 'off' }), 1],
+    ['warns if zk-gen-config cannot pass the guard', () => ({ ...custom(), leavesStartToUser: true }), 1],
+  ])('%s', (_, build, count) => {
+    const server = build();
+    const installation = { ...server.installation, version: '3.9.5' };
+    expect(find(id, { ...server, installation, guardDirectory: '/guard' })).toHaveLength(count);
+  });
+
   it('points to a user-supplied zoo.cfg', () => {
     const server = buildCustomConfigServer({}, `dataDir=/data\nclientPort=2181\n${secret}`);
     expect(find(id, server)[0]?.fix).toContain('/conf/zoo.cfg');
@@ -58,7 +74,7 @@ describe('admin.serverPort=0', () => {
   ])('is accepted in %s, and still exposes secrets', (_, build) => {
     const server = build();
     expect(errorIds(buildPlan(server).problems)).toEqual([]);
-    expect(find('admin-server-shows-secrets', server)[0]?.message).toMatch(/reach its port$/);
+    expect(find('admin-server-shows-secrets', server)[0]?.message).toMatch(/reach its port,/);
   });
 
   it.each(['clientPort', 'secureClientPort'])('does not extend to %s', (key) => {
