@@ -208,3 +208,13 @@ export function visiblePart(input: string, part = input): string {
 export function errorPath(error: unknown): string | undefined {
   return error instanceof Error && 'path' in error ? String(error.path) : undefined;
 }
+
+/**
+ * Names the last JVM flag among the words, without its value. A message uses it to locate the next word, which it must not show,
+ * because that word can be the rest of a secret under any name, as in `-Dheaders=Authorization=Bearer TOKEN`.
+ */
+export function findLastFlagName(words: readonly string[]): string | undefined {
+  return words
+    .map((word) => /^["']?((?:-XX:|-)[\w.+-]+)/.exec(word)?.[1])
+    .findLast((name) => name !== undefined);
+}

@@ -1,5 +1,6 @@
 // Reads the files that NAME_FILE variables point to. Such a file holds the value of the variable NAME.
 
+import { existsSync } from 'node:fs';
 import { readText } from '../base/files.ts';
 import { errorCode } from '../base/problem.ts';
 import { dialects } from '../compat/images/index.ts';
@@ -37,6 +38,7 @@ export function tryReadText(path: string): FileText {
   try {
     return { path, text: readText(path) };
   } catch (error) {
-    return { path, code: errorCode(error) };
+    const root = /^\/+[^/]+/.exec(path)?.[0];
+    return { path, code: errorCode(error), hasUnknownRoot: root !== undefined && !existsSync(root) };
   }
 }

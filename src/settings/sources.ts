@@ -6,7 +6,7 @@ import { convertDuration, isTimeUnit } from '../base/duration.ts';
 import { isServiceLink } from '../base/parsers.ts';
 import { isProblem, type Problem, quote } from '../base/problem.ts';
 import { flagNames, type SettingDefinition, variableNames } from './definition.ts';
-import { quoteFilePath } from './misplaced-secrets.ts';
+import { quoteFilePath, type ReadFailure } from './misplaced-secrets.ts';
 import { type SettingName, settingEntries, settingsTable } from './table.ts';
 
 /** The unparsed value of a setting, and where it came from. */
@@ -33,9 +33,7 @@ export interface TranslatedSettings {
 }
 
 /** The contents of a file, or the error code from reading it, such as `ENOENT`. */
-export type FileText =
-  | { readonly path: string; readonly text: string }
-  | { readonly path: string; readonly code: string };
+export type FileText = { readonly path: string; readonly text: string } | ReadFailure;
 
 export type Environment = Readonly<Record<string, string | undefined>>;
 
@@ -129,7 +127,7 @@ function findVariableOrFile(
 
   const file = files.get(`${env}_FILE`);
   if (file === undefined) return undefined;
-  if ('code' in file) return fileUnreadable(env, file.path, file.code);
+  if ('code' in file) return fileUnreadable(env, file);
   const content = strip(file.text);
   // An empty secret file must fail validation. Treating it as unset would disable authentication.
   if (content === '' && !isSecret) return undefined;
@@ -154,12 +152,12 @@ function shadowedFileWarnings(sources: SettingSources): readonly Problem[] {
   });
 }
 
-export function fileUnreadable(env: string, path: string, code: string): Problem {
+export function fileUnreadable(env: string, file: ReadFailure): Problem {
   return {
     id: 'file-unreadable',
     severity: 'error',
     subject: `${env}_FILE`,
-    message: `${env}_FILE points to ${quoteFilePath(env, path)}, which cannot be read: ${code}`,
+    message: `${env}_FILE points to ${quoteFilePath(env, file)}, which cannot be read: ${file.code}`,
     fix: `mount a file there that this user can read, or unset ${env}_FILE and set ${env}`,
   };
 }

@@ -27,8 +27,12 @@ it.each([
 ])('shows only a path in %s', async (name) => {
   const print = async (value: string): Promise<string> =>
     (await run('zk-gen-config', ['--print'], { [name]: value })).stderr;
-  expect(await print(secret)).not.toContain(secret);
-  expect(await print('/missing/file')).toContain('/missing/file');
+  for (const value of [secret, `/${secret}+x8=`, `//${secret}/a`]) {
+    const stderr = await print(value);
+    expect(stderr).toContain('[hidden]');
+    expect(stderr).not.toContain(secret);
+  }
+  expect(await print('/etc/missing/file')).toContain('/etc/missing/file');
 });
 
 it('hides the secrets in the lines that --check would remove', async () => {

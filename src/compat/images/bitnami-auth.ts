@@ -107,7 +107,7 @@ function lengthsDiffer(users: ConfiguredVariable, passwords: ConfiguredVariable)
 
 function missingListProblem(name: string, enabledBy: string, { files }: SettingSources): Problem {
   const file = files.get(`${name}_FILE`);
-  if (file && 'code' in file) return fileUnreadable(name, file.path, file.code);
+  if (file && 'code' in file) return fileUnreadable(name, file);
   const state = file ? `${quote(file.path)}, which ${name}_FILE names, is empty` : `${name} is not set`;
   return {
     id: 'security-not-supported',

@@ -36,24 +36,42 @@ describe.each(['JVMFLAGS', 'SERVER_JVMFLAGS'])('%s', (name) => {
   });
 
   it.each([
-    ['-Da=b # note', '#'],
-    ['$JVMFLAGS -Da=b', '$JVMFLAGS'],
-    ['-Da=b c', 'c'],
-    ['Dzookeeper.snapCount=9', 'Dzookeeper.snapCount=9'],
-    ['-cp /lib/a.jar /lib/b.jar', '/lib/b.jar'],
-  ])('warns about the stray argument in %s', (text, word) => {
-    const message = expect.stringContaining(`main class: "${word}"`);
+    ['-Da=b # note', 'after -Da'],
+    ['$JVMFLAGS -Da=b', 'at its start'],
+    ['-Da=b -XX:OnError=b c', 'after -XX:OnError'],
+    ['Dzookeeper.snapCount=9', 'at its start'],
+    ['-cp /lib/a.jar /lib/b.jar', 'after -cp'],
+  ])('warns about the stray argument in %s', (text, position) => {
+    const message = expect.stringContaining(`not a flag ${position},`);
     expect(atStartup({ ...official, [name]: text })).toMatchObject([
       { severity: 'warning', isExemptFromStrict: true, subject: name, message },
     ]);
   });
 
-  it.each(['-Dpassword="one two"', '-Dpassword=one two', '-Da=b -Dpassword= two', '-Dpassword two'])(
-    'hides the rest of the secret in %s',
-    (text) => {
-      expect(atStartup({ ...official, [name]: text })[0]?.message).toContain('"[hidden]"');
-    },
-  );
+  it('does not send a flag to a variable that Java logs', () => {
+    for (const text of ['-Da=b c', '-Da="b c"'])
+      expect(atStartup({ ...official, [name]: text })[0]?.fix).toMatch(/^(?!.*_OPTIONS).*@FILE/);
+  });
+});
+
+describe.each([
+  ['JVMFLAGS', official],
+  ['SERVER_JVMFLAGS', official],
+  ['ZK_JVM_FLAGS', official],
+  ['KAFKA_OPTS', confluent],
+])('the rest of a secret in %s', (name, image) => {
+  it.each([
+    '-Dpassword="one made-up"',
+    '-Dpassword=one made-up',
+    '-Da=b -Dpassword= made-up',
+    '-Dpassword made-up',
+    '-Dheaders=Authorization=Bearer made-up',
+    '-Dheaders="Authorization=Bearer made-up"',
+  ])('is hidden in %s', (text) => {
+    const problems = atStartup({ ...image, [name]: text });
+    expect(problems).toHaveLength(1);
+    expect(JSON.stringify(problems)).not.toContain('made-up');
+  });
 });
 
 it.each<readonly [Variables, readonly string[]]>([
