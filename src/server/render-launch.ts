@@ -25,9 +25,10 @@ import { outOfMemoryFlags, syncFlags } from '../config/jvm/default-flags.ts';
 import { commitWorkerFlags, keptInliningFlags } from '../config/jvm/few-cpus.ts';
 import { heapFlags, type ServerHeap } from '../config/jvm/heap.ts';
 import { clientMaxBufferFlags, serverMaxBufferFlags } from '../config/jvm/max-buffer.ts';
+import { snapshotTrustFlags } from '../config/jvm/snapshot-trust.ts';
 import { identityAfter, type PlannedFile } from '../volume/changes/next-state.ts';
 import { pidPath } from '../volume/paths.ts';
-import { startedAs } from '../volume/state.ts';
+import { canReplayWithoutSnapshot, startedAs } from '../volume/state.ts';
 import { publishedPath } from '../zookeeper/published-state.ts';
 import { configuredQuorum } from '../zookeeper/quorum.ts';
 import type { StartupOutcome } from '../zookeeper/startup-outcome.ts';
@@ -144,6 +145,7 @@ function listJvmFlags(server: MemberServer, configuration: ValidConfiguration): 
     // The user's flags come last, so that they take precedence.
     ...(settings.values.jvmFlags ?? []),
     ...extra.jvmFlags,
+    ...snapshotTrustFlags(server, canReplayWithoutSnapshot(server.volume)),
   ];
 }
 

@@ -5,7 +5,7 @@
 import type { Problem } from '../base/problem.ts';
 import { buildConfiguration, type ServerConfiguration } from '../config/build.ts';
 import { checkInstallation } from '../config/installation.ts';
-import { withSnapshotTrust } from '../config/jvm/flags.ts';
+import { findTrustObstacle, withSnapshotTrust } from '../config/jvm/snapshot-trust.ts';
 import { validateCertificates } from '../tls/validate.ts';
 import { checkReadable } from '../volume/checks/rules/files.ts';
 import { checkVolume } from '../volume/checks/rules/index.ts';
@@ -95,6 +95,7 @@ function checkVolumeContent(server: MemberServer): readonly VolumeProblem[] {
     state: volumeState,
     // Treat the JVM flag -Dzookeeper.snapshot.trust.empty=true like ZK_SNAPSHOT_TRUST_EMPTY=true.
     settings: withSnapshotTrust(settings, server.allJvmFlags),
+    trustObstacle: findTrustObstacle(server),
     stored: storedServers,
   });
   // A volume from another ensemble always has a different member list, so checking the list would repeat that error.

@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, it } from 'vitest';
 import { buildPlan } from '../../src/server/validate.ts';
 import { isAtLeast } from '../../src/zookeeper/version.ts';
+import { create, read } from '../support/client/clients.ts';
 import { buildCustomConfigServer } from '../support/fixtures/dialects.ts';
 import { freePorts } from '../support/process/free-port.ts';
 import { until } from '../support/process/poll.ts';
@@ -11,6 +12,7 @@ import { commandLine, requirePid } from '../support/process/processes.ts';
 import { run, temporaryDirectory } from '../support/process/run.ts';
 import { startServers } from '../support/server/jvm-server.ts';
 import { type OneShotServer, startServer } from '../support/server/one-shot-server.ts';
+import { Pods } from '../support/server/pods.ts';
 import { type ParsedConfig, startRealParser } from '../support/server/real-parser.ts';
 import { current, releases } from '../support/server/zookeeper-jars.ts';
 
@@ -136,6 +138,33 @@ async function startWith(
     ...overrides,
   });
 }
+
+it('serves complete transaction logs that have no snapshot, as ZooKeeper 3.4 leaves them', async () => {
+  await using old = await Pods.create(1, {}, '3.4.14');
+  old.pod(1).startWithoutToolkit([]);
+  await old.pod(1).untilServing();
+  await create(old.pod(1).address, '/kept', 'value');
+  await old.pod(1).stop();
+  expect(readdirSync(join(old.pod(1).dataDir, 'version-2'))).toEqual([]);
+
+  await using pods = await Pods.create(1, { ZK_SERVERS: undefined }, current);
+  const pod = pods.pod(1);
+  pod.replaceVolumeWith(old.pod(1).directory);
+  const lines = [
+    ...[`dataDir=${pod.dataDir}`, `dataLogDir=${pod.dataLogDir}`, 'admin.enableServer=false'],
+    ...[`clientPort=${pod.ports.client}`, 'clientPortAddress=127.0.0.1\n'],
+  ];
+  mkdirSync(join(pod.directory, 'conf'));
+  writeFileSync(join(pod.directory, 'conf/zoo.cfg'), lines.join('\n'));
+  // The flag would hide a later loss of the snapshots, so only the first startup has it.
+  for (const isFirstStartup of [true, false]) {
+    pod.start();
+    await pod.untilServing();
+    expect(await read(pod.address, '/kept')).toBe('value');
+    expect(commandLine(pod.pid).includes('-Dzookeeper.snapshot.trust.empty=true')).toBe(isFirstStartup);
+    await pod.stop();
+  }
+});
 
 describe('three servers with user-supplied zoo.cfg files', () => {
   const stack = new AsyncDisposableStack();

@@ -5,10 +5,9 @@ import type { Problem } from '../../base/problem.ts';
 import type { Settings } from '../../settings/resolve.ts';
 import { settingsTable } from '../../settings/table.ts';
 
-export function customConfigFlags({ values, origins }: Settings): readonly string[] {
+export function customConfigFlags({ origins }: Settings): readonly string[] {
   // Stops a server with an empty volume from voting. check-entries.ts rejects a file that overrides it.
   const flags = ['-Dzookeeper.db.autocreate=false'];
-  if (values.snapshotTrustEmpty === true) flags.push('-Dzookeeper.snapshot.trust.empty=true');
   // ZooKeeper's default whitelist lacks the commands that the probes send.
   if (origins.commandWhitelist?.source === 'default') {
     const commands = settingsTable.commandWhitelist.default.replaceAll(' ', '');

@@ -88,27 +88,6 @@ export function findKeyOrFlag(
   return jvmFlag && { subject: jvmFlag.from, value: jvmFlag.flag.slice(jvmFlag.flag.indexOf('=') + 1) };
 }
 
-const trustEmpty = 'zookeeper.snapshot.trust.empty';
-
-/**
- * Treats -Dzookeeper.snapshot.trust.empty=true as ZK_SNAPSHOT_TRUST_EMPTY=true, unless that setting has a value. The
- * volume checks read only the setting, and would otherwise reject logs without a snapshot that the server accepts.
- */
-export function withSnapshotTrust(settings: Settings, jvmFlags: readonly JvmFlag[]): Settings {
-  const trustFlag = findProperty(jvmFlags, trustEmpty);
-  const isTrustedByFlag = trustFlag !== undefined && /=true$/i.test(trustFlag.flag);
-  if (!isTrustedByFlag || settings.values.snapshotTrustEmpty !== undefined) return settings;
-  const flagName = `-D${trustEmpty} in ${trustFlag.from}`;
-  return {
-    ...settings,
-    values: { ...settings.values, snapshotTrustEmpty: true },
-    origins: {
-      ...settings.origins,
-      snapshotTrustEmpty: { source: 'variable', displayName: flagName, text: 'true' },
-    },
-  };
-}
-
 /** Returns the variable that enables JMX, or undefined if java.env will disable it. */
 export function jmxVariable({ JMXDISABLE, JMXPORT }: JvmEnvironment): string | undefined {
   if (JMXDISABLE === 'false') return 'JMXDISABLE';

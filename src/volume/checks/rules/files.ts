@@ -133,8 +133,9 @@ function lacksOnlyUnacknowledgedWrites(input: VolumeRuleInput): boolean {
 export function checkLogsWithoutSnapshot(input: VolumeRuleInput): VolumeProblem | undefined {
   const { volume, settings, version } = input;
   const hasOnlyLogs = volume.hasTransactionLogs && !volume.hasValidSnapshot;
-  if (!hasOnlyLogs || settings.values.snapshotTrustEmpty) return undefined;
-  if (canReplayWithoutSnapshot(volume)) return reportCompleteLogs(input);
+  if (!hasOnlyLogs) return undefined;
+  if (settings.values.snapshotTrustEmpty) return reportTrustObstacle(input);
+  if (canReplayWithoutSnapshot(volume)) return reportTrustObstacle(input) ?? reportCompleteLogs(input);
   const isNormalForVersion = volume.tornSnapshots.length === 0 && !requiresSnapshot(version);
   if (isNormalForVersion) return undefined;
   const subject = `${settings.values.dataDir}/version-2`;
@@ -147,6 +148,19 @@ export function checkLogsWithoutSnapshot(input: VolumeRuleInput): VolumeProblem 
     subject,
     message: `${subject} ${describeMissingSnapshot(volume)}, and the transaction logs are incomplete; ZooKeeper would lose writes, or fail with "No snapshot found, but there are log entries"`,
     fix: `${replaceDataFixes[findRedundancy(input)]}${override}`,
+  };
+}
+
+function reportTrustObstacle(input: VolumeRuleInput): VolumeProblem | undefined {
+  const { volume, settings, version, trustObstacle } = input;
+  if (!trustObstacle || !requiresSnapshot(version) || !hasTrustEmptySetting(version)) return undefined;
+  const subject = `${settings.values.dataDir}/version-2`;
+  return {
+    id: 'snapshot-not-rebuilt',
+    ...(trustObstacle.isCertain ? { severity: 'error' } : { severity: 'warning', isExemptFromStrict: true }),
+    subject,
+    message: `${subject} ${describeMissingSnapshot(volume)}, and ZooKeeper would not start from the transaction logs, because ${trustObstacle.cause}`,
+    fix: trustObstacle.fix,
   };
 }
 

@@ -2,6 +2,7 @@
 
 import type { Mount } from '../../../base/mounts.ts';
 import type { CustomConfig } from '../../../compat/custom-config/index.ts';
+import type { TrustObstacle } from '../../../config/jvm/snapshot-trust.ts';
 import { displayName, type Settings } from '../../../settings/resolve.ts';
 import type { Servers } from '../../../zookeeper/member-list.ts';
 import type { VolumeProblem } from '../../problems.ts';
@@ -18,6 +19,8 @@ export interface VolumeRuleInput extends Membership {
   readonly stored?: Servers | undefined;
   /** Set if the user supplied zoo.cfg. */
   readonly customConfig?: CustomConfig | undefined;
+  /** Set if ZooKeeper would not get snapshot.trust.empty=true, should it need that. */
+  readonly trustObstacle?: TrustObstacle | undefined;
   readonly containerMounts?: readonly Mount[];
   readonly resolvedDirs?: DataDirs;
   readonly otherDirectoriesWithData?: readonly OtherDirectory[];

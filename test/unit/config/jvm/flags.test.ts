@@ -1,11 +1,7 @@
 // Tests how the operator's JVM flags are collected from variables, and which settings they imply.
 import { describe, expect, it } from 'vitest';
-import {
-  commandLineJvmFlags,
-  findProperty,
-  indirectJvmFlags,
-  withSnapshotTrust,
-} from '../../../../src/config/jvm/flags.ts';
+import { commandLineJvmFlags, findProperty, indirectJvmFlags } from '../../../../src/config/jvm/flags.ts';
+import { withSnapshotTrust } from '../../../../src/config/jvm/snapshot-trust.ts';
 import { buildSettings } from '../../../support/fixtures/settings.ts';
 
 describe("the operator's JVM flags", () => {
