@@ -11,6 +11,9 @@ import { generatedHeader } from './conf-files.ts';
 import { findProperty, type JvmFlag } from './jvm/flags.ts';
 import { isSecretEntry } from './private-entries.ts';
 
+/** A starting server sends these four-letter commands to learn which member list its peers use. */
+export const peerCommands: readonly string[] = ['srvr', 'conf', 'envi'];
+
 /**
  * Returns the entries of zoo.cfg, in file order. Omits keys that are newer than the server. Also omits keys that the
  * operator sets with a JVM flag, because the entry would overwrite that system property.

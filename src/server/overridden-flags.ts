@@ -6,9 +6,9 @@ import { dialects } from '../compat/images/index.ts';
 import { findImageVariable, findWritingSetting } from '../compat/setting-keys.ts';
 import { asReadByJvm, findProperty, type JvmFlag } from '../config/jvm/flags.ts';
 import { findOverwritingScript, findScript, isDecidedByScript } from '../config/jvm/scripts.ts';
+import { peerCommands } from '../config/zoo-cfg.ts';
 import { displayName, nativeName, type Settings } from '../settings/resolve.ts';
 import type { ConfigEntry } from '../zookeeper/zoo-cfg.ts';
-import { peerCommands } from './render.ts';
 import type { Server } from './server.ts';
 
 export function checkOverriddenFlags(server: Server, zooCfg: readonly ConfigEntry[]): readonly Problem[] {

@@ -8,7 +8,7 @@ import { fallbackDirectory, generatedPath } from '../config/conf-files.ts';
 import { renderJaasFile } from '../config/jaas-file.ts';
 import type { ServerHeap } from '../config/jvm/heap.ts';
 import { restrictPlaintextPort, securityEntries } from '../config/security.ts';
-import { zooCfgEntries, zooCfgFile } from '../config/zoo-cfg.ts';
+import { peerCommands, zooCfgEntries, zooCfgFile } from '../config/zoo-cfg.ts';
 import type { Ensemble } from '../settings/members.ts';
 import { type Purpose, storePaths } from '../tls/certificate.ts';
 import {
@@ -164,9 +164,6 @@ function findStores({ settings, certificates }: Server, purpose: Purpose) {
   const hasNoAuthority = certificates[purpose]?.authorities.length === 0;
   return { keyStore, trustStore: hasNoAuthority ? undefined : trustStore };
 }
-
-/** A starting server sends these four-letter commands to learn which member list its peers use. */
-export const peerCommands: readonly string[] = ['srvr', 'conf', 'envi'];
 
 function withPeerCommands(whitelist: string): string {
   const commands = whitelist.split(', ');

@@ -3,7 +3,7 @@
 // user-supplied zoo.cfg (see rule.ts).
 
 import { quote } from '../../base/problem.ts';
-import { displayName, nativeName } from '../../settings/resolve.ts';
+import { displayName, nativeName, type Settings } from '../../settings/resolve.ts';
 import { settingsTable } from '../../settings/table.ts';
 import { isAtLeast, rejectsPasswordsInFips } from '../../zookeeper/version.ts';
 import { saslProvider, saslProviderLine } from '../../zookeeper/zoo-cfg.ts';
@@ -22,6 +22,9 @@ const kerberosExport = '--add-exports=java.security.jgss/sun.security.krb5=';
 
 const withoutSchemes = 'which admits anonymous clients if no scheme remains';
 
+const passJaasFile = (settings: Settings): string =>
+  `pass a JAAS file as -D${jaasProperty}=FILE in ${nativeName(settings, 'jvmFlags')}`;
+
 export const authRules = {
   /**
    * To rotate the quorum password, the operator has the servers accept the old and the new login for a while. The JAAS
@@ -30,6 +33,7 @@ export const authRules = {
   'login-name-repeated': {
     severity: 'error',
     reads: ['quorumUser', 'quorumOtherUsers'],
+    withCustomConfig: 'skipped',
     find({ settings }) {
       const { quorumUser, quorumOtherUsers = [] } = settings.values;
       const subject = displayName(settings, 'quorumOtherUsers');
@@ -44,6 +48,7 @@ export const authRules = {
   'auth-scheme-without-provider': {
     severity: 'error',
     reads: ['requireAuth', 'tlsDir', 'tlsClientAuth', 'saslUsers', 'extraConfig'],
+    withCustomConfig: 'skipped',
     find: (context) => [checkRequiredSasl(context) ?? [], checkRequiredX509(context) ?? []].flat(),
   },
   'login-module-not-found': {
@@ -97,7 +102,7 @@ export const authRules = {
   'sasl-provider-without-jaas': {
     severity: 'warning',
     reads: ['saslUsers', 'extraConfig', 'jvmFlags'],
-    withCustomConfig: 'skipped',
+    withCustomConfig: (_files, { settings }) => passJaasFile(settings),
     find({ settings, allJvmFlags }) {
       const hasUsers = settings.values.saslUsers !== undefined || findProperty(allJvmFlags, jaasProperty);
       if (hasUsers || findSaslProvider(settings.values) === undefined) return undefined;
@@ -107,7 +112,7 @@ export const authRules = {
         subject: 'authProvider.sasl',
         message:
           'authProvider.sasl is set, but no JAAS file defines its users; no client can authenticate with SASL',
-        fix: `pass a JAAS file as -D${jaasProperty}=FILE in ${nativeName(settings, 'jvmFlags')}, or ${alternative}`,
+        fix: `${passJaasFile(settings)}, or ${alternative}`,
       };
     },
   },
@@ -153,13 +158,12 @@ export const authRules = {
       const missing = saslUsersInAcls.filter((user) => !saslUsers.some(({ name }) => name === user));
       if (missing.length === 0) return undefined;
       const names = missing.slice(0, 3).map(quote).join(', ');
-      const passJaasFile = `pass a JAAS file as -D${jaasProperty}=FILE in ${nativeName(settings, 'jvmFlags')}`;
       return {
         subject: dataDir,
         message: `${dataDir} has znodes restricted to the SASL user ${names}${missing.length > 3 ? ' and others' : ''}, for which no credentials are configured; clients would get NoAuth`,
         fix: customConfig
-          ? passJaasFile
-          : `add the credentials to ${settingsTable.saslUsers.env}_FILE, or ${passJaasFile}`,
+          ? passJaasFile(settings)
+          : `add the credentials to ${settingsTable.saslUsers.env}_FILE, or ${passJaasFile(settings)}`,
       };
     },
   },

@@ -20,6 +20,7 @@ export const dynamicRules = {
   'dynamic-needs-newer-zookeeper': {
     severity: 'error',
     reads: ['membership'],
+    withCustomConfig: 'skipped',
     find({ settings, version }) {
       const subject = displayName(settings, 'membership');
       if (version === undefined || isAtLeast(version, minDynamicVersion)) return undefined;
@@ -46,6 +47,7 @@ export const dynamicRules = {
   'dynamic-with-groups': {
     severity: 'error',
     reads: ['membership', 'groups', 'weights'],
+    withCustomConfig: 'skipped',
     find({ settings }) {
       const { groups, weights } = settings.values;
       if (groups === undefined && weights === undefined) return undefined;
@@ -60,6 +62,7 @@ export const dynamicRules = {
   'dynamic-with-skip-acl': {
     severity: 'error',
     reads: ['membership', 'extraConfig'],
+    withCustomConfig: 'skipped',
     find({ settings, allJvmFlags }) {
       const entry = findKeyOrFlag(settings, allJvmFlags, 'skipACL');
       if (entry?.value !== 'yes') return undefined;
@@ -73,6 +76,7 @@ export const dynamicRules = {
   'dynamic-with-required-login': {
     severity: 'error',
     reads: ['membership', 'requireAuth'],
+    withCustomConfig: 'skipped',
     find({ settings, version }) {
       const subject = displayName(settings, 'requireAuth');
       const { requireAuth } = settings.values;
@@ -91,6 +95,7 @@ export const dynamicRules = {
   'dynamic-with-super-user': {
     severity: 'error',
     reads: ['membership', 'extraConfig'],
+    withCustomConfig: 'skipped',
     find({ settings, allJvmFlags }) {
       // zk-member logs in as a generated digest superuser. A custom superDigest or enabled=false would lock it out.
       const keys = ['superDigest', 'enabled'].map((key) => `DigestAuthenticationProvider.${key}`);
@@ -109,6 +114,7 @@ export const dynamicRules = {
   'dynamic-client-address': {
     severity: 'error',
     reads: ['membership', 'clientPortAddress'],
+    withCustomConfig: 'skipped',
     find({ settings }) {
       const { clientPortAddress: address } = settings.values;
       const suitsEveryMember = address === undefined || isWildcard(address) || isLoopback(address);
@@ -125,6 +131,7 @@ export const dynamicRules = {
   'client-address-not-publishable': {
     severity: 'error',
     reads: ['membership', 'publishClientAddresses'],
+    withCustomConfig: 'skipped',
     find({ settings }) {
       if (!settings.values.publishClientAddresses || isPlaintextPortReachable(settings)) return undefined;
       const subject = displayName(settings, 'publishClientAddresses');
@@ -138,6 +145,7 @@ export const dynamicRules = {
   'single-member-address-assumed': {
     severity: 'note',
     reads: ['membership', 'members'],
+    withCustomConfig: 'skipped',
     find({ settings }) {
       const [member, ...others] = settings.values.members ?? [];
       // The translation discards a single member's address, which may be wrong because the other image never used it.
@@ -153,6 +161,7 @@ export const dynamicRules = {
   'dynamic-managed-key': {
     severity: 'error',
     reads: ['membership', 'extraConfig'],
+    withCustomConfig: 'skipped',
     find({ settings }) {
       const subject = displayName(settings, 'extraConfig');
       const managed = ['dynamicConfigFile', 'reconfigEnabled', 'standaloneEnabled'];
@@ -168,6 +177,7 @@ export const dynamicRules = {
   'dynamic-with-escapes': {
     severity: 'error',
     reads: ['membership', 'extraConfig', 'dataDir', 'dataLogDir'],
+    withCustomConfig: 'skipped',
     find({ settings }) {
       const { extraConfig = [], dataDir, dataLogDir } = settings.values;
       const entries = [

@@ -3,7 +3,9 @@
 
 import type { Problem } from '../../base/problem.ts';
 import type { ProblemId } from '../../base/problem-ids.ts';
+import type { CustomConfig } from '../../compat/custom-config/index.ts';
 import type { Ensemble } from '../../settings/members.ts';
+import { parseProperties } from '../../zookeeper/zoo-cfg.ts';
 import type { ConfigContext } from '../context.ts';
 import type { ServerHeap } from '../jvm/heap.ts';
 import { authRules } from './auth.ts';
@@ -16,7 +18,7 @@ import { memoryRules } from './memory.ts';
 import { commandRules, storageRules, timingRules } from './operations.ts';
 import { machineRules, versionRules } from './platform.ts';
 import { quorumRules } from './quorum.ts';
-import type { Rule, Rules } from './rule.ts';
+import type { CustomConfigFiles, Rule, Rules } from './rule.ts';
 import { secretRules } from './secrets.ts';
 import { tlsRules } from './tls.ts';
 
@@ -82,9 +84,15 @@ function runRule<S extends ConfigContext>(id: ProblemId, rule: Rule<S>, context:
   if (customConfig && rule.withCustomConfig === 'skipped') return [];
   const findings = [rule.find(context) ?? []].flat();
   const problems = findings.map((finding) => ({ id, severity: rule.severity, ...finding }));
-  if (!customConfig || rule.withCustomConfig === 'unchanged') return problems;
-  // The rule's fixes name settings, which cannot change a user-supplied zoo.cfg. Keep only the errors, and point to that file.
-  return problems
-    .filter(({ severity }) => severity === 'error')
-    .map((problem) => ({ ...problem, fix: `correct ${customConfig.path}, which is used as it is` }));
+  const treatment = rule.withCustomConfig;
+  if (!customConfig || treatment === 'unchanged') return problems;
+  return problems.map((problem) => ({
+    ...problem,
+    ...(typeof treatment === 'function' && { fix: treatment(listFiles(customConfig), context) }),
+    isExemptFromStrict: true,
+  }));
+}
+
+function listFiles({ path, text }: CustomConfig): CustomConfigFiles {
+  return { path, membersPath: new Map(parseProperties(text)).get('dynamicConfigFile')?.trim() ?? path };
 }

@@ -17,16 +17,17 @@ export const joinRules = {
     severity: 'error',
     reads: ['joinServers', 'membership', 'restoreFrom'],
     withCustomConfig: 'unchanged',
-    find({ settings, mode }) {
+    find({ settings, mode, customConfig }) {
       const { joinServers, restoreFrom } = settings.values;
       if (joinServers === undefined) return undefined;
       const subject = displayName(settings, 'joinServers');
       const findings: Finding[] = [];
+      const removeFile = customConfig ? `replace ${customConfig.path} with settings, and ` : '';
       if (mode !== 'dynamic')
         findings.push({
           subject,
           message: `${subject} needs dynamic membership, but this server has ${formatAssignment(settings, 'membership')}`,
-          fix: `set ${nativeName(settings, 'membership')}=dynamic with zk-entrypoint; after a completed move, ${unsetInstruction(settings, 'joinServers')}`,
+          fix: `${removeFile}set ${nativeName(settings, 'membership')}=dynamic with zk-entrypoint; after a completed move, ${unsetInstruction(settings, 'joinServers')}`,
         });
       if (restoreFrom !== undefined)
         findings.push({
@@ -47,6 +48,7 @@ export const joinRules = {
   'member-id-taken': {
     severity: 'error',
     reads: ['joinServers', 'idOffset'],
+    withCustomConfig: 'unchanged',
     find({ settings, ensemble }) {
       const { joinServers = [] } = settings.values;
       const holder = joinServers.find(({ id }) => ensemble.members.some((member) => member.id === id));

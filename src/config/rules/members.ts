@@ -22,6 +22,7 @@ export const memberListRules = {
   'id-out-of-range': {
     severity: 'error',
     reads: ['members', 'replicas', 'idOffset', 'ordinalStart'],
+    withCustomConfig: ({ membersPath }) => `number the members from 1 in ${membersPath}`,
     find({ settings, ensemble }) {
       const subject = displayName(settings, memberSource(settings));
       const [largest] = ensemble.members.toSorted((a, b) => b.id - a.id);
@@ -38,6 +39,7 @@ export const memberListRules = {
   'duplicate-id': {
     severity: 'error',
     reads: ['members'],
+    withCustomConfig: ({ membersPath }) => `assign a unique ID to each member in ${membersPath}`,
     find({ settings, ensemble: { members } }) {
       const subject = displayName(settings, memberSource(settings));
       return duplicates(members.map(({ id }) => id)).map((id) => {
@@ -53,6 +55,8 @@ export const memberListRules = {
   'duplicate-address': {
     severity: 'error',
     reads: ['members'],
+    withCustomConfig: ({ membersPath }) =>
+      `use a different host or different ports for each member in ${membersPath}`,
     find({ settings, ensemble: { members } }) {
       // Members derived from ZK_REPLICAS always have distinct hosts.
       if (!settings.values.members) return [];
@@ -70,6 +74,8 @@ export const memberListRules = {
   'wildcard-of-other-member': {
     severity: 'error',
     reads: ['members', 'myId'],
+    withCustomConfig: ({ membersPath }) =>
+      `use the other server's hostname in ${membersPath}, or correct this server's ID; only a server's own line can have a wildcard address`,
     find({ settings, ensemble: { members, myId } }) {
       const subject = displayName(settings, memberSource(settings));
       return members
@@ -88,6 +94,7 @@ export const memberSettingRules = {
   'replicas-differ-from-list': {
     severity: 'error',
     reads: ['members', 'replicas'],
+    withCustomConfig: 'skipped',
     find({ settings }) {
       const { members, replicas } = settings.values;
       const list = displayName(settings, 'members');
@@ -102,6 +109,7 @@ export const memberSettingRules = {
   'observers-with-list': {
     severity: 'error',
     reads: ['members', 'observers'],
+    withCustomConfig: 'skipped',
     find({ settings }) {
       const { members, observers } = settings.values;
       const list = displayName(settings, 'members');
@@ -116,6 +124,8 @@ export const memberSettingRules = {
   'reconfig-enabled': {
     severity: 'warning',
     reads: ['extraConfig'],
+    // Only a generated zoo.cfg reverts what ZooKeeper has written to it.
+    withCustomConfig: 'skipped',
     find(context) {
       const { settings } = context;
       const subject = displayName(settings, 'extraConfig');
@@ -192,6 +202,7 @@ export const portRules = {
   'ports-collide': {
     severity: 'error',
     reads: [...portSettings, 'members'],
+    withCustomConfig: ({ path }) => `use distinct ports in ${path}`,
     find(context) {
       const ports = listeningPorts(context);
       return duplicates(ports.map(({ port }) => port)).map((port) => {
@@ -209,6 +220,8 @@ export const portRules = {
   'client-port-differs-from-list': {
     severity: 'error',
     reads: ['members', 'clientPort'],
+    withCustomConfig: ({ path }) =>
+      `make the client ports in ${path} match this server's line, or remove the client ports from the server lines`,
     find({ settings, ensemble: { members, myId } }) {
       const localMember = members.find(({ id }) => id === myId);
       const list = displayName(settings, 'members');

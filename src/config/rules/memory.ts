@@ -24,6 +24,7 @@ export const memoryRules = {
   'heap-near-limit': {
     severity: 'warning',
     reads: ['heapSize', 'jvmFlags'],
+    withCustomConfig: 'advisory',
     find(context) {
       const { heap, memoryLimitBytes: ownLimit, memoryCeilingBytes } = context;
       // The ceiling also covers the limits of parent cgroups, such as the pod's.
@@ -42,6 +43,7 @@ export const memoryRules = {
   'heap-given-twice': {
     severity: 'warning',
     reads: ['heapSize', 'jvmFlags'],
+    withCustomConfig: 'advisory',
     find({ settings, heap: { max }, memoryLimitBytes }) {
       const { sourceFlag } = max;
       const settingHeap = heapSize(settings.values.heapSize, memoryLimitBytes);

@@ -2,13 +2,22 @@
 import { displayName, nativeName, type Settings, variableFor } from '../../settings/resolve.ts';
 import { settingsTable } from '../../settings/table.ts';
 import { isAtLeast } from '../../zookeeper/version.ts';
+import type { ConfigContext } from '../context.ts';
 import { chooseInitLimit, requiredInitLimit } from '../init-limit.ts';
+import { peerCommands } from '../zoo-cfg.ts';
 import { formatAssignment, type Rules, unsetInstruction } from './rule.ts';
+
+/** A user-supplied zoo.cfg without peers often has the sample file's initLimit and syncLimit, which then have no effect. */
+function isSingleServerFile({ settings, customConfig }: ConfigContext): boolean {
+  return customConfig !== undefined && (settings.values.members?.length ?? 0) < 2;
+}
 
 export const timingRules = {
   'session-timeouts-reversed': {
     severity: 'error',
     reads: ['minSessionTimeout', 'maxSessionTimeout'],
+    withCustomConfig: ({ path }) =>
+      `remove minSessionTimeout and maxSessionTimeout from ${path} for the defaults (2 and 20 x tickTime)`,
     find({ settings }) {
       const { values, origins } = settings;
       // Blame the setting that the operator changed.
@@ -25,6 +34,8 @@ export const timingRules = {
   'session-shorter-than-two-ticks': {
     severity: 'error',
     reads: ['maxSessionTimeout', 'tickTime'],
+    withCustomConfig: ({ path }) =>
+      `remove maxSessionTimeout from ${path} for the default (20 x tickTime), or shorten tickTime`,
     find({ settings }) {
       const { maxSessionTimeout, tickTime } = settings.values;
       if (maxSessionTimeout >= 2 * tickTime) return undefined;
@@ -38,9 +49,11 @@ export const timingRules = {
   'sync-limit-exceeds-init-limit': {
     severity: 'warning',
     reads: ['initLimit', 'syncLimit'],
-    find({ settings }) {
+    withCustomConfig: ({ path }) => `make initLimit at least as long as syncLimit in ${path}`,
+    find(context) {
+      const { settings } = context;
       const { initLimit, syncLimit } = settings.values;
-      if (syncLimit <= initLimit) return undefined;
+      if (syncLimit <= initLimit || isSingleServerFile(context)) return undefined;
       return {
         subject: displayName(settings, 'syncLimit'),
         message: `${formatAssignment(settings, 'syncLimit')} is more than ${formatAssignment(settings, 'initLimit')}; the values may be swapped`,
@@ -51,11 +64,13 @@ export const timingRules = {
   'init-limit-too-short': {
     severity: 'warning',
     reads: ['initLimit', 'tickTime'],
+    withCustomConfig: ({ path }, context) =>
+      `set initLimit to at least ${requiredInitLimit(context)} in ${path} on every server`,
     find(context) {
       const { settings, snapshotBytes = 0 } = context;
       const required = requiredInitLimit(context);
       // The default grows with the snapshot, so only a value that the operator set can be too short.
-      if (chooseInitLimit(context) >= required) return undefined;
+      if (chooseInitLimit(context) >= required || isSingleServerFile(context)) return undefined;
       return {
         subject: displayName(settings, 'initLimit'),
         message: `${formatAssignment(settings, 'initLimit')} may be too short to write and transfer a snapshot of about ${Math.round(snapshotBytes / 1024 ** 2)} MiB; leader elections could repeat indefinitely`,
@@ -66,10 +81,13 @@ export const timingRules = {
   'sync-limit-too-long': {
     severity: 'warning',
     reads: ['syncLimit', 'tickTime'],
-    find({ settings }) {
+    withCustomConfig: ({ path }) =>
+      `lower syncLimit, which counts ticks and not milliseconds, or tickTime in ${path}`,
+    find(context) {
+      const { settings } = context;
       const { syncLimit, tickTime } = settings.values;
       const seconds = (syncLimit * tickTime) / 1000;
-      if (seconds <= 60) return undefined;
+      if (seconds <= 60 || isSingleServerFile(context)) return undefined;
       const isTickTooLong = syncLimit <= Number(settingsTable.syncLimit.default);
       return {
         subject: displayName(settings, 'syncLimit'),
@@ -106,6 +124,7 @@ export const storageRules = {
   'snapshots-below-minimum': {
     severity: 'warning',
     reads: ['snapRetainCount'],
+    withCustomConfig: ({ path }) => `set autopurge.snapRetainCount to at least 3 in ${path}`,
     find({ settings }) {
       if (settings.values.snapRetainCount >= 3) return undefined;
       return {
@@ -138,6 +157,7 @@ export const storageRules = {
   'purge-interval-too-long': {
     severity: 'error',
     reads: ['purgeInterval'],
+    withCustomConfig: ({ path }) => `set autopurge.purgeInterval to at most ${maxPurgeHours} in ${path}`,
     find({ settings, version }) {
       if (version === undefined || !isAtLeast(version, '3.10.0')) return undefined;
       if (settings.values.purgeInterval <= maxPurgeHours) return undefined;
@@ -151,6 +171,8 @@ export const storageRules = {
   'shared-device': {
     severity: 'note',
     reads: ['dataDir', 'dataLogDir'],
+    withCustomConfig: ({ path }) =>
+      `if write latency matters, move the transaction logs to a dedicated volume, and set dataLogDir in ${path}`,
     find({ settings, sharesDevice }) {
       if (!sharesDevice) return undefined;
       return {
@@ -169,6 +191,8 @@ export const commandRules = {
   'all-words-allowed': {
     severity: 'warning',
     reads: ['commandWhitelist'],
+    withCustomConfig: ({ path }) =>
+      `set 4lw.commands.whitelist=${settingsTable.commandWhitelist.default} in ${path}`,
     find({ settings }) {
       if (settings.values.commandWhitelist !== '*') return undefined;
       return {
@@ -181,16 +205,22 @@ export const commandRules = {
   'probe-words-missing': {
     severity: 'warning',
     reads: ['commandWhitelist'],
-    find({ settings, version }) {
+    withCustomConfig: 'advisory',
+    find(context) {
+      const { settings, version, customConfig } = context;
       const { commandWhitelist } = settings.values;
-      const alwaysAllowsSrvr = version !== undefined && isAtLeast(version, '3.5.3');
-      const required = alwaysAllowsSrvr ? ['ruok'] : ['ruok', 'srvr'];
-      const missing = required.filter((command) => !commandWhitelist.split(', ').includes(command));
+      const alwaysAllowed = version !== undefined && isAtLeast(version, '3.5.3') ? ['srvr'] : [];
+      // A generated zoo.cfg gets the peers' commands in any case.
+      const needsPeerCommands = customConfig !== undefined && !isSingleServerFile(context);
+      const required = new Set(['ruok', 'srvr', ...(needsPeerCommands ? peerCommands : [])]);
+      const allowed = [...alwaysAllowed, ...commandWhitelist.split(', ')];
+      const missing = [...required].filter((command) => !allowed.includes(command));
       if (commandWhitelist === '*' || missing.length === 0) return undefined;
+      const subject = displayName(settings, 'commandWhitelist');
       return {
-        subject: displayName(settings, 'commandWhitelist'),
-        message: `${formatAssignment(settings, 'commandWhitelist')} lacks ${missing.join(' and ')}, which the probes send`,
-        fix: resetWhitelistFix(settings),
+        subject,
+        message: `${formatAssignment(settings, 'commandWhitelist')} lacks ${missing.join(' and ')}, which the probes ${needsPeerCommands ? 'or starting peers ' : ''}send`,
+        fix: customConfig ? `add ${missing.join(', ')} to ${subject}` : resetWhitelistFix(settings),
       };
     },
   },

@@ -21,6 +21,8 @@ export const quorumRules = {
   'no-voters': {
     severity: 'error',
     reads: ['members', 'replicas', 'observers'],
+    withCustomConfig: ({ membersPath }) =>
+      `remove :observer from at least one server line in ${membersPath}, preferably three`,
     find({ settings, ensemble }) {
       const subject = observerSource(settings);
       if (listVoters(ensemble).length > 0) return undefined;
@@ -34,6 +36,8 @@ export const quorumRules = {
   'one-voter-with-observers': {
     severity: 'error',
     reads: ['members', 'replicas', 'observers', 'extraConfig'],
+    withCustomConfig: ({ path }) =>
+      `add voters, or add standaloneEnabled=false to ${path} (ZooKeeper 3.5 or newer)`,
     find({ settings, ensemble, mode }) {
       const subject = observerSource(settings);
       // Dynamic membership always sets standaloneEnabled=false.
@@ -52,6 +56,7 @@ export const quorumRules = {
   'groups-differ-from-voters': {
     severity: 'error',
     reads: ['groups', 'members', 'replicas', 'observers'],
+    withCustomConfig: ({ membersPath }) => `list each voter once in the group lines of ${membersPath}`,
     find({ settings, ensemble }) {
       const subject = displayName(settings, 'groups');
       const grouped = ensemble.groups.flat();
@@ -72,6 +77,8 @@ export const quorumRules = {
   'weight-without-group': {
     severity: 'error',
     reads: ['weights', 'groups'],
+    withCustomConfig: ({ membersPath }) =>
+      `list the IDs in the group lines of ${membersPath}, or remove their weight lines`,
     find({ settings, ensemble: { groups, weights } }) {
       const subject = displayName(settings, 'weights');
       const grouped = groups.flat();
@@ -87,6 +94,7 @@ export const quorumRules = {
   'duplicate-weight': {
     severity: 'error',
     reads: ['weights'],
+    withCustomConfig: ({ membersPath }) => `keep only one weight line for each ID in ${membersPath}`,
     find({ settings, ensemble: { weights } }) {
       const subject = displayName(settings, 'weights');
       const repeated = duplicates(weights.map(([id]) => id));
@@ -101,6 +109,8 @@ export const quorumRules = {
   'group-without-weight': {
     severity: 'error',
     reads: ['weights', 'groups'],
+    withCustomConfig: ({ membersPath }) =>
+      `in ${membersPath}, assign a positive weight to one member, or make the group's members observers`,
     find({ settings, ensemble: { groups, weights } }) {
       const subject = displayName(settings, 'weights');
       const weightless = new Set(weights.filter(([, weight]) => weight === 0).map(([id]) => id));
@@ -116,6 +126,8 @@ export const quorumRules = {
   'even-voters': {
     severity: 'warning',
     reads: ['members', 'replicas', 'observers'],
+    withCustomConfig: ({ membersPath }) =>
+      `list an odd number of voters in ${membersPath}; additional members can be observers`,
     find({ settings, ensemble }) {
       const subject = displayName(settings, memberSource(settings));
       const count = listVoters(ensemble).length;
@@ -131,6 +143,7 @@ export const quorumRules = {
   'two-voters': {
     severity: 'warning',
     reads: ['members', 'replicas', 'observers'],
+    withCustomConfig: ({ membersPath }) => `add a third voter to ${membersPath} on every server`,
     find({ settings, ensemble }) {
       const subject = displayName(settings, memberSource(settings));
       if (listVoters(ensemble).length !== 2) return undefined;
@@ -144,6 +157,8 @@ export const quorumRules = {
   'many-voters': {
     severity: 'warning',
     reads: ['members', 'replicas', 'observers'],
+    withCustomConfig: ({ membersPath }) =>
+      `keep five voters in ${membersPath} and add :observer to the other lines, one member per rolling restart`,
     find({ settings, ensemble }) {
       const subject = displayName(settings, memberSource(settings));
       const count = listVoters(ensemble).length;

@@ -20,15 +20,30 @@ export interface HeapContext extends ConfigContext {
 /** A problem whose ID and default severity come from the rule. */
 export type Finding = Omit<Problem, 'id' | 'severity'> & { readonly severity?: Severity };
 
+/**
+ * How a rule applies to a user-supplied zoo.cfg, which most settings cannot change:
+ * - `skipped`: the rule is about generated files, or about settings that are rejected next to that file.
+ * - `unchanged`: the rule's fix suits that file too.
+ * - `advisory`: the same, but ZK_STRICT ignores the rule's warnings.
+ * - A function returns the fix in terms of the file. ZK_STRICT ignores these warnings too.
+ */
+export type CustomConfigTreatment<S> =
+  | 'skipped'
+  | 'unchanged'
+  | 'advisory'
+  | ((files: CustomConfigFiles, context: S) => string);
+
+export interface CustomConfigFiles {
+  readonly path: string;
+  /** The file with the server, group and weight lines: the dynamic configuration file, if zoo.cfg names one. */
+  readonly membersPath: string;
+}
+
 export interface Rule<S extends ConfigContext> {
   readonly severity: Severity;
   /** The settings that the rule reads. The rule is skipped if any of them has an invalid value. */
   readonly reads: readonly SettingName[];
-  /**
-   * How the rule applies to a user-supplied zoo.cfg. By default, only errors are reported, with a fix that points to that
-   * file. A rule about generated files is `skipped`, and a rule whose fix also suits that file is `unchanged`.
-   */
-  readonly withCustomConfig?: 'skipped' | 'unchanged';
+  readonly withCustomConfig: CustomConfigTreatment<S>;
   find(context: S): Finding | readonly Finding[] | undefined;
 }
 

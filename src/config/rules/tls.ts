@@ -51,6 +51,8 @@ export const tlsRules = {
   'secure-port-without-key-store': {
     severity: 'error',
     reads: ['secureClientPort', 'tlsDir', 'extraConfig', 'jvmFlags'],
+    withCustomConfig: ({ path }) =>
+      `add ssl.keyStore.location=FILE to ${path}, or remove secureClientPort, which leaves only plaintext clients`,
     find({ settings, allJvmFlags }) {
       const { secureClientPort, tlsDir, extraConfig = [] } = settings.values;
       const hasCertificate = certificateKeys.some(
