@@ -2,7 +2,7 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { ignoreErrors } from './files.ts';
-import { findMount, hasContainerRoot, type Mount, parseMounts } from './mounts.ts';
+import { findMount, findMountSource, hasContainerRoot, type Mount, parseMounts } from './mounts.ts';
 import { runsInPod } from './pod.ts';
 
 export interface Host {
@@ -68,6 +68,16 @@ export function lacksMountedVolume(directory: string): boolean {
 
 /** Docker and Podman create these files, whatever their storage driver. */
 const runtimeMarkers = ['/.dockerenv', '/run/.containerenv'];
+
+/** Returns the path, within its own file system, of what is mounted at `mountPoint`. */
+export function readMountSource(mountPoint: string): string | undefined {
+  return findMountSource(readMountInfo(), mountPoint);
+}
+
+/** Returns an ID that changes when the machine restarts. */
+export function readBootId(): string {
+  return readSystemFile('/proc/sys/kernel/random/boot_id').trim();
+}
 
 const readMountInfo = () => readSystemFile('/proc/self/mountinfo');
 

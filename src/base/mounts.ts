@@ -38,6 +38,12 @@ export function parseMounts(mountinfo: string, skipped = systemPartitions): read
   });
 }
 
+/** Returns the path, within its own file system, of the last mount at `mountPoint`. */
+export function findMountSource(mountinfo: string, mountPoint: string): string | undefined {
+  const mounts = mountinfo.split('\n').map((line) => line.split(' '));
+  return mounts.findLast(([, , , , path]) => path === mountPoint)?.[3];
+}
+
 /** True if the root directory is on a file system that container runtimes assemble from an image. */
 export function hasContainerRoot(mountinfo: string): boolean {
   return /^(?:\S+ ){4}\/ .* - (?:overlay|fuse\.fuse-overlayfs|tmpfs) /m.test(mountinfo);

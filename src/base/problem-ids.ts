@@ -8,6 +8,7 @@ export type Reason =
   | 'read-only'
   | 'refused'
   | 'replicas-differ'
+  | 'settling'
   | 'silent'
   | 'timeout'
   | 'unexpected'

@@ -1,8 +1,12 @@
 // Checks the server in this container. Unlike a remote check, it can use the server's files to explain a missing reply: the
-// server may still be starting, be at its connection limit, or have a full volume.
+// server may still be starting, be at its connection limit, or have a full volume. They also show whether its pod has settled.
 
+import { uptime } from 'node:os';
 import { dirname } from 'node:path';
+import { runsInPod } from '../base/pod.ts';
+import { readSettlingRecord } from '../server/settling-record.ts';
 import type { Environment } from '../settings/sources.ts';
+import { explainSettling } from '../zookeeper/settling.ts';
 import { type CheckLevel, type CheckResult, toCheckResult } from './check.ts';
 import { findClientPort, parsePort } from './client-port.ts';
 import type { TargetResponse } from './query.ts';
@@ -33,9 +37,19 @@ export async function checkLocalServer(
     result = toCheckResult(result.address, { reason: 'ok', explanation });
   }
   if (startRecord) result = applyStartupGrace(result, response, startRecord, startupSeconds);
-  if (result.reason === 'ok') return { response, result };
+  if (result.reason === 'ok')
+    return { response, result: level === 'alive' ? result : failWhileSettling(result, environment) };
   const { explainFullVolume } = await import('./full-volume.ts');
   return { response, result: explainFullVolume(result, response, environment) };
+}
+
+/** Applies to every check but liveness, because any of them may be the pod's readiness probe. */
+function failWhileSettling(result: CheckResult, environment: Environment): CheckResult {
+  const record = runsInPod(environment) ? readSettlingRecord() : undefined;
+  const remainingSeconds = Math.ceil((record?.readyAtUptime ?? 0) - uptime());
+  if (remainingSeconds <= 0) return result;
+  const explanation = explainSettling(remainingSeconds);
+  return toCheckResult(result.address, { ...result, reason: 'settling', explanation });
 }
 
 /**

@@ -39,6 +39,7 @@ import { resolveLayout } from './read-storage.ts';
 import { mustRegenerate, readRetainedVersion } from './rewritten-config.ts';
 import { generateSuperUser, noSuperUser } from './runtime-files.ts';
 import { resolveServer, type Server, type ServerInputs } from './server.ts';
+import { readSettlingRecord } from './settling-record.ts';
 
 declare const TOOLKIT_VERSION: string;
 
@@ -149,6 +150,7 @@ function readInputs(
     leavesStartToUser,
 
     host,
+    settling: host.isPod ? readSettlingRecord() : undefined,
     uid,
     account,
     memoryLimitBytes: readMemoryLimit(),

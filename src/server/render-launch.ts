@@ -164,6 +164,7 @@ function buildStateClassPathEntry(
     startedAs: startedAs(volumeState, voters),
     membershipMode: mode,
     identity: identityAfter(volumeState, outcome),
+    readyAtSeconds: server.settling?.readyAtSeconds,
     keptVersion: findKeptVersion(server, outcome),
   });
 }

@@ -19,6 +19,7 @@ import type { MembershipMode } from '../zookeeper/membership-mode.ts';
 import type { NameCheck } from '../zookeeper/version.ts';
 import { findModeChoices, type ModeChoices } from './mode.ts';
 import type { SuperUser } from './runtime-files.ts';
+import type { SettlingRecord } from './settling-record.ts';
 
 /** Everything that is read from the environment, the machine and the volume, plus the time and the random values. */
 export interface ServerInputs extends MachineInputs {
@@ -43,6 +44,8 @@ export interface ServerInputs extends MachineInputs {
   readonly resolvedDirs?: DataDirs;
   /** Directories other than the configured ones, such as another image's defaults, that may contain data. */
   readonly otherDirectoriesWithData: readonly OtherDirectory[];
+  /** Undefined outside a pod, and until the pod's first startup has finished. */
+  readonly settling?: SettlingRecord | undefined;
   /** The credentials with which zk-member changes the members until the next restart. */
   readonly superUser: SuperUser;
   /** A random ID, used if the volume has none. */

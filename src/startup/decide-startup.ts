@@ -8,6 +8,7 @@ import { isIntactMember } from './decision/state.ts';
 import type { VolumeErrorHold } from './hold.ts';
 import { chooseNextStep } from './next-step.ts';
 import type { Announcements } from './peers/announcements.ts';
+import type { EarlierPeers } from './peers/earlier-peers.ts';
 import { dropExpiredRecoveryFlags } from './progress.ts';
 import { rejectUnprotectedEmptyStart } from './root-acl.ts';
 import type { StartupProcess } from './startup-process.ts';
@@ -21,12 +22,13 @@ interface DecisionContext {
   readonly startup: StartupProcess;
   readonly hold: VolumeErrorHold;
   readonly announcements: Announcements;
+  readonly earlierPeers: EarlierPeers;
   /** When the first pass began. */
   readonly startedAt: string;
 }
 
 export async function decideStartup(
-  { startup, hold, announcements, startedAt }: DecisionContext,
+  { startup, hold, announcements, earlierPeers, startedAt }: DecisionContext,
   { server, plan: { prerequisite } }: Configured,
 ): Promise<StartupDecision> {
   rejectUnprotectedEmptyStart(server, prerequisite);
@@ -42,6 +44,7 @@ export async function decideStartup(
     switch (step.kind) {
       case 'query-peers':
         peers = await queryPeers(server, surveyInput);
+        earlierPeers.recordReplies(surveyInput.otherMembers, peers);
         break;
       case 'wait-for-peers':
         return waitForPeers(startup.program, server, {
@@ -50,6 +53,7 @@ export async function decideStartup(
           peers,
           freeClientPort,
           announcements,
+          earlierPeers,
         });
       case 'accept-recovery':
       case 'forbid-bootstrap':

@@ -20,7 +20,9 @@ import { decideStartup, isOutcome, type StartupDecision } from './decide-startup
 import { VolumeErrorHold } from './hold.ts';
 import { ignoreOldCopies } from './ignore-old-copies.ts';
 import { Announcements } from './peers/announcements.ts';
+import { EarlierPeers } from './peers/earlier-peers.ts';
 import { repairVolume } from './repair.ts';
+import { settle } from './settle.ts';
 import { StartupProcess } from './startup-process.ts';
 import { type Validated, validate } from './validate.ts';
 import { type PreparedServer, writeOutcome } from './write-outcome.ts';
@@ -30,6 +32,7 @@ interface Pipeline {
   readonly startup: StartupProcess;
   readonly hold: VolumeErrorHold;
   readonly announcements: Announcements;
+  readonly earlierPeers: EarlierPeers;
   readonly startedAt: string;
   readonly load: () => Server;
 }
@@ -56,7 +59,8 @@ export async function prepareServer(
   const startup = new StartupProcess(program, { flags });
   const hold = new VolumeErrorHold(startup);
   const announcements = new Announcements();
-  const pipeline = { startup, hold, announcements, load, startedAt: initialServer.time };
+  const earlierPeers = new EarlierPeers();
+  const pipeline = { startup, hold, announcements, earlierPeers, load, startedAt: initialServer.time };
   let server = initialServer;
   for (;;) {
     await beginResumableWork(() => 'startup is incomplete, and continues when the command runs again');
@@ -88,7 +92,8 @@ async function runPass(pipeline: Pipeline, server: Server): Promise<PassResult> 
   const configured: Configured = configure(startup, acquired);
   const decision: StartupDecision = await decideStartup(pipeline, configured);
   if (!isOutcome(decision)) return startOver(await applyChange(pipeline, configured, decision));
-  return { kind: 'ready', prepared: await writeOutcome(startup.program, configured, decision) };
+  const settled: Configured = await settle(startup.program, configured, pipeline.earlierPeers);
+  return { kind: 'ready', prepared: await writeOutcome(startup.program, settled, decision) };
 }
 
 /** Some files on the volume are read only by the stage that needs them, so validation cannot report them. */

@@ -12,10 +12,11 @@ import { isRestoreOverdue } from '../volume/records/expiry.ts';
 import { renderRequest } from '../volume/records/marker.ts';
 import { readResyncRequest } from '../volume/records/resync-request.ts';
 import { proposeIdentity } from './decision/outcome.ts';
-import type { PeerStates } from './decision/peer-state.ts';
+import type { PeerState, PeerStates } from './decision/peer-state.ts';
 import { allowStartOver } from './decision/served-record.ts';
 import type { QuorumPortFallback } from './peers/addresses.ts';
 import type { Announcements } from './peers/announcements.ts';
+import type { EarlierPeers } from './peers/earlier-peers.ts';
 import type { WaitResult } from './peers/finish.ts';
 import type { StartingServer } from './peers/wait.ts';
 import { recordSuperseded, writeProgress } from './progress.ts';
@@ -37,6 +38,7 @@ interface WaitOptions {
   /** Closes the listener that an earlier volume error may have left on the client port, because the wait needs that port. */
   readonly freeClientPort: () => Promise<void>;
   readonly announcements: Announcements;
+  readonly earlierPeers: EarlierPeers;
 }
 
 export interface InputChanged {
@@ -49,7 +51,7 @@ class InputChangedError extends Error {}
 export async function waitForPeers(
   program: string,
   server: MemberServer,
-  { isIntactMember, addsVotersToRequest, peers, freeClientPort, announcements }: WaitOptions,
+  { isIntactMember, addsVotersToRequest, peers, freeClientPort, announcements, earlierPeers }: WaitOptions,
 ): Promise<WaitResult | InputChanged> {
   const { waitToStart } = await import('./peers/wait.ts');
   const io = await createPeerIo(server);
@@ -60,12 +62,10 @@ export async function waitForPeers(
     await freeClientPort();
     const checkServedRecord = createRecordCheck(program, server, io);
     announcements.keepOnlyFor(server.volumeState.request);
-    return await waitToStart(
-      { ...buildStartingServer(program, server, watch, isIntactMember), checkServedRecord },
-      io,
-      peers,
-      announcements,
-    );
+    const starting = buildStartingServer(program, server, watch, isIntactMember);
+    const onReply = (id: number, reply: PeerState): void =>
+      earlierPeers.recordReplies(starting.otherMembers, new Map([[id, reply]]));
+    return await waitToStart({ ...starting, checkServedRecord, onReply }, io, peers, announcements);
   } catch (error) {
     if (error instanceof InputChangedError) return { kind: 'input-changed' };
     throw error;

@@ -27,6 +27,8 @@ export interface PublishedState {
   readonly keepsForeignMembers?: true;
   /** The version of the member list in `kept` mode, where it cannot change while the server runs. */
   readonly keptVersion?: bigint | undefined;
+  /** The Unix time at which the server's pod has settled (settling.ts), if it had to wait. */
+  readonly readyAtSeconds?: number | undefined;
 }
 
 const pathPrefix = '/zk-bootstrap/voters/';
@@ -34,11 +36,11 @@ const pathPrefix = '/zk-bootstrap/voters/';
 const movableSegment = 'movable';
 
 /**
- * Returns the class path entry, `/zk-bootstrap/voters/IDS/STARTED_AS[/MODE[/IDENTITY]][/movable|/version=HEX]`. A single
- * static server without an identity has nothing to publish. Earlier toolkit releases read only the leading segments.
+ * Returns the class path entry, `/zk-bootstrap/voters/IDS/STARTED_AS[/MODE[/IDENTITY]][/ready=TIME][/movable|/version=HEX]`.
+ * A single static server without an identity has nothing to publish. Earlier toolkit releases read only the leading segments.
  */
 export function publishedPath(state: PublishedState): string | undefined {
-  const { voters, startedAs, membershipMode = 'static', identity, keptVersion } = state;
+  const { voters, startedAs, membershipMode = 'static', identity, keptVersion, readyAtSeconds } = state;
   const hasMode = membershipMode !== 'static' || identity !== undefined;
   if (voters.length < 2 && !hasMode) return undefined;
   const segments = [
@@ -46,6 +48,7 @@ export function publishedPath(state: PublishedState): string | undefined {
     startedAs,
     hasMode && membershipMode,
     identity && renderIdentity(identity),
+    readyAtSeconds && `ready=${readyAtSeconds}`,
     membershipMode === 'dynamic' && movableSegment,
     keptVersion && `version=${zxidToHex(keptVersion)}`,
   ];
@@ -63,6 +66,7 @@ export function parsePublishedState(text: string): PublishedState | undefined {
   if (path === undefined) return undefined;
   const [ids = '', startedAs, mode, identity] = path.split('/');
   const keptVersion = /\/version=([0-9a-f]{1,16})$/.exec(path)?.[1];
+  const readyAtSeconds = /\/ready=(\d+)/.exec(path)?.[1];
   return {
     voters: ids.split(',').map(Number),
     startedAs: startedAsValues.find((value) => value === startedAs),
@@ -70,5 +74,6 @@ export function parsePublishedState(text: string): PublishedState | undefined {
     identity: parseIdentity(identity),
     ...(path.endsWith(`/${movableSegment}`) && { keepsForeignMembers: true }),
     ...(keptVersion && { keptVersion: zxidFromHex(keptVersion) }),
+    ...(readyAtSeconds && { readyAtSeconds: Number(readyAtSeconds) }),
   };
 }

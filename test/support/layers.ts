@@ -36,7 +36,7 @@ kubernetes
 
 settings    * !cli/dispatch
 
-zookeeper   address class-archive data/zxid ensemble-id guard key-values known-keys list-change member member-list membership-mode published-state quorum release-lines server-line startup-outcome status version znode zoo-cfg
+zookeeper   address class-archive data/zxid ensemble-id guard key-values known-keys list-change member member-list membership-mode published-state quorum release-lines server-line settling startup-outcome status version znode zoo-cfg
 
 base        duration format gitops intended-value mounts ownership-advice parsers problem problem-ids rollout shell suggest time
 `;

@@ -4,6 +4,7 @@ import type { Problem } from '../../base/problem.ts';
 import type { Settings } from '../../settings/resolve.ts';
 import { type SettingValues, settingsTable } from '../../settings/table.ts';
 import type { Java } from '../../zookeeper/installation.ts';
+import { jvmDnsCacheSeconds } from '../../zookeeper/settling.ts';
 import { isAtLeast } from '../../zookeeper/version.ts';
 import { type ConfFiles, generatedHeader, generatedPath } from '../conf-files.ts';
 import { findProperty, type JvmFlag } from './flags.ts';
@@ -59,7 +60,7 @@ export function chooseDnsCache(
   confFiles: ConfFiles,
 ): DnsCacheChoice {
   const ttl = findProperty(jvmFlags, 'sun.net.inetaddr.ttl');
-  const flags = ttl ? [] : ['-Dsun.net.inetaddr.ttl=5'];
+  const flags = ttl ? [] : [`-Dsun.net.inetaddr.ttl=${jvmDnsCacheSeconds}`];
   if (values.negativeNameTtl === 'off') return { flags, file: undefined, problems: [] };
   const customFile = findProperty(jvmFlags, 'java.security.properties');
   if (customFile) return { flags, file: undefined, problems: [customSecurityFileNote(customFile)] };

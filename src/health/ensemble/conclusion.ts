@@ -1,8 +1,9 @@
 // Defines the result of an ensemble check, and decides it for --synced and --strict.
 
 import { distinctIds } from '../../zookeeper/ensemble-id.ts';
+import { explainSettling } from '../../zookeeper/settling.ts';
 import type { EnsembleHealth } from './health.ts';
-import { type MemberState, modeOf } from './status.ts';
+import { type MemberState, modeOf, nameOf } from './status.ts';
 
 /** Whether the check passes, and the last line of the output. */
 export interface Conclusion {
@@ -34,6 +35,13 @@ function omitsLeader(states: readonly MemberState[]): boolean {
   const isListedLearner = (state: MemberState): boolean =>
     state.member.role === undefined && ['follower', 'observer'].includes(modeOf(state) ?? '');
   return states.every(isListedLearner) && distinctIds(states.map(({ identity }) => identity)).length <= 1;
+}
+
+/** Fails a check that has passed while a pod is settling, because stopping another one could then cost the quorum. */
+export function failWhileSettling(conclusion: Conclusion, states: readonly MemberState[]): Conclusion {
+  const [last] = states.toSorted((a, b) => (b.settlingSeconds ?? 0) - (a.settlingSeconds ?? 0));
+  if (!conclusion.isHealthy || !last?.settlingSeconds) return conclusion;
+  return { isHealthy: false, text: `settling: ${nameOf(last)} ${explainSettling(last.settlingSeconds)}` };
 }
 
 /** Evaluates --synced, which requires every server to be in sync. */

@@ -2,6 +2,7 @@
 
 import { addressText } from '../../zookeeper/address.ts';
 import { parsePublishedState } from '../../zookeeper/published-state.ts';
+import { remainingSettlingSeconds } from '../../zookeeper/settling.ts';
 import { parseMntr, waitReasonCommand } from '../../zookeeper/status.ts';
 import { commandForLevel, evaluateReply, withWaitReason } from '../check.ts';
 import type { TargetResponse } from '../query.ts';
@@ -55,6 +56,7 @@ export async function queryMember(member: EnsembleMember, query: Query): Promise
   return {
     ...state,
     identity: published?.identity,
+    settlingSeconds: remainingSettlingSeconds(published?.readyAtSeconds, queriedAt),
     lacksPublishedState: published === undefined && enviText.includes('java.class.path='),
     synced: evaluateReply({ ...request, level: 'synced', neededFollowers }, mntr),
     counters: readyResult.serverStatus.counters,

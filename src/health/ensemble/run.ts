@@ -8,7 +8,7 @@ import { now, pause } from '../clock.ts';
 import type { TargetResponse } from '../query.ts';
 import type { Target } from '../targets.ts';
 import { compareReplicas } from './compare-replicas.ts';
-import { type Conclusion, evaluateAvailability, type Strictness } from './conclusion.ts';
+import { type Conclusion, evaluateAvailability, failWhileSettling, type Strictness } from './conclusion.ts';
 import { compareWithConfigured, compareWithDesired, type DesiredState } from './desired.ts';
 import { type EnsembleHealth, evaluateEnsemble } from './health.ts';
 import { checkLeaderInitLimit } from './init-limit.ts';
@@ -99,9 +99,12 @@ async function pollEnsemble(check: EnsembleCheck, last?: PollResult): Promise<Po
   const isRefreshDue = attempts % 10 === 1;
   const desiredState = isRefreshDue ? await check.desiredState() : last?.desiredState;
   const availability = await conclude(check, health, states);
-  const conclusion = desiredState
+  const membership = desiredState
     ? compareWithDesired(availability, topology.members, desiredState, check.isStrict)
     : compareWithConfigured(availability, topology.members, check.configuredIds);
+  // Operators run these checks before they stop a server. With --host, a check takes a client's view instead.
+  const guardsNextStop = check.localEnvironment !== undefined && (check.isStrict || check.requireSync);
+  const conclusion = guardsNextStop ? failWhileSettling(membership, states) : membership;
   // Only --watch shows changes and rates since the previous poll.
   const poll = { states, previous: check.isWatching ? last?.poll.states : undefined, leader: health.leader };
   return { ...conclusion, poll, health, hasGroups: topology.hasGroups, attempts, desiredState };

@@ -27,6 +27,8 @@ export interface MemberState {
   readonly metrics: ReadonlyMap<string, string> | undefined;
   /** The ensemble ID from envi, if the server publishes one. */
   readonly identity?: EnsembleIdentity | undefined;
+  /** The seconds for which the server's pod still settles, according to envi. */
+  readonly settlingSeconds?: number;
   /** True if envi shows a class path without the state that the toolkit publishes there. */
   readonly lacksPublishedState?: boolean;
 }

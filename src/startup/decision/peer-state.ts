@@ -49,6 +49,8 @@ interface StartedPeer {
   /** The identity that the peer had when it started. */
   readonly identity?: EnsembleIdentity | undefined;
   readonly membershipMode?: MembershipMode | undefined;
+  /** The Unix time at which the peer's pod has settled, if it had to wait. */
+  readonly readyAtSeconds?: number | undefined;
   /** Set if the peer was found only on its quorum ports. Its identity is then unknown, and a follower seems to have no quorum. */
   readonly isClientPortUnreachable?: true;
 }

@@ -77,8 +77,9 @@ async function queryZooKeeper(send: Send, id: number): Promise<Attempt> {
   // A waiting peer closes the connection on `envi`, so only that failure needs a second attempt.
   if (envi.kind === 'closed') return incomplete;
   if (envi.kind !== 'answer') return describeFailure(envi);
-  const { voters, startedAs, identity, membershipMode, keptVersion } = parsePublishedState(envi.text) ?? {};
-  const published = { identity, membershipMode };
+  const { voters, startedAs, identity, membershipMode, keptVersion, readyAtSeconds } =
+    parsePublishedState(envi.text) ?? {};
+  const published = { identity, membershipMode, readyAtSeconds };
   // Without a quorum, `srvr` reports no mode or `read-only`, and the server cannot be asked for its member list.
   if (mode === undefined || mode === 'read-only')
     return {
@@ -125,11 +126,17 @@ async function addMemberList(
   if (configuration)
     return { ...peer, configuration, reportedVoters: { voters: toQuorumConfig(configuration, id).voters } };
   // `conf` returned no members. Either the command is not allowed, or the server has lost its quorum since `srvr`.
-  const { identity, membershipMode } = peer;
+  const { identity, membershipMode, readyAtSeconds } = peer;
   // Outside static mode, the toolkit always whitelists `conf`, so the cause must be a lost quorum.
   const alwaysAllowsConf = membershipMode !== undefined && membershipMode !== 'static';
   if (alwaysAllowsConf)
-    return { kind: 'running-without-quorum', reportedVoters: undefined, identity, membershipMode };
+    return {
+      kind: 'running-without-quorum',
+      reportedVoters: undefined,
+      identity,
+      membershipMode,
+      readyAtSeconds,
+    };
   const mntr = await send('mntr');
   return mntr.kind === 'answer' ? { ...peer, reportedVoters: parseVoterCount(mntr.text) } : incomplete;
 }

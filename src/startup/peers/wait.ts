@@ -27,6 +27,8 @@ export interface StartingServer extends FinishingServer {
   readLastWrite(): LastWrite | undefined;
   /** Durably records the agreement to bootstrap, and returns the identity that this server proposes for the ensemble. */
   prepareBootstrap(preparedVoters: readonly number[]): EnsembleIdentity;
+  /** Called with each reply to this server's queries. */
+  onReply?(id: number, reply: PeerState): void;
   /** Undefined if no served record is configured. */
   readonly checkServedRecord?: RecordCheck | undefined;
 }
@@ -56,7 +58,10 @@ export async function waitToStart(
       ...server,
       self,
       listReasons: () => reasons,
-      onReply: (id, reply) => announcements.recordReply(id, reply),
+      onReply: (id, reply) => {
+        announcements.recordReply(id, reply);
+        server.onReply?.(id, reply);
+      },
     },
     io,
     findPeersMissedBySurvey(server, survey),

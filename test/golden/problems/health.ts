@@ -4,6 +4,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Reason } from '../../../src/base/problem-ids.ts';
 import { type CheckLevel, evaluateReply } from '../../../src/health/check.ts';
+import { failWhileSettling } from '../../../src/health/ensemble/conclusion.ts';
 import { readTopology } from '../../../src/health/ensemble/discover.ts';
 import { checkLeaderInitLimit } from '../../../src/health/ensemble/init-limit.ts';
 import { membersFromConfiguration } from '../../../src/health/ensemble/members.ts';
@@ -95,6 +96,16 @@ export const healthReasons: readonly ReasonCase[] = [
         { name: 'zk-2', zxid: 0x200000040n, znodes: 86, digestMismatches: 40 },
       ];
       return [describeDifferences(reading, reading, reading) ?? ''];
+    },
+  },
+  {
+    id: 'settling',
+    texts: () => {
+      const states = memberStates('leader follower').map((state, index) => ({
+        ...state,
+        settlingSeconds: index * 12,
+      }));
+      return [failWhileSettling({ isHealthy: true, text: 'ok' }, states).text];
     },
   },
   { id: 'refused', texts: () => evaluateAll(['alive', { kind: 'refused' }]) },

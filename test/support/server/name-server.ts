@@ -2,10 +2,11 @@
 import { createSocket, type RemoteInfo } from 'node:dgram';
 import { once } from 'node:events';
 
-/** An A record, a PTR record with an optional delay, NXDOMAIN ('unknown') or no response ('silence'). */
+/** An A record, a PTR record with an optional delay, an SOA record, NXDOMAIN ('unknown') or no response ('silence'). */
 export type Answer =
   | { readonly address: string }
   | { readonly name: string; readonly afterMs?: number }
+  | { readonly minimumTtl: number }
   | 'unknown'
   | 'silence';
 
@@ -26,6 +27,7 @@ export interface NameServer extends AsyncDisposable {
 }
 
 const typeA = 1;
+const typeSoa = 6;
 const typePtr = 12;
 const flags = { answer: 0x8180, unknown: 0x8183 };
 
@@ -96,6 +98,12 @@ function buildResponse(question: Buffer, type: number, answer: Exclude<Answer, '
 /** Encodes the record data, or returns undefined if the name has no record of this type. */
 function encodeRecordData(type: number, answer: Exclude<Answer, string>): Buffer | undefined {
   if (type === typeA && 'address' in answer) return Buffer.from(answer.address.split('.').map(Number));
+  if (type === typeSoa && 'minimumTtl' in answer) {
+    // Two empty names and four other numbers precede the minimum.
+    const data = Buffer.alloc(22);
+    data.writeUInt32BE(answer.minimumTtl, 18);
+    return data;
+  }
   if (type !== typePtr || !('name' in answer)) return undefined;
   const labels = answer.name.split('.').map((label) => Buffer.from([label.length, ...Buffer.from(label)]));
   return Buffer.concat([...labels, Buffer.of(0)]);

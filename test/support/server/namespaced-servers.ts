@@ -51,6 +51,8 @@ export class NamespacedServer extends ServerProcess {
   /** Assigned by `enableIpv6`. */
   readonly ipv6Address: string;
   readonly directory: string;
+  /** The server's /dev/shm. Emptying it makes the next start that of a new pod, instead of a new container. */
+  readonly sharedMemory: string;
   readonly #namespace: string;
   readonly #ensemble: NamespacedServers;
 
@@ -64,7 +66,8 @@ export class NamespacedServer extends ServerProcess {
     this.directory = directory;
     this.#namespace = `${ensemble.name}${id}`;
     this.#ensemble = ensemble;
-    mkdirSync(this.directory, { recursive: true });
+    this.sharedMemory = join(ensemble.directory, `shm-${id}`);
+    for (const path of [this.directory, this.sharedMemory]) mkdirSync(path, { recursive: true });
     ip('netns', 'add', this.#namespace);
     ip('-n', this.#namespace, 'link', 'set', 'lo', 'up');
     const bridgePort = `${ensemble.name}p${id}`;
@@ -124,14 +127,14 @@ export class NamespacedServer extends ServerProcess {
   /** Returns the `ip` arguments that run a command in the namespace. Each step uses exec, so the PID is preserved. */
   #namespaceArgs(command: readonly string[]): string[] {
     const { hostsFile, resolvFile, serviceAccount = '' } = this.#ensemble;
-    const mount = `mount --bind "$1" /etc/hosts && mount --bind "$2" /etc/resolv.conf || exit
+    const mount = `mount --bind "$1" /etc/hosts && mount --bind "$2" /etc/resolv.conf && mount --bind "$4" /dev/shm || exit
       if [ "$3" ]; then
         mount -t tmpfs none /run && mkdir -p /run/secrets/kubernetes.io &&
           cp -r "$3" /run/secrets/kubernetes.io/serviceaccount || exit
       fi
-      shift 3
+      shift 4
       exec "$@"`;
-    const files = [hostsFile, resolvFile, serviceAccount];
+    const files = [hostsFile, resolvFile, serviceAccount, this.sharedMemory];
     return ['netns', 'exec', this.#namespace, 'sh', '-c', mount, 'sh', ...files, ...command];
   }
 

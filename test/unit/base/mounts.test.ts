@@ -1,7 +1,13 @@
 // Tests how a path is classified by its mount: a volume that the container runtime created and named with 64 hex digits
 // (anonymous), a writable volume that the operator mounted (explicit), or neither (none).
 import { describe, expect, it } from 'vitest';
-import { findMount, hasContainerRoot, isPersistent, parseMounts } from '../../../src/base/mounts.ts';
+import {
+  findMount,
+  findMountSource,
+  hasContainerRoot,
+  isPersistent,
+  parseMounts,
+} from '../../../src/base/mounts.ts';
 
 describe('findMount', () => {
   const id = 'a1'.repeat(32);
@@ -44,4 +50,12 @@ it.each([
   ['/ /var/lib/docker/overlay2/1/merged rw - overlay', false],
 ])('hasContainerRoot classifies %s', (fields, expected) => {
   expect(hasContainerRoot(`1 0 0:1 / /proc rw - proc proc rw\n2 1 0:2 ${fields} source rw\n`)).toBe(expected);
+});
+
+it('finds the source of the last mount at a path', () => {
+  const mountinfo = ['/first', '/pods/0b6f3c1e/etc-hosts']
+    .map((source) => `7 6 8:1 ${source} /etc/hosts rw - ext4 /dev/sda1 rw\n`)
+    .join('');
+  expect(findMountSource(mountinfo, '/etc/hosts')).toBe('/pods/0b6f3c1e/etc-hosts');
+  expect(findMountSource(mountinfo, '/etc')).toBeUndefined();
 });

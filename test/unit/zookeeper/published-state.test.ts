@@ -31,6 +31,15 @@ it.each([
   expect(parsePublishedState(text)).toEqual(expected);
 });
 
+it.each([
+  withoutIdentity,
+  withIdentity,
+  { ...withoutIdentity, membershipMode: 'kept', keptVersion: 0x1an } as const,
+])('publishes a ready time without changing the other values, case %#', (state) => {
+  const settling = { ...state, readyAtSeconds: 1_800_000_038 };
+  expect(parsePublishedState(`${publishedPath(settling)}:/conf\n`)).toEqual(settling);
+});
+
 it('publishes the voters in a form that the previous release can read', () => {
   expect(/\/zk-bootstrap\/voters\/([\d,]+)/.exec(publishedPath(withIdentity) ?? '')?.[1]).toBe('1,2,3');
   expect(publishedPath({ voters: [1, 2, 3], startedAs: undefined })).toBe('/zk-bootstrap/voters/1,2,3');
