@@ -25,6 +25,11 @@ interface State {
   readonly podValues?: object;
   readonly scaledTo?: number;
   readonly unready?: readonly number[];
+  /** The unready pods whose container has just started, for the first time unless `restartCount` is set. */
+  readonly starting?: readonly number[];
+  readonly restartCount?: number;
+  /** The state from the second query of the pods onward. */
+  readonly later?: State;
   readonly terminating?: readonly number[];
   readonly missing?: readonly number[];
   readonly isOrphaned?: boolean;
@@ -66,6 +71,7 @@ const renderStatefulSet = async (values?: object) => findManifest(await render(v
 async function buildPods(state: State): Promise<readonly Manifest[]> {
   const { metadata, spec } = await renderStatefulSet(state.podValues ?? state.values);
   const ordinals = Array.from({ length: spec.replicas }, (_, ordinal) => ordinal);
+  const unready = [...(state.unready ?? []), ...(state.starting ?? [])];
   return ordinals
     .filter((ordinal) => !state.missing?.includes(ordinal))
     .map((ordinal) => ({
@@ -75,7 +81,14 @@ async function buildPods(state: State): Promise<readonly Manifest[]> {
         deletionTimestamp: state.terminating?.includes(ordinal) ? '2026-01-01T00:00:00Z' : undefined,
       },
       status: {
-        conditions: [{ type: 'Ready', status: state.unready?.includes(ordinal) ? 'False' : 'True' }],
+        conditions: [{ type: 'Ready', status: unready.includes(ordinal) ? 'False' : 'True' }],
+        containerStatuses: [
+          {
+            name: 'zookeeper',
+            restartCount: state.restartCount ?? 0,
+            state: { running: { startedAt: state.starting?.includes(ordinal) ? new Date() : new Date(0) } },
+          },
+        ],
       },
     }));
 }
@@ -83,12 +96,9 @@ async function buildPods(state: State): Promise<readonly Manifest[]> {
 async function startApiServer(state: State) {
   const { spec } = await renderStatefulSet(state.values);
   const selector = Object.entries(spec.selector.matchLabels).map((label) => label.join('='));
-  const objects = new Map<string | undefined, Manifest>([
-    [
-      `/api/v1/namespaces/default/pods?labelSelector=${encodeURIComponent(selector.sort().join(','))}`,
-      { items: await buildPods(state) },
-    ],
-  ]);
+  const podsPath = `/api/v1/namespaces/default/pods?labelSelector=${encodeURIComponent(selector.sort().join(','))}`;
+  const objects = new Map<string | undefined, Manifest>([[podsPath, { items: await buildPods(state) }]]);
+  const laterPods = state.later && { items: await buildPods(state.later) };
   if (!state.isOrphaned)
     objects.set('/apis/apps/v1/namespaces/default/statefulsets/myzk-zookeeper', {
       spec: { ...spec, replicas: state.scaledTo ?? spec.replicas },
@@ -97,6 +107,7 @@ async function startApiServer(state: State) {
     if (state.isForbidden || headers.authorization !== 'Bearer a-token')
       response.writeHead(403).end('forbidden');
     else response.writeHead(objects.has(url) ? 200 : 404).end(JSON.stringify(objects.get(url) ?? {}));
+    if (url === podsPath && laterPods) objects.set(podsPath, laterPods);
   });
 }
 
@@ -143,6 +154,15 @@ it.each<[string, State, object]>([
   ['a single server', { values: { servers: 1 } }, { servers: 1, ...changed }],
   ['a takeover that has two servers', { values: pair }, { ...pair, ...changed }],
   ['an ensemble without a quorum', { unready: [0, 1] }, changed],
+  ['an ensemble whose pods are all starting', { starting: [0, 1, 2], later: { unready: [0] } }, changed],
+  [
+    'an ensemble whose containers keep restarting',
+    { starting: [0, 1], restartCount: 1, later: { unready: [0] } },
+    changed,
+  ],
+  ['a template change once a new pod has become ready', { starting: [0], later: {} }, changed],
+  ['a template change once two added pods have become ready', { starting: [1, 2], later: {} }, changed],
+  ['an ensemble whose new pods find no quorum', { starting: [0, 1], later: { unready: [0, 1] } }, changed],
   ['a scale-up while a server is not ready', { unready: [0], values: dynamicWith(3) }, dynamicWith(5)],
   ['a scale-down that keeps a quorum', { values: dynamicWith(5), unready: [0] }, dynamicWith(3)],
   [
@@ -168,6 +188,12 @@ it.each<[string, State, object, RegExp]>([
     /restarts \S+-2, because \S+-0 is not/,
   ],
   ['a template change while pod 1 is terminating', { terminating: [1] }, changed, /because \S+-1 is not/],
+  [
+    'a template change that two new pods hide, once only one of them is ready',
+    { starting: [0, 1], later: { unready: [0] } },
+    changed,
+    /restarts \S+-2, because \S+-0 is not/,
+  ],
   ['a template change while pod 1 is missing', { missing: [1] }, changed, /because \S+-1 is not/],
   ['a new pod annotation', { unready: [0] }, { podAnnotations: { changed: 'once' } }, /restarts \S+-2/],
   [

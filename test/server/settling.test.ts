@@ -110,7 +110,7 @@ describe.skipIf(process.getuid?.() !== 0).each(['dynamic', 'static'])(
       },
     );
 
-    it('does not wait beside a last pod that has no quorum', async () => {
+    it('does not wait if the only earlier pod has no quorum', async () => {
       await Promise.all([pod(0).kill(), pod(1).kill()]);
       await until('the quorum to be lost', async () => !(await set.queryState(pod(2))));
       await replacePod(pod(0));

@@ -7,10 +7,13 @@ import type { Pod, Revision } from './decide.ts';
 
 const checksumAnnotation = 'zk-bootstrap/template-checksum';
 const timeoutMs = 20_000;
+/** A healthy new pod is ready within this time: it waits up to 38 seconds for DNS caches, and then for its next probe. */
+const startingMs = 50_000;
 
 interface Metadata {
   readonly name: string;
   readonly annotations?: Readonly<Record<string, string>>;
+  readonly creationTimestamp: string;
   readonly deletionTimestamp?: string;
 }
 
@@ -35,7 +38,16 @@ interface StatefulSetObject {
 
 interface PodObject {
   readonly metadata: Metadata;
-  readonly status: { readonly conditions?: readonly { readonly type: string; readonly status: string }[] };
+  readonly status: {
+    readonly conditions?: readonly { readonly type: string; readonly status: string }[];
+    readonly containerStatuses?: readonly ContainerStatus[];
+  };
+}
+
+interface ContainerStatus {
+  readonly name: string;
+  readonly restartCount: number;
+  readonly state: { readonly running?: { readonly startedAt: string } };
 }
 
 /** Returns undefined if the StatefulSet does not exist. */
@@ -73,8 +85,16 @@ export async function readPods(
     const passesProbe = status.conditions?.find(({ type }) => type === 'Ready')?.status === 'True';
     // A terminating pod can still pass its readiness probe.
     const isReady = passesProbe && !metadata.deletionTimestamp;
-    return [{ ordinal: Number(ordinal), isReady, checksum: metadata.annotations?.[checksumAnnotation] }];
+    const isStarting = !isReady && isNew({ metadata, status });
+    const checksum = metadata.annotations?.[checksumAnnotation];
+    return [{ ordinal: Number(ordinal), isReady, isStarting, checksum }];
   });
+}
+
+function isNew({ metadata, status }: PodObject): boolean {
+  const server = status.containerStatuses?.find(({ name }) => name === 'zookeeper');
+  if (metadata.deletionTimestamp || server?.restartCount) return false;
+  return Date.now() - Date.parse(server?.state.running?.startedAt ?? metadata.creationTimestamp) < startingMs;
 }
 
 /** Returns the object at an API path, or undefined if it does not exist. */

@@ -18,6 +18,8 @@ export interface Revision {
 export interface Pod {
   readonly ordinal: number;
   readonly isReady: boolean;
+  /** The pod is not ready, but so new that it may be serving, and only waiting for DNS caches to expire. */
+  readonly isStarting: boolean;
   /** The checksum of the template that the pod was created from. */
   readonly checksum?: string | undefined;
 }
@@ -45,7 +47,7 @@ export function findHazard(current: Revision, target: Revision, pods: readonly P
   // lose, and the change may be its repair.
   const currentVoters = countVoters(current);
   if (currentVoters <= (target.isPair ? 2 : 1)) return undefined;
-  if (!hasQuorum(currentVoters, findUnready(currentVoters, pods).length)) return undefined;
+  if (!mayHaveQuorum(currentVoters, pods)) return undefined;
 
   // Removed pods stop first. Added pods are not counted, because a pod can be ready before it votes.
   const voters = Math.min(currentVoters, countVoters(target));
@@ -53,9 +55,25 @@ export function findHazard(current: Revision, target: Revision, pods: readonly P
   // With OnDelete, static servers keep the old member list, in which the removed voters count as stopped.
   const keepsOldList = current.staticServers !== undefined && target.partition === undefined;
   const listedVoters = keepsOldList ? currentVoters : voters;
-  if (!hasQuorum(listedVoters, listedVoters - voters + unready.length))
-    return { kind: 'quorum-loss', voters: listedVoters, unready };
+  if (!hasQuorum(listedVoters, listedVoters - voters + unready.length)) {
+    const loss: QuorumLoss = { kind: 'quorum-loss', voters: listedVoters, unready };
+    return voters < currentVoters ? loss : { ...loss, restarted: voters - 1 };
+  }
   return voters === 1 ? undefined : findUnsafeRestart(target, voters, pods);
+}
+
+/** True if the hazard may resolve within a minute. */
+export function dependsOnStartingPod(hazard: Hazard, pods: readonly Pod[]): boolean {
+  const unready = hazard.kind === 'quorum-loss' ? hazard.unready : [];
+  return pods.some(({ ordinal, isStarting }) => isStarting && unready.includes(ordinal));
+}
+
+/** A new pod waits only if another is ready, so without any ready pod, it is not serving either. */
+function mayHaveQuorum(voters: number, pods: readonly Pod[]): boolean {
+  const mayServe = pods.filter(
+    ({ ordinal, isReady, isStarting }) => ordinal < voters && (isReady || isStarting),
+  );
+  return pods.some(({ isReady }) => isReady) && hasQuorum(voters, voters - mayServe.length);
 }
 
 /**
