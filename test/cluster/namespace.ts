@@ -155,6 +155,17 @@ export class Namespace {
       );
   }
 
+  /** Evicts a pod through the Eviction API, as `kubectl drain` does, without cordoning the node. */
+  async evict(pod: string): Promise<void> {
+    const eviction = {
+      apiVersion: 'policy/v1',
+      kind: 'Eviction',
+      metadata: { name: pod, namespace: this.name },
+    };
+    const path = `/api/v1/namespaces/${this.name}/pods/${pod}/eviction`;
+    await execa('kubectl', ['create', '--raw', path, '-f', '-'], { input: JSON.stringify(eviction) });
+  }
+
   async podUid(pod: string): Promise<string> {
     return (await this.pod(pod)).metadata.uid;
   }

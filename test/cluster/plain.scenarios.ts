@@ -77,7 +77,7 @@ describe('disruptions under client traffic', () => {
 
   scenario('eviction', () =>
     measureDuring(async () => {
-      for (const pod of pods) await untilReplaced([pod], () => evict(pod));
+      for (const pod of pods) await untilReplaced([pod], () => namespace.evict(pod));
     }),
   );
 
@@ -247,22 +247,4 @@ async function restartCount(pod: string): Promise<number> {
 
 function describePod(pod: string): Promise<string> {
   return namespace.kubectl('describe', 'pod', pod);
-}
-
-/** Evicts a pod through the Eviction API, as `kubectl drain` does, without cordoning the node. */
-async function evict(pod: string): Promise<void> {
-  const { name } = namespace;
-  const body = JSON.stringify({
-    apiVersion: 'policy/v1',
-    kind: 'Eviction',
-    metadata: { name: pod, namespace: name },
-  });
-  namespace.write('eviction.json', body);
-  await namespace.kubectl(
-    'create',
-    '--raw',
-    `/api/v1/namespaces/${name}/pods/${pod}/eviction`,
-    '-f',
-    join(namespace.directory, 'eviction.json'),
-  );
 }

@@ -4,13 +4,15 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { describeMachine } from '../../bench/machine.ts';
 import { formatTable } from '../../scripts/document.ts';
-import { checkout } from './namespace.ts';
+import { checkout, Namespace, nodePath } from './namespace.ts';
 import { readMeasurements, recordsDirectory, type Scenario, scenarios } from './report.ts';
+import { bundle, startScriptPod } from './script-pod.ts';
 
 const reportFile = join(checkout, 'bench/CLUSTER.md');
 const headers = [
   'Scenario',
   'Control plane',
+  'DNS TTL (s)',
   'Acknowledged writes',
   'Write pause (s)',
   'Read pause (s)',
@@ -34,8 +36,9 @@ export async function teardown(): Promise<void> {
     );
   const { stdout } = await execa('kubectl', ['get', '--raw=/version']);
   const controlPlane: string = JSON.parse(stdout).gitVersion;
+  const dns = await describeDns();
   const rows = ids
-    .map((id) => formatRow(id, controlPlane) ?? earlierRows.find(([title]) => title === scenarios[id]))
+    .map((id) => formatRow(id, [controlPlane, dns]) ?? earlierRows.find(([title]) => title === scenarios[id]))
     .filter((row) => row !== undefined);
   const text = `# Cluster test results
 
@@ -45,7 +48,8 @@ ${await describeVersions()}
 
 The scenarios in [test/cluster](../test/cluster) run the documented commands, and fail if any server lacks an acknowledged
 write afterwards. The table has the latest result of ${rows.length} of the ${ids.length} scenarios; a run replaces only the rows of its own scenarios.
-The versions and the machine above are from the latest run, and each row names the Kubernetes control plane that it ran on.
+The versions and the machine above are from the latest run, and each row names the Kubernetes control plane that it ran on, and the TTL of
+the cluster's DNS, for which a new pod [waits](../docs/kubernetes.md#how-pods-are-replaced).
 
 - A pause is the longest time between two successful requests. Other programs may have used the machine, which lengthens it.
 - One writer and one reader connect through the Service from a pod. They wait 5 ms between requests, and abandon a request or a
@@ -57,12 +61,23 @@ ${formatTable(headers, rows)}
   writeFileSync(reportFile, text);
 }
 
-function formatRow(id: Scenario, controlPlane: string): readonly string[] | undefined {
+function formatRow(id: Scenario, cluster: readonly string[]): readonly string[] | undefined {
   const measurements = readMeasurements(id);
   if (measurements === undefined) return undefined;
   const { writes, writeGapMs, readGapMs, note = '' } = measurements;
   const pauses = [writeGapMs, readGapMs].map((ms) => (ms === undefined ? '' : (ms / 1000).toFixed(1)));
-  return [scenarios[id], controlPlane, String(writes ?? ''), ...pauses, note];
+  return [scenarios[id], ...cluster, String(writes ?? ''), ...pauses, note];
+}
+
+/** Returns the TTL of the cluster's DNS, as a pod sees it, and whether the DNS caches. */
+async function describeDns(): Promise<string> {
+  const namespace = await Namespace.create('dns');
+  try {
+    await startScriptPod(namespace, 'dns', { 'describe.mjs': await bundle('describe-dns.ts') });
+    return await namespace.kubectl('exec', 'dns', '--', nodePath, '/dns/describe.mjs');
+  } finally {
+    await Namespace.deleteAll();
+  }
 }
 
 async function describeVersions(): Promise<string> {

@@ -1,29 +1,13 @@
 // Generates client traffic from a pod, because some clusters do not expose the servers to the test machine.
 import { createInterface } from 'node:readline';
-import { build } from 'esbuild';
 import { execa } from 'execa';
 import { expect } from 'vitest';
 import type { ClientReport } from './client.ts';
-import { checkout, image, type Namespace, nodePath } from './namespace.ts';
+import { type Namespace, nodePath } from './namespace.ts';
 import type { Measurements } from './report.ts';
+import { bundle, startScriptPod } from './script-pod.ts';
 
 const name = 'client';
-
-/** Bundles a script of this directory for the client pod. */
-async function bundle(script: string): Promise<string> {
-  const { outputFiles } = await build({
-    entryPoints: [`${checkout}/test/cluster/${script}`],
-    bundle: true,
-    platform: 'node',
-    format: 'esm',
-    banner: {
-      js: "import { createRequire } from 'node:module'; const require = createRequire('/client/');",
-    },
-    minify: true,
-    write: false,
-  });
-  return outputFiles[0]?.text ?? '';
-}
 
 export class Traffic {
   readonly #namespace: Namespace;
@@ -35,43 +19,10 @@ export class Traffic {
 
   /** Bundles client.ts, starts the client pod and waits until it is ready. */
   static async create(namespace: Namespace): Promise<Traffic> {
-    const securityContext = {
-      runAsNonRoot: true,
-      runAsUser: 1000,
-      seccompProfile: { type: 'RuntimeDefault' },
-    };
-    await namespace.apply(
-      {
-        apiVersion: 'v1',
-        kind: 'ConfigMap',
-        metadata: { name },
-        data: {
-          'client.mjs': await bundle('client.ts'),
-          'session-client.mjs': await bundle('session-client.ts'),
-        },
-      },
-      {
-        apiVersion: 'v1',
-        kind: 'Pod',
-        metadata: { name },
-        spec: {
-          securityContext,
-          terminationGracePeriodSeconds: 1,
-          containers: [
-            {
-              name,
-              image,
-              imagePullPolicy: 'IfNotPresent',
-              command: ['bash', '-c', 'trap "exit 0" TERM; sleep infinity & wait'],
-              securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } },
-              volumeMounts: [{ name, mountPath: '/client' }],
-            },
-          ],
-          volumes: [{ name, configMap: { name } }],
-        },
-      },
-    );
-    await namespace.untilReady([name]);
+    await startScriptPod(namespace, name, {
+      'client.mjs': await bundle('client.ts'),
+      'session-client.mjs': await bundle('session-client.ts'),
+    });
     return new Traffic(namespace);
   }
 
