@@ -9,8 +9,8 @@ import { Resolver } from 'node:dns/promises';
 import { errorCode } from '../../base/problem.ts';
 import type { Lookup } from './dns.ts';
 
-/** SOA is left out, because CoreDNS returns the same SOA answer for every name. */
-const recordTypes = ['CAA', 'CNAME', 'MX', 'NAPTR', 'NS', 'PTR', 'SRV', 'TLSA', 'TXT'] as const;
+/** SOA and TXT are left out, because CoreDNS can answer them without an error for a name that does not exist. */
+export const recordTypes = ['CAA', 'CNAME', 'MX', 'NAPTR', 'NS', 'PTR', 'SRV', 'TLSA'] as const;
 type RecordType = (typeof recordTypes)[number];
 
 const msPerRecordType = 1_000;
@@ -43,7 +43,7 @@ const systemIo: PodNameIo = {
 
 /**
  * Wraps `lookup` so that it probes a pod name first, and fails without an address query while the name does not exist.
- * After nine seconds every record type has been used, and all names go directly to `lookup`.
+ * After eight seconds every record type has been used, and all names go directly to `lookup`.
  */
 export function withPodNameCheck(
   lookup: (host: string) => Promise<Lookup>,

@@ -4,7 +4,12 @@
 import { Resolver } from 'node:dns/promises';
 import { describe, expect, it } from 'vitest';
 import type { Lookup } from '../../../../src/startup/peers/dns.ts';
-import { isUnknownName, type PodNameIo, withPodNameCheck } from '../../../../src/startup/peers/pod-name.ts';
+import {
+  isUnknownName,
+  type PodNameIo,
+  recordTypes,
+  withPodNameCheck,
+} from '../../../../src/startup/peers/pod-name.ts';
 import { type Answer, startNameServer } from '../../../support/server/name-server.ts';
 
 const pod = 'zk-1.zk-headless.ns.svc.cluster.local';
@@ -27,7 +32,7 @@ function createFakeDns(names: readonly string[], { isInCluster = true } = {}) {
       return !dns.names.has(host);
     },
     nowMs: () => dns.nowMs,
-    types: ['TXT', 'MX', 'SRV'],
+    types: ['CAA', 'MX', 'SRV'],
   };
   dns.lookUp = withPodNameCheck(async (host) => {
     dns.queries.push('address');
@@ -39,7 +44,7 @@ function createFakeDns(names: readonly string[], { isInCluster = true } = {}) {
 describe('withPodNameCheck', () => {
   it('looks up the address immediately if the name exists', async () => {
     const dns = createFakeDns([pod]);
-    expect([await dns.lookUp(pod), dns.queries]).toEqual([found, ['TXT', 'address']]);
+    expect([await dns.lookUp(pod), dns.queries]).toEqual([found, ['CAA', 'address']]);
   });
 
   it('probes with a new record type each second, and looks up the address only once the name exists', async () => {
@@ -48,7 +53,7 @@ describe('withPodNameCheck', () => {
       dns.nowMs = nowMs;
       expect(await dns.lookUp(pod)).toEqual(notFound);
     }
-    expect(dns.queries).toEqual(['TXT', 'TXT', 'MX']);
+    expect(dns.queries).toEqual(['CAA', 'CAA', 'MX']);
     dns.names.add(pod);
     dns.nowMs = 7_000;
     expect(await dns.lookUp(pod)).toEqual(found);
@@ -85,6 +90,13 @@ it('looks up a pod name without a probe outside a cluster', async () => {
   expect([await dns.lookUp(pod), dns.queries]).toEqual([notFound, ['address']]);
 });
 
+it.each(['SOA', 'TXT'])(
+  'does not probe with %s, for which CoreDNS can report any name as existing',
+  (type) => {
+    expect(recordTypes).not.toContain(type);
+  },
+);
+
 describe('isUnknownName', () => {
   it.each<{ reply: string; answer: Answer; isUnknown: boolean }>([
     { reply: 'no record of that type', answer: { address: '192.0.2.1' }, isUnknown: false },
@@ -95,7 +107,7 @@ describe('isUnknownName', () => {
     server.set(pod, answer);
     const resolver = new Resolver({ timeout: answer === 'silence' ? 50 : 5_000, tries: 1 });
     resolver.setServers([`127.0.0.1:${server.port}`]);
-    expect(await isUnknownName(pod, 'TXT', resolver)).toBe(isUnknown);
+    expect(await isUnknownName(pod, 'CAA', resolver)).toBe(isUnknown);
     // The fake server records only address queries.
     expect(server.queries).toEqual([]);
   });
