@@ -362,7 +362,6 @@ export type ProblemId =
   | 'user-files-found'
   | 'value-ignored'
   | 'variable-misleads-server'
-  | 'variable-moves-data'
   | 'version-not-listed'
   | 'volume-changed-while-waiting'
   | 'volume-file-not-writable'

@@ -45,7 +45,6 @@ const strictExemptIds: readonly ProblemId[] = [
   'sasl-provider-not-found',
   'sasl-provider-without-jaas',
   'template-ignored',
-  'variable-moves-data',
 ];
 
 /** Returns the error that ZK_STRICT adds. The warnings keep their severity, so they read the same with and without it. */

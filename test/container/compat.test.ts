@@ -174,19 +174,17 @@ it('has one match for the pattern with which scripts find the release', async ()
   });
 });
 
-it("warns that Bitnami's directory is on none of the image's volumes, unless the user mounts one", async () => {
-  const preview = {
-    image,
-    command: ['zk-gen-config', '--print'],
-    env: { ALLOW_ANONYMOUS_LOGIN: 'yes', ZK_STRICT: 'true' },
-  };
-  expect(await runContainer(preview)).toMatchObject({
-    status: 0,
-    stderr: expect.stringContaining('warning[data-not-on-volume]'),
-  });
+it("has a volume for Bitnami's directory, whether or not the user mounts one", async () => {
   await using volume = await createVolume();
-  const { status, stderr } = await runContainer({ ...preview, volumes: [`${volume.name}:/bitnami`] });
-  expect({ status, stderr }).toEqual({ status: 0, stderr: expect.not.stringContaining('warning[') });
+  for (const volumes of [[], [`${volume.name}:/bitnami`]]) {
+    const { status, stderr } = await runContainer({
+      image,
+      command: ['zk-gen-config', '--print'],
+      env: { ALLOW_ANONYMOUS_LOGIN: 'yes' },
+      volumes,
+    });
+    expect({ status, stderr }).toEqual({ status: 0, stderr: expect.not.stringContaining('warning[') });
+  }
 });
 
 const confPaths = ['/conf', '/opt/zookeeper/conf', '/opt/bitnami/zookeeper/conf'];

@@ -114,6 +114,7 @@ it.each<readonly [Source, 'named' | 'bind' | 'anonymous', Environment, readonly 
   ['bitnami', 'named', bitnamiEnv, ['/bitnami']],
   ['bitnami', 'bind', bitnamiEnv, ['/bitnami/zookeeper']],
   ['bitnami', 'anonymous', bitnamiEnv, ['/bitnami/zookeeper']],
+  ['bitnami', 'named', bitnamiEnv, ['/bitnami/zookeeper/data']],
   ['confluent', 'named', confluentEnv, confluentPaths],
   ['confluent', 'bind', confluentEnv, confluentPaths],
   ['confluent', 'anonymous', confluentEnv, []],
@@ -124,6 +125,22 @@ it.each<readonly [Source, 'named' | 'bind' | 'anonymous', Environment, readonly 
   expect(await hasZnode(server)).toBe(true);
   expect(await server.logs()).toContain('The server guard is active');
 });
+
+it.each([
+  ['compat', { ZOO_MY_ID: '1', ZOO_LOG_LEVEL: 'WARN' }],
+  ['confluent', { ...confluentEnv, ...bitnamiEnv }],
+] as const)(
+  'keeps the data when Compose recreates %s without a mount, with %j',
+  async (target, environment) => {
+    await using service = openService(environment, 'anonymous', []);
+    const first = await service.up(imageName(target));
+    await write(first);
+    await service.compose('up', '--detach', '--force-recreate');
+    const second = await service.up(imageName(target));
+    expect(second.id).not.toBe(first.id);
+    expect(await hasZnode(second)).toBe(true);
+  },
+);
 
 it("warns that Compose does not attach Confluent's anonymous volumes to compat", async () => {
   await using service = openService(confluentEnv, 'anonymous', []);

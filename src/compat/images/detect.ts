@@ -80,7 +80,7 @@ export function detectDialect(sources: SettingSources, host: Host, storage: Stor
   return { ...detection, detectedLayout: detected?.layout };
 }
 
-export function findCandidates(environment: Environment): readonly Candidate[] {
+function findCandidates(environment: Environment): readonly Candidate[] {
   return dialects.flatMap((dialect) => {
     const evidence = Object.keys(environment).filter((name) =>
       identifiesImage(dialect, name, environment[name]),

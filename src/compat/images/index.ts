@@ -9,7 +9,7 @@
 export { withPodList } from './k8szk.ts';
 export { dialects, unknownVariables } from './known-variables.ts';
 export { type Directory, emptyStorage, type Layout, type Storage } from './layout.ts';
-export { checkLayout, checkPersistence, withoutRemovalAdvice } from './layout-checks.ts';
+export { checkLayout, checkPersistence } from './layout-checks.ts';
 export { findOtherLayout, type OtherLayout } from './other-layout.ts';
 export { checkConfluentTemplate } from './problems.ts';
 export { type ImageVariables, readVariables } from './read-variables.ts';

@@ -57,20 +57,6 @@ export const compatProblems: readonly ProblemCase[] = [
     id: 'unused-data-directory',
     problems: fromStorage({}, { data: ['/data'], managed: ['/var/lib/zookeeper/data'] }),
   },
-  {
-    id: 'variable-moves-data',
-    problems: fromStorage(
-      {
-        ZOOKEEPER_CLIENT_PORT: '2181',
-        ALLOW_ANONYMOUS_LOGIN: 'yes',
-        ZOO_CONF_DIR: '/conf',
-        ZOO_LOG_DIR: '/logs',
-        ZOO_DATA_DIR: '/data',
-        ZOO_DATA_LOG_DIR: '/datalog',
-      },
-      { anonymous: ['/var/lib/zookeeper/data'] },
-    ),
-  },
   { id: 'template-ignored', problems: () => checkConfluentTemplate(() => true, 'ZK_EXTRA_CONFIG') },
   {
     id: 'zoo-cfg-changes-data',

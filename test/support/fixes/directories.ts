@@ -141,27 +141,6 @@ export const directoryCases: readonly FixCase[] = [
     },
   },
   {
-    id: 'variable-moves-data',
-    title: "in the container's own file system",
-    arrange(server) {
-      server.environment = {
-        ZOOKEEPER_CLIENT_PORT: '2181',
-        ALLOW_ANONYMOUS_LOGIN: 'yes',
-        ZOO_CONF_DIR: '/conf',
-        ZOO_LOG_DIR: '/logs',
-        ZOO_DATA_DIR: '/data',
-        ZOO_DATA_LOG_DIR: '/datalog',
-      };
-      server.mountAnonymous('/var/lib/zookeeper/data');
-    },
-    async follow(fix, server) {
-      // Each command runs in a new container, so the container that takes the backup must first get its data.
-      await server.succeed(`zk-restore ${server.addBackup()} && ${saveAndVerify(fix)}`);
-      server.mount(extract(fix, /mount a volume at (.*), then/));
-      await server.succeed(`${extract(fix, /then run (\S+)$/)} /backups/saved.tar`);
-    },
-  },
-  {
     id: 'zoo-cfg-changes-data',
     title: 'that was served while the file was overwritten',
     arrange(server) {
