@@ -39,8 +39,9 @@ x-server: &server
     # Failures in this period are ignored, because the ensemble bootstraps only after the last server has started.
     start_period: 60s
   logging:
-    # This driver rotates logs, unlike Docker's default, json-file.
-    driver: local
+    # Docker does not rotate logs by default, and Podman lacks the driver local.
+    driver: json-file
+    options: { max-size: 20m, max-file: "5" }
 
 services:
   # The service name and the host name must match: peers resolve the former, and the server ID comes from the latter.

@@ -62,6 +62,14 @@ describe('a three-server Compose ensemble', () => {
     expect(await project.compose(['logs', '--no-color'])).not.toMatch(/warning/);
   });
 
+  it('rotates the logs with a driver that Podman has too', async () => {
+    const { id } = await project.container('zk-0');
+    expect(JSON.parse(await docker(['inspect', '--format', '{{json .HostConfig.LogConfig}}', id]))).toEqual({
+      Type: 'json-file',
+      Config: { 'max-size': '20m', 'max-file': '5' },
+    });
+  });
+
   it('sizes the heap from the memory limit and disables swap', async () => {
     const { stdout } = await (await project.container('zk-0')).exec(['cat', '/opt/zookeeper/conf/java.env']);
     expect(stdout).toContain('-Xmx614m');
