@@ -255,6 +255,36 @@ describe('a custom image built as described in docs/images.md', () => {
   }
 });
 
+describe("the build's check of Node", () => {
+  const checkNode = (binary: string) =>
+    runContainer({
+      image: images.final,
+      entrypoint: 'sh',
+      command: ['-c', 'sh /check-node.sh >&2 && zk-gen-config --help'],
+      volumes: [
+        `${checkout}/docker/check-node.sh:/check-node.sh:ro`,
+        `${binary}:/opt/zk-bootstrap/node/bin/node:ro`,
+      ],
+    });
+
+  it('installs the library that Node 26 needs', async () => {
+    using directory = temporaryDirectory();
+    const inDirectory = execa({ cwd: directory.path });
+    const { stdout: archive } = await inDirectory`npm pack --silent node-linux-${process.arch}@26.15.1`;
+    await inDirectory`tar -xf ${archive} package/bin/node`;
+    const { status, stderr } = await checkNode(join(directory.path, 'package/bin/node'));
+    expect(status, stderr).toBe(0);
+  });
+
+  it('fails if Node cannot run', async () => {
+    using directory = temporaryDirectory();
+    const binary = join(directory.path, 'node');
+    writeFileSync(binary, '#!/lib/ld-missing.so\n', { mode: 0o755 });
+    const { status, stderr } = await checkNode(binary);
+    expect({ status, stderr }).toEqual({ status: 127, stderr: expect.stringContaining('/check-node.sh: ') });
+  });
+});
+
 it('runs the command passed to docker run, forwards stdin and returns its exit code', async () => {
   const command = ['sh', '-c', 'cat; exit 7'];
   const { status, stdout } = await runContainer({ image: images.final, command, input: 'from outside' });
