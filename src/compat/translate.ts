@@ -8,6 +8,7 @@ import { type ClientAuth, clientAuthWithZooCfg } from './images/bitnami-auth.ts'
 import type { ImageVariables } from './images/index.ts';
 import { translateVariables } from './images/index.ts';
 import { findVariablesWithoutDialect } from './images/ineffective-variables.ts';
+import { findDisabledPurging } from './images/official-defaults.ts';
 import { variablesNotRead } from './images/problems.ts';
 import type { Machine } from './machine.ts';
 import type { Translation } from './translation.ts';
@@ -32,7 +33,7 @@ function translateImage(
   if (ambiguity) return rejectAmbiguousImage(image, ambiguity);
   if (zooCfg) return translateZooCfg(zooCfg, image, machine);
   if (dialect) return translateVariables({ ...image, dialect }, machine);
-  return reportUnreadVariables(image);
+  return { ...reportUnreadVariables(image), settings: findDisabledPurging(image.sources) };
 }
 
 /** The variables belong to several images, so the member list cannot be determined. It counts as invalid, not as missing. */

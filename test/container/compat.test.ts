@@ -174,6 +174,14 @@ it('has one match for the pattern with which scripts find the release', async ()
   });
 });
 
+it.each([
+  ['1', {}],
+  ['0', { ZOO_AUTOPURGE_PURGEINTERVAL: '0', ZOO_INIT_LIMIT: '10', ZOO_SYNC_LIMIT: '5' }],
+])('sets the purge interval to %s with %j', async (hours, env) => {
+  const { stdout } = await runContainer({ image, command: ['zk-gen-config', '--print'], env });
+  expect(stdout.split('\n')).toContain(`autopurge.purgeInterval=${hours}`);
+});
+
 it("has a volume for Bitnami's directory, whether or not the user mounts one", async () => {
   await using volume = await createVolume();
   for (const volumes of [[], [`${volume.name}:/bitnami`]]) {

@@ -111,6 +111,15 @@ it('contains the ZooKeeper release that the Dockerfile names', async () => {
   expect(jars.split('\n')).toContain(`zookeeper-${shippedRelease}.jar`);
 });
 
+it.each([
+  ['1', {}],
+  ['0', { ZOO_AUTOPURGE_PURGEINTERVAL: '0' }],
+])('sets the purge interval to %s in the official target with %j', async (hours, env) => {
+  const command = ['zk-gen-config', '--print'];
+  const { stdout } = await runContainer({ image: images.official, command, env });
+  expect(stdout.split('\n')).toContain(`autopurge.purgeInterval=${hours}`);
+});
+
 it('ships only /opt/zk-bootstrap in the toolkit image', async () => {
   const id = await docker(['create', images.toolkit, 'nothing']);
   try {

@@ -60,13 +60,22 @@ const noImage: ImageDetection = { dialect: undefined, evidence: [] };
 /** An operator who sets ZK_REPLICAS, ZK_SERVERS or ZK_MY_ID is not relying on another image's variables. */
 const settingsThatDisableDetection: readonly SettingName[] = ['replicas', 'members', 'myId'];
 
-export function detectDialect(sources: SettingSources, host: Host, storage: Storage): ImageDetection {
-  // ZK_DIALECT names the dialect. An invalid value is reported when the setting is parsed.
+/** True if the operator's settings rule out the variables of every other image. */
+export function ignoresOtherImages(sources: SettingSources): boolean {
   const selected = findNativeOrigin('dialect', sources);
-  if (selected && isProblem(selected)) return noImage;
-  if (selected)
-    return { dialect: dialects.find(({ name }) => name === selected.text.toLowerCase()), evidence: [] };
-  if (settingsThatDisableDetection.some((name) => isSetNatively(name, sources))) return noImage;
+  if (selected) return isProblem(selected) || findDialect(selected.text) === undefined;
+  return settingsThatDisableDetection.some((name) => isSetNatively(name, sources));
+}
+
+function findDialect(text: string): Dialect | undefined {
+  return dialects.find(({ name }) => name === text.toLowerCase());
+}
+
+export function detectDialect(sources: SettingSources, host: Host, storage: Storage): ImageDetection {
+  // An invalid ZK_DIALECT is reported when the setting is parsed.
+  if (ignoresOtherImages(sources)) return noImage;
+  const selected = findNativeOrigin('dialect', sources);
+  if (selected && !isProblem(selected)) return { dialect: findDialect(selected.text), evidence: [] };
 
   const candidates = findCandidates(sources.environment);
   const hasCandidates = candidates.length > 0;

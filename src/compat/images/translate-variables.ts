@@ -28,6 +28,7 @@ import {
 } from './jvm-variables.ts';
 import { noKafkaLauncher, readKafkaLauncher } from './kafka-launcher.ts';
 import { layouts } from './layout.ts';
+import { findDisabledPurging } from './official-defaults.ts';
 import { checkUnreadableFiles, defaultsChanged, tlsOnlyNotSupported, variablesIgnored } from './problems.ts';
 import type { ImageVariables } from './read-variables.ts';
 import { reconstructZooCfg } from './reconstruct-zoo-cfg.ts';
@@ -68,7 +69,7 @@ function deriveSettings(image: DetectedImage, machine: Machine) {
     dialect.name === 'confluent' ? readKafkaLauncher(sources.environment, machine) : noKafkaLauncher;
   const fromJvmFlags = jvmFlagsToSettings([...configuredVariables, ...launcher.variables], dialect.title);
   const configuredOrigins = withDetectedDirectories(
-    new Map([...converted.settings, ...fromJvmFlags, ...image.origins]),
+    new Map([...findDisabledPurging(sources), ...converted.settings, ...fromJvmFlags, ...image.origins]),
     image,
   );
   // Without a valid member list, this server cannot be identified.

@@ -151,6 +151,10 @@ export const storageRules = {
         subject: displayName(settings, 'purgeInterval'),
         message: `${formatAssignment(settings, 'purgeInterval')} disables purging; snapshots and transaction logs will fill the volume`,
         fix: `${unsetInstruction(settings, 'purgeInterval')} for the default (${settingsTable.purgeInterval.default} hour)`,
+        // Manifests for the official image often just repeat that image's default.
+        ...(displayName(settings, 'purgeInterval') === 'ZOO_AUTOPURGE_PURGEINTERVAL' && {
+          isExemptFromStrict: true as const,
+        }),
       };
     },
   },
