@@ -56,8 +56,17 @@ export function readMounts(): readonly Mount[] {
 /** Returns no mounts outside a container, where a mount can belong to any program on the machine. */
 export function readContainerMounts({ isPod }: Host): readonly Mount[] {
   const mountinfo = readMountInfo();
-  const isContainer = isPod || hasContainerRoot(mountinfo) || runtimeMarkers.some((path) => existsSync(path));
-  return isContainer ? parseMounts(mountinfo) : [];
+  return isPod || isContainer(mountinfo) ? parseMounts(mountinfo) : [];
+}
+
+/** Returns the mounts that can be data volumes. A container has no system partitions, so a mount at /tmp counts there. */
+export function readVolumeMounts(): readonly Mount[] {
+  const mountinfo = readMountInfo();
+  return isContainer(mountinfo) ? parseMounts(mountinfo, ['/']) : parseMounts(mountinfo);
+}
+
+function isContainer(mountinfo: string): boolean {
+  return hasContainerRoot(mountinfo) || runtimeMarkers.some((path) => existsSync(path));
 }
 
 /** True if the operator has mounted no volume for the directory. A container has no system partitions, so a mount at /tmp counts. */

@@ -185,6 +185,7 @@ export type ProblemId =
   | 'key-type-unusable'
   | 'leader-init-limit-too-short'
   | 'link-not-followed'
+  | 'link-target-missing'
   | 'listening-on-all-addresses'
   | 'lock-not-kept'
   | 'log-directory-unavailable'

@@ -10,6 +10,7 @@ import { baseDirectories } from '../server/render.ts';
 import { writeStartupFlags } from '../server/runtime-files.ts';
 import type { Server } from '../server/server.ts';
 import { writeStartupVariables } from '../server/startup-variables.ts';
+import { rejectDanglingLinks } from '../volume/dangling-link.ts';
 import { findHeldLock, lockVolume, volumeInUse } from '../volume/lock.ts';
 import { volumeContent } from '../volume/ownership.ts';
 import { distinctDirs } from '../volume/volume.ts';
@@ -46,6 +47,7 @@ export class StartupProcess {
    * runs as root, so a symlink that the server's user has planted cannot redirect a privileged write.
    */
   acquireVolume(server: Server, directories = baseDirectories(server)): void {
+    rejectDanglingLinks(server.settings.values);
     const isFirstCall = !this.hasAcquiredVolume;
     const willChown = isFirstCall && server.account !== undefined;
     this.#makeDirectories(

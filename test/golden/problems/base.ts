@@ -12,6 +12,7 @@ import { writeStdout } from '../../../src/base/streams.ts';
 import { checkCustomCommand } from '../../../src/server/custom-command.ts';
 import { editsDiscarded } from '../../../src/startup/configure.ts';
 import { logDirectoryUnavailable } from '../../../src/startup/startup-process.ts';
+import { linkTargetMissing } from '../../../src/volume/dangling-link.ts';
 import { ImageRoot, imageEntrypoint, official } from '../../support/process/image-root.ts';
 import { launcherPath, temporaryDirectory } from '../../support/process/run.ts';
 import { type ProblemCase, problemsThrown } from './case.ts';
@@ -38,6 +39,10 @@ export const baseProblems: readonly ProblemCase[] = [
   {
     id: 'file-not-writable',
     problems: () => problemsThrown(() => writeFile('/dev/null/zoo.cfg', 'tickTime=2000\n')),
+  },
+  {
+    id: 'link-target-missing',
+    problems: () => [linkTargetMissing({ path: '/var/lib/zookeeper/data', target: '/disk/data' })],
   },
   { id: 'link-not-followed', problems: () => problemsThrown(followPlantedLink) },
   {

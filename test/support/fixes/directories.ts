@@ -1,6 +1,6 @@
 // Cases for the fixes that change a server's directories.
 
-import { rmSync } from 'node:fs';
+import { rmSync, symlinkSync } from 'node:fs';
 import { expect } from 'vitest';
 import { bitnamiDirs, Deployment, defaultDirs, officialDirs } from './deployment.ts';
 import { confirmRestore } from './files.ts';
@@ -138,6 +138,20 @@ export const directoryCases: readonly FixCase[] = [
       server.mountEmptyDir('/datalog');
       await server.follow(extract(fix, /stop the server, (set \S+),/));
       await confirmRestore(server, `${extract(fix, /: run (\S+) FILE/)} /backups/saved.tar`);
+    },
+  },
+  {
+    id: 'link-target-missing',
+    title: 'of the second disk',
+    arrange(server) {
+      server.environment = { ZK_REPLICAS: '1' };
+      server.mount('/var/lib/zookeeper');
+      symlinkSync('/disk/data', server.hostPath(defaultDirs.dataDir));
+      symlinkSync('/disk/log', server.hostPath(defaultDirs.dataLogDir));
+    },
+    follow(fix, server) {
+      server.mount(extract(fix, /^mount the disk that holds (\S+)\/\w+;/));
+      server.addVolume('start-failed', { dataDir: '/disk/data', dataLogDir: '/disk/log' });
     },
   },
   {

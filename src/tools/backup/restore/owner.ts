@@ -7,14 +7,16 @@ import { makeDirectory } from '../../../base/directories.ts';
 import { ignoreErrors } from '../../../base/files.ts';
 import { isLocked } from '../../../base/lock.ts';
 import { displayName, type Settings, suggestSetting } from '../../../settings/resolve.ts';
+import { rejectDanglingLinks } from '../../../volume/dangling-link.ts';
 import { findHeldLock } from '../../../volume/lock.ts';
 import { volumeContent } from '../../../volume/ownership.ts';
 import { historyPath, lockPath, restoreLockPath, stagingPath } from '../../../volume/paths.ts';
 import { type DataDirs, distinctDirs } from '../../../volume/volume.ts';
 import { rejection } from '../problems.ts';
 
-/** @throws {OperationalError} if a server with another non-root user has locked the volume */
+/** @throws {OperationalError} if a directory's disk is missing, or a server with another non-root user has locked the volume */
 export function becomeVolumeOwner(dirs: DataDirs, settings: Settings): void {
+  rejectDanglingLinks(dirs);
   const isRoot = process.getuid?.() === 0;
   const configured = isRoot ? findAccount(settings.values.user) : undefined;
   const hasServer = isRoot && findHeldLock(dirs) !== undefined;
