@@ -126,6 +126,7 @@ export type ProblemId =
   | 'existing-standalone-empty'
   | 'existing-zoo-cfg'
   | 'file-not-writable'
+  | 'file-requirements-lost'
   | 'file-unreadable'
   | 'files-in-wrong-folder'
   | 'fips-mode-checks-addresses'

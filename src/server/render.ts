@@ -35,6 +35,8 @@ export interface Plan extends VolumePlan {
   readonly directories: readonly string[];
   /** The configuration files and myid. */
   readonly files: readonly PlannedFile[];
+  /** The entries of the generated zoo.cfg, without the members of a stored list. */
+  readonly zooCfg: readonly ConfigEntry[];
   /** The user-supplied zoo.cfg, which is used unchanged. */
   readonly customZooCfg: PlannedFile | undefined;
   /** The variables for zkServer.sh that stand in for java.env when that file cannot be generated. */
@@ -77,6 +79,7 @@ export function renderPlan(
     directories: listDirectories(server, configFiles),
     // Every startup rewrites the configuration files, so they need not survive a power failure.
     files: [...configFiles.map((file) => ({ ...file, isDisposable: true as const })), myIdFile],
+    zooCfg,
     customZooCfg: customConfig,
     environment: launch.environment,
     ...volumePlan,

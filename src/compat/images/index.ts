@@ -6,11 +6,11 @@
 // 3. If no volume is mounted at the default data directory, `findOtherLayout` looks for a volume elsewhere.
 // 4. `checkLayout` reports data that the resulting directories would leave behind.
 
+export { checkConfluentTemplate, confluentTemplatePath, readLiteralEntries } from './confluent-template.ts';
 export { withPodList } from './k8szk.ts';
 export { dialects, unknownVariables } from './known-variables.ts';
 export { type Directory, emptyStorage, type Layout, type Storage } from './layout.ts';
 export { checkLayout, checkPersistence } from './layout-checks.ts';
 export { findOtherLayout, type OtherLayout } from './other-layout.ts';
-export { checkConfluentTemplate } from './problems.ts';
 export { type ImageVariables, readVariables } from './read-variables.ts';
 export { translateVariables } from './translate-variables.ts';

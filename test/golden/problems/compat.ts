@@ -1,10 +1,14 @@
 // Cases that trigger the problems of src/compat: other images' variables and user-supplied zoo.cfg files.
 
 import { flagsNotPassed } from '../../../src/compat/custom-config/index.ts';
-import { checkConfluentTemplate } from '../../../src/compat/images/problems.ts';
+import {
+  checkConfluentTemplate,
+  confluentTemplatePath,
+} from '../../../src/compat/images/confluent-template.ts';
 import { checkDirectStart } from '../../../src/config/user-files.ts';
 import { checkServedData } from '../../../src/server/overwritten-config.ts';
 import { buildPlan } from '../../../src/server/validate.ts';
+import { checkIgnoredFile } from '../../../src/startup/ignored-files.ts';
 import { rejectUnprotectedBootstrap } from '../../../src/startup/root-acl.ts';
 import { checkOtherDirectories } from '../../../src/volume/checks/rules/other-directories.ts';
 import { emptyVolume } from '../../../src/volume/volume.ts';
@@ -56,6 +60,23 @@ export const compatProblems: readonly ProblemCase[] = [
   {
     id: 'unused-data-directory',
     problems: fromStorage({}, { data: ['/data'], managed: ['/var/lib/zookeeper/data'] }),
+  },
+  {
+    id: 'file-requirements-lost',
+    problems() {
+      const server = buildImageServer({ ZOO_MY_ID: '1' });
+      const { plan } = buildPlan(server);
+      if (!plan) throw new Error('the configuration is invalid');
+      const sasl = ['sessionRequireClientSASLAuth', 'true'] as const;
+      const members = [1, 2, 3].map((id) => [`server.${id}`, `zk${id}:2888:3888`] as const);
+      const files = [
+        { path: '/conf/zoo.cfg', kind: 'zoo.cfg', entries: [sasl, ...members] },
+        { path: '/conf/java.env', kind: 'script', entries: [sasl] },
+        { path: confluentTemplatePath, kind: 'template', entries: [sasl] },
+      ] as const;
+      const validated = { server: { ...server, ensemble: plan.ensemble }, plan };
+      return files.flatMap((file) => checkIgnoredFile(file, validated) ?? []);
+    },
   },
   { id: 'template-ignored', problems: () => checkConfluentTemplate(() => true, 'ZK_EXTRA_CONFIG') },
   {

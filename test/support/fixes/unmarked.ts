@@ -22,6 +22,7 @@ const changesNoData: readonly ProblemId[] = [
   'backup-without-manifest',
   'client-address-not-bound',
   'client-port-differs-from-list',
+  'file-requirements-lost',
   'foreign-file-unreadable',
   'invalid-value',
   'join-servers-left-over',
