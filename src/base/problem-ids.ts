@@ -195,6 +195,7 @@ export type ProblemId =
   | 'login-name-repeated'
   | 'logs-not-persistent'
   | 'logs-on-anonymous-volume'
+  | 'loopback-address-not-bound'
   | 'loopback-address-published'
   | 'managed-key'
   | 'many-voters'

@@ -46,7 +46,8 @@ export function readTargets(
   const mayTryZooCfgPort = port === undefined && specifiedPort === undefined;
   const configured = mayTryZooCfgPort && !isTls ? findZooCfgTarget(environment) : undefined;
   if (configured) return [configured];
-  return [{ host: findLocalAddress(isTls, environment), port: portOrDefault, mayTryZooCfgPort }];
+  const host = findLocalAddress(isTls, environment) ?? findZooCfgAddress(portOrDefault, isTls, environment);
+  return [{ host, port: portOrDefault, mayTryZooCfgPort }];
 }
 
 function parseHost(text: string, defaultPort: number): Target {
@@ -112,4 +113,12 @@ function findLocalAddress(isTls: boolean, environment: Environment): string | un
   } = environment;
   const requiresTls = directory.trim() !== '' && clientTls.trim().toLowerCase() !== 'allow';
   return requiresTls && !isTls ? '127.0.0.1' : readBindAddress(configured);
+}
+
+/** Returns the address to which zoo.cfg binds the port. It can come from the member list, which a probe does not parse. */
+function findZooCfgAddress(port: number, isTls: boolean, environment: Environment): string | undefined {
+  const configuration = readServerConfiguration(environment);
+  const portKey = isTls ? 'secureClientPort' : 'clientPort';
+  const isSamePort = configuration.get(portKey) === String(port);
+  return isSamePort ? readBindAddress(configuration.get(`${portKey}Address`)) : undefined;
 }

@@ -17,6 +17,7 @@ import { resolveVolumeState, type VolumeState } from '../volume/state.ts';
 import type { DataDirs, UnreadablePath, Volume } from '../volume/volume.ts';
 import type { MembershipMode } from '../zookeeper/membership-mode.ts';
 import type { NameCheck } from '../zookeeper/version.ts';
+import { withListedAddress, withoutListedAddress } from './listed-client-address.ts';
 import { findModeChoices, type ModeChoices } from './mode.ts';
 import type { SuperUser } from './runtime-files.ts';
 import type { SettlingRecord } from './settling-record.ts';
@@ -81,9 +82,10 @@ export interface MemberServer extends Server {
 
 /** @param peerMode the ensemble's membership mode, if the peers have revealed it */
 export function resolveServer(inputs: ServerInputs, peerMode?: MembershipMode): Server {
-  const { settings, host, installation, volume } = inputs;
+  const { host, installation, volume } = inputs;
+  const settings = withoutListedAddress(inputs.settings);
   const version = settings.values.version ?? installation.version;
-  const contextWithoutMode = { ...inputs, ...collectJvmFlags(inputs), version };
+  const contextWithoutMode = { ...inputs, settings, ...collectJvmFlags(inputs), version };
 
   const modes = resolveModes(contextWithoutMode);
   const mode = peerMode ?? modes.initial;
@@ -93,6 +95,7 @@ export function resolveServer(inputs: ServerInputs, peerMode?: MembershipMode): 
   const ensemble = isEnsemble(resolved) ? resolved : undefined;
   return {
     ...context,
+    settings: withListedAddress({ ...context, ensemble }),
     modes,
     nameCheck: resolveNameCheck(context),
     ensemble,

@@ -14,6 +14,7 @@ import { checkMembers } from '../volume/membership/check.ts';
 import type { VolumeProblem } from '../volume/problems.ts';
 import type { StartupOutcome } from '../zookeeper/startup-outcome.ts';
 import { type DerivedSettings, deriveSettings } from './derived-settings.ts';
+import { checkListedLoopback } from './listed-client-address.ts';
 import { checkOverriddenFlags } from './overridden-flags.ts';
 import { listZooCfgEntries, type Plan, type RenderOptions, renderPlan } from './render.ts';
 import { hasEnsemble, type MemberServer, type Server } from './server.ts';
@@ -67,6 +68,7 @@ function findConfigurationProblems(server: Server, configuration: ServerConfigur
     ...settings.problems,
     ...server.variableProblems,
     ...server.ensembleProblems,
+    ...checkListedLoopback(server),
     ...(server.startsServer ? checkInstallation(installation, settings, version) : []),
     ...configuration.problems,
     ...validateCertificates(server),

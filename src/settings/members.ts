@@ -5,7 +5,8 @@
 import type { Host } from '../base/host.ts';
 import type { Problem } from '../base/problem.ts';
 import { isWildcard } from '../zookeeper/address.ts';
-import type { ConfiguredMembers, Member } from '../zookeeper/member.ts';
+import { type ConfiguredMembers, type Member, parseMemberLines } from '../zookeeper/member.ts';
+import type { ServerLine } from '../zookeeper/server-line.ts';
 import { idFromMemberList, idFromOrdinal } from './derive-myid.ts';
 import { type Hostname, resolveHostname } from './hostname.ts';
 import { checkReplica } from './replica-checks.ts';
@@ -24,6 +25,16 @@ export interface Ensemble extends ConfiguredMembers {
 /** Returns the host by which peers know this server, or undefined if its line has a wildcard. */
 export function advertisedHost({ members, myId }: Pick<Ensemble, 'members' | 'myId'>): string | undefined {
   return members.find(({ id, host }) => id === myId && !isWildcard(host))?.host;
+}
+
+/** Returns a member's line as the operator wrote it, with its client addresses. A single line applies whatever its ID. */
+export function findListedLine(
+  { origins: { members: origin } }: Settings,
+  id: number,
+): ServerLine | undefined {
+  const lines = parseMemberLines(origin?.originalText ?? origin?.text ?? '');
+  if (!lines.ok) return undefined;
+  return lines.value.find(([listedId]) => listedId === id || lines.value.length === 1)?.[1];
 }
 
 /**

@@ -17,6 +17,8 @@ export interface Origin {
   readonly text: string;
   /** What the operator wrote, if a translation has replaced it with a placeholder in `text`. */
   readonly originalText?: string;
+  /** True for the client address in this server's member line (server/listed-client-address.ts). */
+  readonly isFromMemberLine?: true;
   /** The title of the image that defines the variable or default, if it is not zk-bootstrap. */
   readonly image?: string;
 }

@@ -13,7 +13,7 @@ import { justifyHold } from '../volume/problems.ts';
 import { readResyncRequest } from '../volume/records/resync-request.ts';
 import type { Listener } from './peers/listener.ts';
 import type { StartupProcess } from './startup-process.ts';
-import { createPeerIo, listenAddress } from './survey.ts';
+import { createPeerIo, holdAddress } from './survey.ts';
 
 const retryIntervalMs = 5_000;
 const logIntervalMs = 60_000;
@@ -73,7 +73,7 @@ export class VolumeErrorHold {
     const ignoreHello = () => undefined;
     const { listen } = await createPeerIo(server);
     const { clientPort } = server.settings.values;
-    this.#listener ??= await listen(clientPort, listenAddress(server), ignoreHello, {
+    this.#listener ??= await listen(clientPort, holdAddress(server), ignoreHello, {
       holdReason: () => this.#reason,
     });
   }

@@ -16,7 +16,7 @@ import { displayName, type Settings } from '../settings/resolve.ts';
 import { finishRestore, isRestorePending } from '../volume/changes/staged-restore.ts';
 import { buildHello, encodeHello } from './peers/hello.ts';
 import type { Listener } from './peers/listener.ts';
-import { createPeerIo, listenAddress } from './survey.ts';
+import { createPeerIo, holdAddress } from './survey.ts';
 import { buildSurveyInput } from './survey-input.ts';
 
 const minRetryDelayMs = 10_000;
@@ -59,7 +59,7 @@ async function answerProbesAndPeers(server: MemberServer, reason: () => string):
   const input = buildSurveyInput(server);
   const hello = encodeHello(buildHello(input, { ...input.self, content: 'empty' }));
   const { listen } = await createPeerIo(server);
-  return listen(server.settings.values.clientPort, listenAddress(server), () => hello, {
+  return listen(server.settings.values.clientPort, holdAddress(server), () => hello, {
     holdReason: reason,
   });
 }

@@ -55,6 +55,16 @@ export function listenAddress({ settings: { values } }: Server): string | undefi
   return isPlaintextLoopbackOnly(values) ? undefined : values.clientPortAddress;
 }
 
+/**
+ * Like `listenAddress`, while startup is on hold. Probes read the address in the server's member line from zoo.cfg, which may
+ * not be written yet, and otherwise connect to 127.0.0.1.
+ */
+export function holdAddress(server: Server): string | undefined {
+  const address = listenAddress(server);
+  const isListed = server.settings.origins.clientPortAddress?.isFromMemberLine;
+  return isListed && address !== '127.0.0.1' ? undefined : address;
+}
+
 export async function fetchDesiredMembers({ mode, host, settings }: Server): Promise<DesiredMembers> {
   if (mode !== 'dynamic') return { kind: 'none' };
   const { queryDesiredMembers } = await import('../server/desired-members.ts');

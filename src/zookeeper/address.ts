@@ -30,6 +30,11 @@ export function isWildcard(host: string): boolean {
   return host === '0.0.0.0' || host === '::';
 }
 
+/** Distinguishes an IP address from a name, in a valid host. */
+export function isIpAddress(host: string): boolean {
+  return /^[\d.]+$|:/.test(host);
+}
+
 export function isLoopback(host = ''): boolean {
   return /^(?:127\.|::1$|localhost$)/.test(host);
 }

@@ -45,6 +45,34 @@ it('forms a quorum when no member address is local and the client ports differ',
   }
 });
 
+it.each([
+  ['loopback', '127.0.0.1', false],
+  ["the container's address", '$(hostname -i)', true],
+])("binds the client port to %s in the server's line", async (_, address, isReachable) => {
+  await using network = await createNetwork();
+  const command = ['sh', '-c', `ZK_SERVERS="zk:2888:3888;${address}:2181" exec zk-entrypoint`];
+  await using server = await startContainer({ image, network, hostname: 'zk', env: smallServer, command });
+  await server.untilReady();
+  const canReach = async (host: string) => (await server.exec(['zk-ok', '--host', host])).status === 0;
+  expect([await canReach('zk'), await canReach('127.0.0.1')]).toEqual([isReachable, !isReachable]);
+});
+
+it("answers probes on hold, before zoo.cfg has the address in the server's line", async () => {
+  await using network = await createNetwork();
+  const script = `mkdir /var/lib/zookeeper/data && echo invalid >/var/lib/zookeeper/data/zk-bootstrap.json
+    ZK_SERVERS="zk:2888:3888;$(hostname -i):2181" exec zk-entrypoint`;
+  const env = { ZK_HOLD_ON_VOLUME_ERROR: 'true' };
+  await using server = await startContainer({
+    image,
+    network,
+    hostname: 'zk',
+    env,
+    command: ['sh', '-c', script],
+  });
+  await untilLogged(server, 'startup is on hold');
+  await server.untilSucceeds(['zk-ok']);
+});
+
 it('waits for a name that resolves late', async () => {
   await using server = await startIsolated({ ZK_QUORUM_LISTEN_ON_ALL_IPS: 'false' });
   await untilLogged(server, 'zoo1 to resolve');

@@ -130,6 +130,21 @@ describe('the bash script', () => {
   });
 });
 
+it.each([
+  ['127.0.0.77', 0],
+  ['127.0.0.1', 1],
+])('queries only the IP address in ZK_SERVERS: a server at %s gives exit code %i', async (host, status) => {
+  using directory = temporaryDirectory();
+  await using server = await fakeServer(answering('imok'), { host });
+  writeFileSync(join(directory.path, 'zoo.cfg'), `clientPort=${server.port}\nclientPortAddress=127.0.0.77\n`);
+  const environment = {
+    ZK_CONF_DIR: directory.path,
+    ZK_CLIENT_PORT: String(server.port),
+    ZK_SERVERS: `a:2888:3888;127.0.0.77:${server.port}`,
+  };
+  expect(await run('zk-ok', [], environment)).toMatchObject({ status });
+});
+
 describe('zk-ok against a slow or hung server', () => {
   /** Returns a connection handler that repeats `text` forever, one character every `everyMs`. */
   const drip = (text: string, everyMs: number) => (socket: Socket) => {

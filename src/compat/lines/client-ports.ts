@@ -26,7 +26,7 @@ export function deriveClientPorts(
   localMember: ConfigLine | undefined,
   configured: Origins,
 ): Origins {
-  // A configured clientPort replaces both. ZooKeeper would keep the address, so `client-address-not-bound` warns about it.
+  // A configured clientPort replaces both. server/listed-client-address.ts then binds the address, unless it is a host name.
   const { port, address } = configured.has('clientPort') ? {} : findClientAddress(localMember, members);
   const sourceLines = localMember ? [localMember] : members;
   const origins = new Map<SettingName, Origin>();

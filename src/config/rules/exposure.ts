@@ -1,9 +1,8 @@
 // Warns about ports that expose more than the configuration suggests.
 
+import { findListedLine } from '../../settings/members.ts';
 import { displayName, nativeName } from '../../settings/resolve.ts';
 import { canonicalHost, isLoopback, isWildcard } from '../../zookeeper/address.ts';
-import { parseMemberLines } from '../../zookeeper/member.ts';
-import type { ServerLine } from '../../zookeeper/server-line.ts';
 import { isAtLeast } from '../../zookeeper/version.ts';
 import type { ConfigEntry } from '../../zookeeper/zoo-cfg.ts';
 import { findAdminAddress, findAdminPort } from '../admin-server.ts';
@@ -44,7 +43,7 @@ export const exposureRules = {
     // ZooKeeper reads the server lines of a user-supplied file itself.
     withCustomConfig: 'skipped',
     find(context) {
-      const line = findLocalLine(context);
+      const line = findListedLine(context.settings, context.ensemble.myId);
       return [
         ...checkPlaintextAddress(context, line?.client?.address),
         ...checkSecureAddress(context, line?.secureClient?.address),
@@ -69,15 +68,11 @@ function listSecretProperties({ settings, allJvmFlags, userScripts }: ConfigCont
   ];
 }
 
-function findLocalLine({ settings, ensemble }: EnsembleContext): ServerLine | undefined {
-  const origin = settings.origins.members;
-  const lines = parseMemberLines(origin?.originalText ?? origin?.text ?? '');
-  return lines.ok ? new Map(lines.value).get(ensemble.myId) : undefined;
-}
-
 function checkPlaintextAddress(context: ConfigContext, listed: string | undefined): readonly Finding[] {
   const { settings, mode } = context;
   if (isPlaintextLoopbackOnly(settings.values)) return [];
+  // loopback-address-not-bound reports this case.
+  if (settings.values.clientPortAddress === undefined && isLoopback(canonicalHost(listed ?? ''))) return [];
   const fix =
     mode === 'static'
       ? `set ${nativeName(settings, 'clientPortAddress')}=${listed}`

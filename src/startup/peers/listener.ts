@@ -223,6 +223,6 @@ function cannotListen(port: number, address: string | undefined, error: Error): 
 const portSetting = `${settingsTable.clientPort.env} (clientPort in a custom zoo.cfg)`;
 const fixes: Readonly<Record<string, string>> = {
   EADDRINUSE: `stop the process that listens there, or set ${portSetting} to another port on every server`,
-  EADDRNOTAVAIL: `set ${settingsTable.clientPortAddress.env} (clientPortAddress in a custom zoo.cfg) to an address of this host, or unset it to listen on all addresses`,
+  EADDRNOTAVAIL: `set ${settingsTable.clientPortAddress.env} (clientPortAddress in a custom zoo.cfg) to an address of this host, or to 0.0.0.0 to listen on all addresses`,
   EACCES: `set ${portSetting} to a port above 1023, or run the container with NET_BIND_SERVICE`,
 };

@@ -8,6 +8,8 @@ import { verifyVolume } from '../../../src/startup/verify-volume.ts';
 import { choosePorts } from '../../../src/tools/local/servers/ports.ts';
 import { checkNotBootstrapped } from '../../../src/volume/changes/without-wait.ts';
 import { lockReleasedOnExit, lockVolume } from '../../../src/volume/lock.ts';
+import { noDynamicConfig } from '../../../src/volume/membership/directory.ts';
+import { parseDynamicConfig } from '../../../src/volume/membership/format.ts';
 import { secretExposed } from '../../../src/volume/membership/protect-secrets.ts';
 import { notWritable } from '../../../src/volume/ownership.ts';
 import { emptyVolume } from '../../../src/volume/volume.ts';
@@ -34,6 +36,16 @@ const debian = {
 };
 
 export const serverProblems: readonly ProblemCase[] = [
+  {
+    id: 'loopback-address-not-bound',
+    problems() {
+      const ZK_SERVERS = 'zk-0:2888:3888;127.0.0.1:2181 zk-1:2888:3888 zk-2:2888:3888';
+      const storedList = parseDynamicConfig('server.1=zk-0:2888:3888:participant;0.0.0.0:2181');
+      return [noDynamicConfig, { ...noDynamicConfig, storedList }].flatMap((dynamicConfig) =>
+        planProblems({ ZK_SERVERS, ZK_MEMBERSHIP: 'dynamic' }, pod, { dynamicConfig }),
+      );
+    },
+  },
   {
     id: 'zookeeper-not-found',
     problems: () =>

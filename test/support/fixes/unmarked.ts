@@ -26,6 +26,7 @@ const changesNoData: readonly ProblemId[] = [
   'foreign-file-unreadable',
   'invalid-value',
   'join-servers-left-over',
+  'loopback-address-not-bound',
   'managed-key',
   'only-copy-in-memory',
   'undelete-memory-insufficient',

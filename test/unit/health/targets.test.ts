@@ -151,6 +151,18 @@ describe("readTargets with another image's variables", () => {
       { host: '127.0.0.2', port: 2190 },
     ],
     [
+      'takes the address of ZK_CLIENT_PORT from zoo.cfg',
+      { ZK_CLIENT_PORT: '2190' },
+      'clientPort=2190\nclientPortAddress=127.0.0.2\n',
+      { host: '127.0.0.2', port: 2190 },
+    ],
+    [
+      'ignores the address of another port',
+      { ZK_CLIENT_PORT: '2191' },
+      'clientPort=2190\nclientPortAddress=127.0.0.2\n',
+      { host: undefined, port: 2191 },
+    ],
+    [
       'prefers ZK_CLIENT_PORT to zoo.cfg',
       { ZOO_PORT_NUMBER: '2190', ZK_CLIENT_PORT: '2191' },
       'clientPort=2190\n',

@@ -428,7 +428,7 @@ export const ruleCases: Readonly<Record<keyof typeof rules, RuleCase>> = {
     passing: { ZK_EXTRA_CONFIG: 'ssl.keyStore.password=secret' },
   },
   'client-address-not-bound': {
-    failing: { ZK_SERVERS: 'zk-0:2888:3888;10.0.0.1:2181 b:1:2 c:1:2' },
+    failing: { ZK_SERVERS: 'zk-0:2888:3888;zk-0:2181 b:1:2 c:1:2' },
     subject: 'ZK_SERVERS',
     passing: { ZK_SERVERS: 'zk-0:2888:3888;0.0.0.0:2181 b:1:2;10.0.0.2:2181 c:1:2' },
   },

@@ -84,10 +84,14 @@ describe('admin.serverPort=0', () => {
 });
 
 describe('client-address-not-bound', () => {
+  const withHostName = { ZOO_SERVERS: 'server.1=a:2888:3888;a:2181', ZOO_CFG_EXTRA: 'clientPort=2181' };
+
   it.each<Case>([
     ['accepts a translated address', {}, 0],
-    ['warns if clientPort replaces the address', { ZOO_CFG_EXTRA: 'clientPort=2181' }, 1],
-    ['accepts the fix', { ZOO_CFG_EXTRA: 'clientPort=2181', ZK_CLIENT_PORT_ADDRESS: '10.0.0.1' }, 0],
+    ['accepts an IP address next to clientPort', { ZOO_CFG_EXTRA: 'clientPort=2181' }, 0],
+    ['warns about a host name next to clientPort', withHostName, 1],
+    ['accepts the fix', { ...withHostName, ZK_CLIENT_PORT_ADDRESS: 'a' }, 0],
+    ['warns if a setting binds another address', { ZK_CLIENT_PORT_ADDRESS: '0.0.0.0' }, 1],
     ['warns about a TLS address', { ZOO_SERVERS: 'server.1=a:2888:3888;2181;10.0.0.1:2281' }, 1],
   ])('%s', (_, environment, count) => {
     const server = buildImageServer({ ZOO_SERVERS: 'server.1=a:2888:3888;10.0.0.1:2181', ...environment });
