@@ -58,19 +58,14 @@ interface Circumstances {
   readonly environment: Environment;
 }
 
-/** Matches the header of this release and of every earlier one. */
-const headerPattern = /^(?:#|\/\/|<!--) (?:Written|Made) by zk-gen-config/;
+const headerPattern = /^(?:#|\/\/|<!--) Written by zk-gen-config/;
 /** Matches a header with a checksum, such as `# Written by zk-gen-config (checksum 1a2b3c4d)`. */
 const checksumPattern = /^(.* by zk-gen-config) \(checksum \w+\)/;
 
 export function findAuthor(text: string, { isMounted, environment }: Circumstances): Author {
-  if (headerPattern.test(text)) {
-    const hasChecksum = checksumPattern.test(text);
-    const hasEdits = hasChecksum ? isEdited(text) : hasAddedFlags(text, environment);
-    // A generated file becomes the user's if the user has edited and mounted it. An edit alone is not enough, because a
-    // startup script may apply the same edit each time the file is regenerated.
-    return isMounted && hasEdits ? 'user' : 'toolkit';
-  }
+  // A generated file becomes the user's if the user has edited and mounted it. An edit alone is not enough, because a
+  // startup script may apply the same edit each time the file is regenerated.
+  if (hasChecksum(text)) return isMounted && isEdited(text) ? 'user' : 'toolkit';
   // Writing to a mounted file would change it on the host, whatever its content.
   if (isMounted) return 'user';
   // Generated files are not synced to disk, so a power failure can leave one empty or filled with zeros.
@@ -79,22 +74,9 @@ export function findAuthor(text: string, { isMounted, environment }: Circumstanc
   return isStock ? 'stock' : 'user';
 }
 
-/** Earlier releases wrote no checksum. In their files, this detects the edits that matter most: added JVM flags. */
-function hasAddedFlags(text: string, environment: Environment): boolean {
-  return assignsOtherFlags(text) || hasAuthPropertyNotFromEnvironment(text, environment);
-}
-
-/** Matches the generated line, such as `SERVER_JVMFLAGS="-Xmx2G${SERVER_JVMFLAGS:+ $SERVER_JVMFLAGS}"`. */
-const generatedAssignment = /^SERVER_JVMFLAGS=".*\$SERVER_JVMFLAGS\}"$/m;
-
-function assignsOtherFlags(text: string): boolean {
-  return /\b(?:SERVER_)?JVMFLAGS\+?=/.test(text.replace(generatedAssignment, ''));
-}
-
-/** Detects an edit inside the generated line. An authentication property that no variable mentions counts as an edit. */
-function hasAuthPropertyNotFromEnvironment(text: string, environment: Environment): boolean {
-  const authProperties = text.match(/(?<=-Dzookeeper\.)[\w.]*(?:auth|sasl)[\w.]*/gi) ?? [];
-  return authProperties.some((name) => !Object.values(environment).join().includes(name));
+/** Only the checksum marks a file as generated, because an edit could not be detected without it. */
+export function hasChecksum(text: string): boolean {
+  return checksumPattern.test(text);
 }
 
 /** Inserts the checksum of a generated file into its header. Returns a text without the header unchanged. */
@@ -108,7 +90,7 @@ export function withoutChecksum(text: string): string {
 
 /** True if a generated file no longer matches its checksum. Zero bytes come from a power failure, not from an edit. */
 export function isEdited(text: string): boolean {
-  return checksumPattern.test(text) && !text.includes('\0') && text !== withChecksum(withoutChecksum(text));
+  return hasChecksum(text) && !text.includes('\0') && text !== withChecksum(withoutChecksum(text));
 }
 
 /** The CRC-32 of each log configuration that ZooKeeper has shipped. */

@@ -9,13 +9,12 @@ import type { CustomConfig, ParsedZooCfg } from '../compat/custom-config/index.t
 import type { ImageVariables } from '../compat/images/index.ts';
 import { unknownMachine } from '../compat/machine.ts';
 import { translate } from '../compat/translate.ts';
-import { isEdited } from '../config/conf-files.ts';
+import { hasChecksum, isEdited } from '../config/conf-files.ts';
 import { isLinkToVolume } from '../volume/membership/files.ts';
 import {
   type ConfigEntry,
   hasK8szkHeader,
   isEditedK8szkFile,
-  isGenerated,
   isReplaceable,
   parseProperties,
 } from '../zookeeper/zoo-cfg.ts';
@@ -45,13 +44,13 @@ export function readCustomConfig(confDir: string, image: ImageVariables): Custom
 }
 
 /**
- * A generated file is recognized by its header comment. It becomes the user's once it is both edited and mounted. An edit alone
- * is not enough, because a startup script may apply the same edit each time the file is regenerated.
+ * A generated file is recognized by the checksum in its header. It becomes the user's once it is both edited and mounted. An edit
+ * alone is not enough, because a startup script may apply the same edit each time the file is regenerated.
  */
 function belongsToToolkit(path: string, text: string): boolean {
   if (hasK8szkHeader(text)) return !isMountedK8szkCopy(path, text);
   const isTakenOverByUser = isEdited(text) && isMountPoint(path);
-  return isGenerated(text) && !isTakenOverByUser;
+  return hasChecksum(text) && !isTakenOverByUser;
 }
 
 /** k8szk itself may have generated a file in a writable mounted directory, so such a file also needs an edit to be the user's. */

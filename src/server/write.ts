@@ -1,7 +1,6 @@
 // Writes a plan's configuration files, myid and TLS stores, and logs one line for each file.
 
-import { accessSync, constants } from 'node:fs';
-import { ignoreErrors, readText, removeFile, type WriteOutcome, writeFile } from '../base/files.ts';
+import { removeFile, type WriteOutcome, writeFile } from '../base/files.ts';
 import { logDetail, logInfo, logProblems } from '../base/log.ts';
 import { exitCodes } from '../base/problem.ts';
 import { beginUninterruptibleWork } from '../base/signals.ts';
@@ -37,7 +36,7 @@ export function writeFiles(
 ): void {
   for (const { path, text, isRemoved, isDisposable, mode, mayBeExposed } of files) {
     // Every startup rewrites a disposable file, so it need not be durable. Its checksum lets a later startup detect an edit.
-    const content = isDisposable && !isReadOnlyWithText(path, text) ? withChecksum(text) : text;
+    const content = isDisposable ? withChecksum(text) : text;
     const result = isRemoved
       ? removeFile(path)
       : writeFile(path, content, { isDurable: !isDisposable, mode, mayBeExposed });
@@ -49,19 +48,6 @@ export function writeFiles(
 function logResult(program: string, path: string, result: WriteOutcome | 'removed'): void {
   const log = result === 'written' || result === 'unchanged' ? logDetail : logInfo;
   log(program, `${path}: ${result}`);
-}
-
-/**
- * True if the file is read-only and already has this text. A release without checksums may have written it, and an attempt to
- * add the checksum would fail the startup.
- */
-function isReadOnlyWithText(path: string, text: string): boolean {
-  try {
-    accessSync(path, constants.W_OK);
-    return false;
-  } catch {
-    return ignoreErrors(() => readText(path)) === text;
-  }
 }
 
 /**

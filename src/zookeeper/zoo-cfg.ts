@@ -71,8 +71,8 @@ function unescapeText(text: string): string {
   );
 }
 
-/** Matches the first line that any toolkit release wrote. */
-const toolkitHeader = /^#\s*(?:Written|Made) by zk-gen-config/i;
+/** The zoo.cfg on the volume has this header without a checksum. */
+const toolkitHeader = /^# Written by zk-gen-config/;
 
 /** True if this toolkit, or a script that it replaces, wrote the zoo.cfg. */
 export function isGenerated(text: string): boolean {

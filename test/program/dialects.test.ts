@@ -1,6 +1,7 @@
 // Runs the built zk-gen-config with other images' variables, user-supplied zoo.cfg files and volumes on disk.
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
+import { withChecksum } from '../../src/config/conf-files.ts';
 import { printedIds, run, temporaryDirectory } from '../support/process/run.ts';
 import { createFakeHome } from '../support/server/one-shot-server.ts';
 
@@ -124,7 +125,7 @@ describe('a user-supplied zoo.cfg', () => {
     // The header marks the file as generated, so it may be overwritten.
     writeFileSync(
       `${directory.path}/conf/zoo.cfg`,
-      '# Written by zk-gen-config at every start; changes are lost.\n',
+      withChecksum('# Written by zk-gen-config at every start; changes are lost.\n'),
     );
     const variables = {
       ZK_REPLICAS: '1',
@@ -160,10 +161,6 @@ describe('a zoo.cfg that is not user-supplied', () => {
   const sample = 'tickTime=2000\ninitLimit=10\nsyncLimit=5\ndataDir=/tmp/zookeeper\nclientPort=2181\n';
 
   it.each<[string, (written: string) => string]>([
-    [
-      'from an earlier release',
-      (written) => written.replace(/^#.*/, '# Made by zk-gen-config at every start;'),
-    ],
     [
       'that ZooKeeper rewrote without comments',
       (written) =>

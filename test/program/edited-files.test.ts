@@ -11,6 +11,7 @@ import {
 } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { withoutChecksum } from '../../src/config/conf-files.ts';
 import { printedIds, run, temporaryDirectory } from '../support/process/run.ts';
 import { createFakeHome, serverEnvironment } from '../support/server/one-shot-server.ts';
 
@@ -35,6 +36,7 @@ async function createServer(overrides: Readonly<Record<string, string>> = {}) {
   await succeed('zk-gen-config');
   return {
     path,
+    environment,
     succeed,
     /** Appends a line that is not valid UTF-8, and returns the edited content. */
     edit(name: string, line = '# caf\xe9') {
@@ -87,6 +89,20 @@ it("saves a file that was generated in the subdirectory, and leaves the user's f
   await server.succeed('zk-entrypoint');
   expect(server.listCopies()).toEqual(['zk-bootstrap/java.env.edited']);
   expect(readFileSync(server.path('zk-bootstrap/java.env.edited'))).toEqual(edited);
+});
+
+it.each([
+  ['java.env', 0],
+  ['logback.xml', 0],
+  // The settings conflict with a user-supplied zoo.cfg.
+  ['zoo.cfg', 78],
+])('never overwrites %s if its header has no checksum', async (name, expectedStatus) => {
+  using server = await createServer();
+  const text = withoutChecksum(readFileSync(server.path(name), 'utf8'));
+  writeFileSync(server.path(name), text);
+  const { status, stderr } = await run('zk-entrypoint', [], { ...server.environment, ZK_TICK_TIME: '2100' });
+  expect(status, stderr).toBe(expectedStatus);
+  expect(readFileSync(server.path(name), 'utf8')).toBe(text);
 });
 
 it('makes the copy no more readable than the original, whatever the mode of an earlier copy', async () => {

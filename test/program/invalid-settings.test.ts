@@ -2,6 +2,7 @@
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
+import { withChecksum } from '../../src/config/conf-files.ts';
 import { printedIds, run, temporaryDirectory } from '../support/process/run.ts';
 import { serverEnvironment } from '../support/server/one-shot-server.ts';
 
@@ -9,7 +10,7 @@ it('reports twelve invalid settings in one run and leaves the configuration dire
   using directory = temporaryDirectory();
   const conf = join(directory.path, 'conf');
   mkdirSync(conf);
-  writeFileSync(join(conf, 'zoo.cfg'), '# Written by zk-gen-config another day\n');
+  writeFileSync(join(conf, 'zoo.cfg'), withChecksum('# Written by zk-gen-config another day\n'));
   const invalidSettings: readonly (readonly [variable: string, text: string])[] = [
     ['ZK_TICK_TIME', '2s'],
     ['ZK_INIT_LIMIT', '0'],

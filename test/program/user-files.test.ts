@@ -143,13 +143,10 @@ describe('a generated file that is not mounted', () => {
     expect(readAll()).toEqual(generated);
   });
 
-  it.each<[title: string, convert: (text: string) => string]>([
-    ['this release', (text) => text],
-    ['a release without checksums', (text) => text.replace(/ \(checksum \w+\)/, '')],
-  ])('is regenerated if %s wrote it and it is unedited', async (_title, convert) => {
+  it('is regenerated if it is unedited', async () => {
     using original = createServer({}, { ZK_HEAP_SIZE: '64m', ZK_LOG_LEVEL: 'WARN', ZK_JVM_FLAGS: '-Da=é€' });
     await original.generate();
-    const copy = (name: string) => [name, convert(readFileSync(join(original.conf, name), 'utf8'))];
+    const copy = (name: string) => [name, readFileSync(join(original.conf, name), 'utf8')];
     using server = createServer(Object.fromEntries(['java.env', 'logback.xml'].map(copy)));
     expect((await server.start()).stdout.match(/(?<= )-Xmx\w+/g)).toEqual(['-Xmx96m']);
     expect(server.changedFiles()).toHaveLength(2);

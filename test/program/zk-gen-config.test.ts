@@ -14,7 +14,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import type { Problem } from '../../src/base/problem.ts';
-import { withoutChecksum } from '../../src/config/conf-files.ts';
+import { withChecksum, withoutChecksum } from '../../src/config/conf-files.ts';
 import { readSettings } from '../../src/server/load-settings.ts';
 import { buildHost } from '../support/fixtures/settings.ts';
 import { holdLock } from '../support/process/lock.ts';
@@ -67,7 +67,10 @@ it('--check ignores what java.env publishes about the last startup, but not the 
   // java.env publishes `voters/IDS/STARTED_AS/MODE/IDENTITY` to peers. Only IDS follows from the settings.
   // `check` replaces the published text and returns the exit code of --check, which is 1 if a file is out of date.
   const check = async (published: string) => {
-    writeFileSync(zk.path('conf/java.env'), generated.replace('voters/1,2,3/new', `voters/${published}`));
+    writeFileSync(
+      zk.path('conf/java.env'),
+      withChecksum(generated.replace('voters/1,2,3/new', `voters/${published}`)),
+    );
     return (await zk.generate(['--check'])).status;
   };
   expect(await check('1,2,3/same/static/8106eb932fa94e7b,created=1,epoch=9,after=a+b,fork=1f')).toBe(0);

@@ -134,10 +134,11 @@ describe('a mounted copy of a generated file', () => {
   it.each([
     ['rw', 'written in place'],
     ['ro', 'unchanged'],
-  ] as const)('is accepted without a checksum if it is unedited (%s)', async (access, result) => {
+  ] as const)('is accepted if it is unedited (%s)', async (access, result) => {
     using directory = temporaryDirectory();
-    const { env, path } = await generateAndChange(directory.path, 'zoo.cfg', withoutChecksum);
-    expect((await generateWithMount(path, env, access)).stderr).toContain(`${path}: ${result}`);
+    const { env, path } = await generateAndChange(directory.path, 'zoo.cfg', (text) => text);
+    const variables = access === 'rw' ? { ...env, ZK_TICK_TIME: '2100' } : env;
+    expect((await generateWithMount(path, variables, access)).stderr).toContain(`${path}: ${result}`);
   });
 });
 

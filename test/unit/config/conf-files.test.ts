@@ -22,11 +22,8 @@ const generated = withChecksum(withoutChecksum);
 it.each([
   ['toolkit', generated],
   ['toolkit', generated.replace('1g', '2g')],
-  ['toolkit', withoutChecksum],
-  ['toolkit', `${withoutChecksum}export JVMFLAGS=-Dadded=1\n`],
-  ['toolkit', '# Written by zk-gen-config at every start; changes are lost.\nA=b\n'],
-  ['toolkit', '<!-- Made by zk-gen-config at every start; what is changed here is lost. -->\n'],
-  ['toolkit', '// Written by zk-gen-config at every start; changes are lost.\n'],
+  ['toolkit', withChecksum('<!-- Written by zk-gen-config at every start -->\n')],
+  ['toolkit', withChecksum('// Written by zk-gen-config at every start\n')],
   ['toolkit', ''],
   ['toolkit', '\0\0\0'],
   ['stock', k8szkJavaEnv],
@@ -37,6 +34,8 @@ it.each([
   ['user', `${k8szkLog4j('WARN')}log4j.logger.org.eclipse=OFF\n`],
   ['user', 'export JVMFLAGS="-Dadded=1 -Xmx512m -Xms512m"\n'],
   ['user', 'export JVMFLAGS="-Xmx512m -Xms512m"\n'],
+  ['user', withoutChecksum],
+  ['user', '<!-- Made by zk-gen-config at every start -->\n'],
   ['user', '# Not written by zk-gen-config\n'],
 ])('attributes to the %s: %j', (author, text) => {
   expect(findAuthor(text, { isMounted: false, environment })).toBe(author);
@@ -46,17 +45,11 @@ it.each([k8szkJavaEnv, ''])('attributes a mounted file to the user: %j', (text) 
   expect(findAuthor(text, { isMounted: true, environment })).toBe('user');
 });
 
-const saslFlag = '-Dzookeeper.sessionRequireClientSASLAuth=true';
-const withSaslFlag = withoutChecksum.replace('-Xmx1g', saslFlag);
-
 it.each([
-  ['toolkit', generated, {}],
-  ['toolkit', generated.replace('-Xmx1g', '\0\0\0\0\0\0'), {}],
-  ['user', generated.replace('1g', '2g'), {}],
-  ['toolkit', withoutChecksum, {}],
-  ['user', `${withoutChecksum}export JVMFLAGS=-Dadded=1\n`, {}],
-  ['toolkit', withSaslFlag, { ZK_JVM_FLAGS: saslFlag }],
-  ['user', withSaslFlag, {}],
-])('attributes to the %s a mounted file with the header: %j, %j', (author, text, environment) => {
+  ['toolkit', generated],
+  ['toolkit', generated.replace('-Xmx1g', '\0\0\0\0\0\0')],
+  ['user', generated.replace('1g', '2g')],
+  ['user', withoutChecksum],
+])('attributes to the %s a mounted file with the header: %j', (author, text) => {
   expect(findAuthor(text, { isMounted: true, environment })).toBe(author);
 });
