@@ -152,6 +152,7 @@ export type ProblemId =
   | 'heap-exceeds-limit'
   | 'heap-given-twice'
   | 'heap-near-limit'
+  | 'heap-percentage-ignored'
   | 'heap-share-without-limit'
   | 'history-invalid'
   | 'id-differs-from-list'

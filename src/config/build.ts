@@ -1,19 +1,19 @@
 // Derives a server's JVM and zoo.cfg choices from the settings and the machine, and collects the configuration problems.
 // A setting is what the operator asked for. A choice is what the toolkit then decides for this machine.
 
-import { isProblem, type Problem } from '../base/problem.ts';
+import type { Problem } from '../base/problem.ts';
 import { checkCustomConfig, customConfigFlags } from '../compat/custom-config/index.ts';
 import type { Ensemble } from '../settings/members.ts';
 import type { ConfigContext } from './context.ts';
 import { classifyExtraKeys, type ExtraKeys } from './extra-keys.ts';
 import { shouldDisableFips } from './fips.ts';
 import { chooseInitLimit } from './init-limit.ts';
+import { chooseHeap, type HeapChoice } from './jvm/choose-heap.ts';
 import { type ArchiveChoice, chooseClassArchive } from './jvm/class-archive.ts';
 import { chooseDnsCache, type DnsCacheChoice, runtimeFlags } from './jvm/default-flags.ts';
 import { jmxVariable } from './jvm/flags.ts';
 import { chooseGuard, type GuardChoice } from './jvm/guard.ts';
-import { checkImageHeap, fitUnderCeiling, resolveHeap, type ServerHeap } from './jvm/heap.ts';
-import { chooseInitialHeap } from './jvm/initial-heap.ts';
+import type { ServerHeap } from './jvm/heap.ts';
 import { findJavaHomeScript, findJmxScript } from './jvm/scripts.ts';
 import { chooseLogging, type LoggingChoice } from './logging.ts';
 import { type PrivateEntries, separateSecrets } from './private-entries.ts';
@@ -22,7 +22,7 @@ import { checkUserFiles } from './user-files.ts';
 
 export interface ServerConfiguration {
   /** Undefined if the heap size cannot be determined; `problems` then has the reason. */
-  readonly heap: ServerHeap | undefined;
+  readonly heap: HeapChoice | undefined;
   /** The zoo.cfg entries and JVM flags that come from ZK_EXTRA_CONFIG or a user-supplied zoo.cfg. */
   readonly extra: ExtraKeys & Pick<PrivateEntries, 'files'>;
   readonly logging: LoggingChoice;
@@ -49,11 +49,11 @@ export function buildConfiguration(
   peerInitLimit?: number,
 ): ServerConfiguration {
   const { settings, allJvmFlags, confFiles, customConfig } = context;
-  const { heap, heapProblems } = chooseHeap(context);
+  const { choice: heap, problems: heapProblems } = chooseHeap(context);
   const extra = chooseExtraKeys(context);
   const logging = chooseLogging(context);
   const dnsCache = chooseDnsCache(settings, allJvmFlags, confFiles);
-  const archive = chooseArchive(context, heap);
+  const archive = chooseArchive(context, heap?.checked);
   return {
     heap,
     extra,
@@ -66,27 +66,13 @@ export function buildConfiguration(
     problems: [
       ...extra.problems,
       ...heapProblems,
-      ...checkRules(context, ensemble, heap),
+      ...checkRules(context, ensemble, heap?.checked),
       ...checkUserFiles(context, logging),
       ...dnsCache.problems,
       ...(context.jmx?.problems ?? []),
       ...(archive.problem ? [archive.problem] : []),
     ],
   };
-}
-
-/**
- * Sizes the heap from the container's own memory limit, then fits it under the ceiling: the lowest limit of the container
- * and its parent cgroups, whose memory other containers may share.
- */
-function chooseHeap(context: ConfigContext) {
-  const { settings, jvmFlags, memoryLimitBytes, memoryCeilingBytes } = context;
-  const result = resolveHeap(settings, jvmFlags, memoryLimitBytes);
-  if (isProblem(result)) return { heap: undefined, heapProblems: [result] };
-  const fitted =
-    memoryCeilingBytes === undefined ? result : fitUnderCeiling(result, settings, memoryCeilingBytes);
-  const heap = chooseInitialHeap(fitted, context);
-  return { heap, heapProblems: checkImageHeap(settings, heap, memoryCeilingBytes ?? memoryLimitBytes) };
 }
 
 function chooseArchive(context: ConfigContext, heap: ServerHeap | undefined): ArchiveChoice {

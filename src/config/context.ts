@@ -46,6 +46,8 @@ export interface MachineInputs {
   readonly memoryLimitBytes: number | undefined;
   /** The lowest limit of the container and the cgroups above it, which other containers may share. */
   readonly memoryCeilingBytes?: number | undefined;
+  /** The machine's physical memory; undefined if unknown. */
+  readonly machineMemoryBytes?: number | undefined;
   /** The number of CPUs that the JVM will count; undefined if unknown. */
   readonly cpuCount?: number | undefined;
   /** True if transaction logs and snapshots are on the same device; undefined if unknown. */

@@ -16,6 +16,8 @@ export interface JvmLaunch {
   readonly logDir: string;
   /** The server's JVM flags, including the heap size. */
   readonly flags: readonly string[];
+  /** Set if a script may change ZK_SERVER_HEAP. It is the variable's value before the scripts run, or an empty string. */
+  readonly inheritedServerHeap?: string | undefined;
   /** The JVM flags for zkCli.sh, which also sources java.env. */
   readonly clientFlags: readonly string[];
   /**
@@ -87,7 +89,7 @@ export function javaEnvVariables(
 }
 
 function launchCommands(launch: JvmLaunch): readonly string[] {
-  const { flags, clientFlags, classPathEntry, jmx, guardDirectory } = launch;
+  const { flags, clientFlags, classPathEntry, jmx, guardDirectory, inheritedServerHeap } = launch;
   return [
     // Clients such as zkCli.sh share the server's log configuration, so limit them to warnings.
     prepend('CLIENT_JVMFLAGS', [`-D${thresholdProperty}=WARN`, ...clientFlags].join(' '), ' '),
@@ -99,6 +101,7 @@ function launchCommands(launch: JvmLaunch): readonly string[] {
     ...(jmx.isTlsUnusable ? [assign('JMXSSL', 'false')] : []),
     // JMX is off by default, because it opens a random port on all addresses. jcmd can enable it at any time.
     `[ -n "\${JMXPORT:-}" ] || ${assignIfUnset('JMXDISABLE', 'true')}`,
+    ...(inheritedServerHeap === undefined ? [] : [applyServerHeap(inheritedServerHeap)]),
     // Unlike JVMFLAGS, this variable does not apply to clients. The user's flags stay last, and so take precedence.
     prepend('SERVER_JVMFLAGS', flags.join(' '), ' '),
     ...(jmx.overrides?.length
@@ -107,6 +110,12 @@ function launchCommands(launch: JvmLaunch): readonly string[] {
     ...(classPathEntry === undefined ? [] : [prepend('CLASSPATH', classPathEntry, ':')]),
     ...(guardDirectory === undefined ? [] : guardCommands(guardDirectory)),
   ];
+}
+
+/** zkEnv.sh puts the -Xmx for ZK_SERVER_HEAP before the generated one, so a script's value must be repeated after it. */
+function applyServerHeap(inherited: string): string {
+  const before = escapeForShell(inherited);
+  return `case "\${ZK_SERVER_HEAP:-}" in "" | "${before}") ;; *) SERVER_JVMFLAGS="-Xmx\${ZK_SERVER_HEAP}m \${SERVER_JVMFLAGS:-}" ;; esac`;
 }
 
 /**

@@ -3,6 +3,7 @@
 
 import type { ServerConfiguration } from '../config/build.ts';
 import { resolveMaxBuffer } from '../config/jvm/max-buffer.ts';
+import { findHeapScript } from '../config/jvm/scripts.ts';
 import { fullNameOf, type Hostname, isNameOf, resolveHostname } from '../settings/hostname.ts';
 import { advertisedHost, type Ensemble } from '../settings/members.ts';
 import { displayName, type Settings } from '../settings/resolve.ts';
@@ -70,7 +71,7 @@ function deriveMembership({ mode, volumeState }: Server): DerivedSetting {
 }
 
 function deriveJvm(
-  { settings, version, certainJvmFlags }: Server,
+  { settings, version, certainJvmFlags, userScripts }: Server,
   { archive, guard, heap }: ServerConfiguration,
 ): DerivedSettings {
   const { values, origins } = settings;
@@ -87,8 +88,12 @@ function deriveJvm(
   if (values.guard !== 'off') derived.guard = { value: isGuardOn ? 'on' : 'off', from: guard.reason };
   // The heap can differ from the setting's text: an -Xmx flag overrides it, and `60%` becomes a size such as 1228m.
   const heapSetting = origins.heapSize?.text ?? '';
-  if (heap && heap.max.text !== heapSetting)
-    derived.heapSize = { value: heap.max.text, from: heap.max.sourceFlag?.from ?? heapSetting };
+  const max = heap?.expected.max;
+  const script = findHeapScript(userScripts);
+  const from = max?.sourceFlag?.from ?? heapSetting;
+  if (max && script !== undefined && from !== script)
+    derived.heapSize = { value: max.text, from: `${from}, unless ${script} sets the heap` };
+  else if (max && max.text !== heapSetting) derived.heapSize = { value: max.text, from };
   const { bytes, sourceFlag } = resolveMaxBuffer(settings, certainJvmFlags) ?? {};
   if (sourceFlag) derived.maxBuffer = { value: String(bytes), from: sourceFlag.from };
   return derived;

@@ -2,7 +2,7 @@
 // An unreadable input does not throw. It is recorded, and validation reports it with all other problems.
 
 import { existsSync, statSync } from 'node:fs';
-import { availableParallelism } from 'node:os';
+import { availableParallelism, totalmem } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { actAs, findAccount, type ServerAccount } from '../base/accounts.ts';
@@ -155,6 +155,7 @@ function readInputs(
     account,
     memoryLimitBytes: readMemoryLimit(),
     memoryCeilingBytes: readMemoryCeiling(),
+    machineMemoryBytes: totalmem(),
     cpuCount: readCpuLimit() ?? availableParallelism(),
     ...inspectInstallation(settings, environment),
 

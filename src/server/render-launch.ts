@@ -21,9 +21,9 @@ import {
   renderJavaEnv,
   renderRedirect,
 } from '../config/java-env.ts';
+import type { HeapChoice } from '../config/jvm/choose-heap.ts';
 import { outOfMemoryFlags, syncFlags } from '../config/jvm/default-flags.ts';
 import { commitWorkerFlags, keptInliningFlags } from '../config/jvm/few-cpus.ts';
-import { heapFlags, type ServerHeap } from '../config/jvm/heap.ts';
 import { clientMaxBufferFlags, serverMaxBufferFlags } from '../config/jvm/max-buffer.ts';
 import { snapshotTrustFlags } from '../config/jvm/snapshot-trust.ts';
 import { identityAfter, type PlannedFile } from '../volume/changes/next-state.ts';
@@ -44,7 +44,7 @@ export interface LaunchPlan {
 
 /** A configuration that passed validation. */
 export interface ValidConfiguration extends ServerConfiguration {
-  readonly heap: ServerHeap;
+  readonly heap: HeapChoice;
 }
 
 /** @param outcome undefined until startup has decided it */
@@ -60,6 +60,9 @@ export function renderLaunch(
   const launch: JvmLaunch = {
     logDir: server.settings.values.logDir,
     flags: [...recoveryFlags(server, outcome), ...listJvmFlags(server, configuration)],
+    inheritedServerHeap: configuration.heap.followsServerHeapVariable
+      ? (server.jvmEnvironment.ZK_SERVER_HEAP ?? '')
+      : undefined,
     clientFlags: clientMaxBufferFlags(server.settings, server.certainJvmFlags),
     classPathEntry: undefined,
     jmx: { JMXPORT, JMXHOSTNAME, ...server.jmx },
@@ -128,10 +131,10 @@ function withCustomZooCfg(launch: JvmLaunch, server: MemberServer): LaunchPlan {
 }
 
 function listJvmFlags(server: MemberServer, configuration: ValidConfiguration): readonly string[] {
-  const { settings, installation, confFiles, userScripts, certainJvmFlags, isStandalone, version } = server;
+  const { settings, installation, confFiles, certainJvmFlags, isStandalone, version } = server;
   const { heap, logging, guard, dnsCache, archive, runtimeFlags, extra } = configuration;
   return [
-    ...heapFlags(heap, userScripts),
+    ...heap.flags,
     ...outOfMemoryFlags(installation.java, certainJvmFlags),
     ...logging.flags,
     ...(isStandalone ? [] : [...syncFlags(version), ...commitWorkerFlags(server)]),

@@ -74,7 +74,7 @@ export function renderPlan(
       : renderDynamicVolume(server, zooCfg, outcome);
   return {
     ensemble,
-    heap: configuration.heap,
+    heap: configuration.heap.expected,
     version,
     directories: listDirectories(server, configFiles),
     // Every startup rewrites the configuration files, so they need not survive a power failure.

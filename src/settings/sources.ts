@@ -21,6 +21,8 @@ export interface Origin {
   readonly isFromMemberLine?: true;
   /** The title of the image that defines the variable or default, if it is not zk-bootstrap. */
   readonly image?: string;
+  /** The translated value with which `text` begins, if a native value was appended to one. */
+  readonly appendedTo?: Origin;
 }
 
 /** Settings that compat/ translated from another image's variables or from a user-supplied zoo.cfg. */
@@ -73,7 +75,7 @@ function chooseOrigin(name: SettingName, sources: SettingSources): Origin | Prob
   const { separator, parser }: SettingDefinition = settingsTable[name];
   if (separator === undefined || isProblem(native)) return native;
   if (isProblem(translated)) return translated;
-  const joined = { ...native, text: `${translated.text}${separator}${native.text}` };
+  const joined = { ...native, text: `${translated.text}${separator}${native.text}`, appendedTo: translated };
   // An invalid part stays separate, so that the error and its fix refer to one variable.
   const isInvalid = ({ text }: Origin): boolean => !parser.parse(text).ok;
   return isInvalid(joined) ? ([translated, native].find(isInvalid) ?? joined) : joined;

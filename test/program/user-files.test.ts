@@ -101,7 +101,7 @@ describe("the user's scripts", () => {
 
   it('validates the flags', async () => {
     using server = createServer({ 'java.env': 'JVMFLAGS=-Xmx1gb\n' });
-    expect(printedIds((await server.start()).stderr)).toContain('invalid-heap-flag');
+    expect((await server.start()).stderr).toContain('warning[invalid-heap-flag]');
   });
 
   it.skipIf(!isRoot)("rejects a script that root can read but the server's user cannot", async () => {

@@ -6,11 +6,12 @@ import { isProblem, type Problem, quote } from '../../base/problem.ts';
 import { displayName, nativeName, type Settings } from '../../settings/resolve.ts';
 import { settingsTable } from '../../settings/table.ts';
 import type { JvmFlag } from './flags.ts';
-import { findScript, type Script } from './scripts.ts';
 
 export interface ResolvedHeapSize extends HeapSize {
   /** The JVM flag that sets this size, or undefined if it comes from ZK_HEAP_SIZE. */
   readonly sourceFlag: JvmFlag | undefined;
+  /** True if that flag is -XX:MaxRAMPercentage. */
+  readonly isFromPercentageFlag?: boolean;
 }
 
 export interface ServerHeap {
@@ -76,6 +77,16 @@ function fitMaximum(max: ResolvedHeapSize, settings: Settings, ceilingBytes: num
 /** The percentage in the default of ZK_HEAP_SIZE, `60% or 2G`. */
 export const defaultHeapPercent = Number.parseInt(settingsTable.heapSize.default, 10);
 
+/** Returns the heap for the default of ZK_HEAP_SIZE. */
+export function defaultHeap(memoryLimitBytes: number | undefined): ServerHeap {
+  const { parser, default: text } = settingsTable.heapSize;
+  const parsed = parser.parse(text);
+  const size = parsed.ok ? heapSize(parsed.value, memoryLimitBytes) : undefined;
+  if (size === undefined) throw new Error(`the default heap ${text} needs a size`);
+  const max = { ...size, sourceFlag: undefined };
+  return { max, initial: max };
+}
+
 function resolveHeapSetting(
   settings: Settings,
   memoryLimitBytes: number | undefined,
@@ -131,7 +142,7 @@ export function heapSize(heap: Heap, memoryLimitBytes: number | undefined): Heap
   return percentOf(memoryLimitBytes, heap.percent);
 }
 
-function percentOf(bytes: number, percent: number): HeapSize {
+export function percentOf(bytes: number, percent: number): HeapSize {
   const mebibytes = Math.max(1, Math.floor((bytes * percent) / 100 / mebibyte));
   return { text: `${mebibytes}m`, bytes: mebibytes * mebibyte };
 }
@@ -157,19 +168,6 @@ export function parseLastHeapFlag(
   const lacksUnit = bound === 'max' && unit === '' && Number(count) < mebibyte;
   if (count === undefined || lacksUnit) return invalidFlag(sourceFlag, settings);
   return { text, bytes: Number(count) * 1024 ** units.indexOf(unit.toLowerCase()), sourceFlag };
-}
-
-/**
- * Returns the flags for the heap. If a script mentions a maximum, the initial size is left to the JVM: the script may
- * compute a smaller maximum than the resolved one, and the JVM does not start with an initial size above the maximum.
- */
-export function heapFlags(
-  { max, initial, maxYoung }: ServerHeap,
-  userScripts: readonly Script[],
-): readonly string[] {
-  const mayLowerMaximum = findScript(userScripts, /-Xmx|-XX:MaxHeapSize/) !== undefined;
-  if (mayLowerMaximum) return [`-Xmx${max.text}`];
-  return [`-Xmx${max.text}`, `-Xms${initial.text}`, ...(maxYoung ? [`-XX:MaxNewSize=${maxYoung.text}`] : [])];
 }
 
 function invalidFlag({ flag, from }: JvmFlag, settings: Settings): Problem {

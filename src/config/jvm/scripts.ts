@@ -28,16 +28,22 @@ const branching = /\b(?:if|case|for|while|function|return)\b|&&|\|\||\(\)/;
 /** Returns every flag that the script may pass to the server, including those that it first stores in another variable. */
 export function possibleFlags(script: Script): readonly JvmFlag[] {
   const code = readCode(script).replace(clientAssignment, '');
-  // zkEnv.sh turns ZK_SERVER_HEAP, a number of MiB, into an -Xmx flag that precedes all other flags.
-  const heapMebibytes = /\bZK_SERVER_HEAP=["']?(\d+)\b/.exec(code)?.[1];
-  const heapFlags = heapMebibytes === undefined ? '' : `-Xmx${heapMebibytes}m`;
-  return extractFlags(script.path, `${heapFlags} ${code}`);
+  return extractFlags(script.path, `${convertServerHeap(code)} ${code}`);
 }
 
 /** Returns the flags that the script passes to the server on every run. For a script with branches, returns none. */
 export function certainFlags(script: Script): readonly JvmFlag[] {
   const code = readCode(script);
-  return branching.test(code) ? [] : extractFlags(script.path, code.match(serverAssignment)?.join(' ') ?? '');
+  if (branching.test(code)) return [];
+  return extractFlags(
+    script.path,
+    [convertServerHeap(code), ...(code.match(serverAssignment) ?? [])].join(' '),
+  );
+}
+
+/** zkEnv.sh turns ZK_SERVER_HEAP, a number of MiB, into an -Xmx flag that precedes all other flags. */
+function convertServerHeap(code: string): string {
+  return [...code.matchAll(/\bZK_SERVER_HEAP=["']?(\d+)\b/g)].map(([, size]) => `-Xmx${size}m`).join(' ');
 }
 
 /** True if a script may skip the flag, or computes its value. An extracted flag ends at its first quote. */
@@ -51,6 +57,17 @@ export function isDecidedByScript(scripts: readonly Script[], { flag, from }: Jv
 /** Returns the path of the first script whose code, without comments, matches the pattern. */
 export function findScript(scripts: readonly Script[], pattern: RegExp): string | undefined {
   return scripts.find((script) => pattern.test(readCode(script)))?.path;
+}
+
+/** Returns the path of a script that mentions a heap size. */
+export function findHeapScript(scripts: readonly Script[]): string | undefined {
+  return findScript(scripts, /-Xm[sx]|-XX:(?:Max|Initial)HeapSize|\bZK_SERVER_HEAP\b/);
+}
+
+/** True if a script mentions a heap size, or runs code that is not in its text. */
+export function maySetHeap(scripts: readonly Script[]): boolean {
+  const runsOtherCode = /(?:^|[;&|{()]|\b(?:then|else|do))\s*(?:\.|source|eval)\s/m;
+  return (findHeapScript(scripts) ?? findScript(scripts, runsOtherCode)) !== undefined;
 }
 
 /** Returns the path of a script that sets JAVA_HOME, which can make zkServer.sh select a different Java runtime. */

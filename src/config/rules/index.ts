@@ -7,6 +7,7 @@ import type { CustomConfig } from '../../compat/custom-config/index.ts';
 import type { Ensemble } from '../../settings/members.ts';
 import { parseProperties } from '../../zookeeper/zoo-cfg.ts';
 import type { ConfigContext } from '../context.ts';
+import { deferToScript } from '../jvm/choose-heap.ts';
 import type { ServerHeap } from '../jvm/heap.ts';
 import { authRules } from './auth.ts';
 import { dynamicRules } from './dynamic.ts';
@@ -50,7 +51,9 @@ export function checkRules(
     ...runRules(settingRules(context.mode), context),
     ...explainStaticMembership(context),
     ...(ensemble ? runRules(ensembleRules, { ...context, ensemble }) : []),
-    ...(heap ? runRules(memoryRules, { ...context, heap }) : []),
+    ...(heap ? runRules(memoryRules, { ...context, heap }) : []).map((problem) =>
+      deferToScript(problem, context),
+    ),
   ];
 }
 

@@ -3,6 +3,7 @@
 
 import { displayName, nativeName } from '../../settings/resolve.ts';
 import { defaultHeapPercent, heapSize } from '../jvm/heap.ts';
+import { isDecidedByScript } from '../jvm/scripts.ts';
 import { formatAssignment, type HeapContext, type Rules } from './rule.ts';
 
 /** The share of the memory limit that the heap may use. */
@@ -37,18 +38,18 @@ export const memoryRules = {
       const { subject, assignment, fix } = describeLargeHeap(context, limit);
       const owner = limit === ownLimit ? "the container's" : "a parent cgroup's";
       const message = `${assignment} is more than ${maxHeapFraction * 100} % of ${owner} memory limit of ${mebibytes(limit)} MiB; the JVM, the probes and the page cache need the rest`;
-      return { subject, message, fix };
+      return { subject, message, fix, ...(heap.max.isFromPercentageFlag && { isExemptFromStrict: true }) };
     },
   },
   'heap-given-twice': {
     severity: 'warning',
     reads: ['heapSize', 'jvmFlags'],
     withCustomConfig: 'advisory',
-    find({ settings, heap: { max }, memoryLimitBytes }) {
+    find({ settings, heap: { max }, memoryLimitBytes, userScripts }) {
       const { sourceFlag } = max;
       const settingHeap = heapSize(settings.values.heapSize, memoryLimitBytes);
       if (sourceFlag === undefined || settings.origins.heapSize?.source === 'default') return undefined;
-      if (settingHeap?.bytes === max.bytes) return undefined;
+      if (settingHeap?.bytes === max.bytes || isDecidedByScript(userScripts, sourceFlag)) return undefined;
       return {
         subject: displayName(settings, 'heapSize'),
         message: `${formatAssignment(settings, 'heapSize')} has no effect; ${sourceFlag.flag} in ${sourceFlag.from} takes precedence`,
@@ -74,8 +75,11 @@ export const memoryRules = {
 
 /** Says where the operator set the maximum heap, and how to make it fit the limit. */
 function describeLargeHeap({ settings, heap }: HeapContext, limitBytes: number) {
-  const { sourceFlag } = heap.max;
-  const lowerIt = `set it to at most ${mebibytes(limitBytes * maxHeapFraction)}m`;
+  const { sourceFlag, isFromPercentageFlag } = heap.max;
+  const highest = isFromPercentageFlag
+    ? maxHeapFraction * 100
+    : `${mebibytes(limitBytes * maxHeapFraction)}m`;
+  const lowerIt = `set it to at most ${highest}`;
   if (sourceFlag)
     return {
       subject: sourceFlag.from,

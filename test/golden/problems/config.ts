@@ -6,6 +6,8 @@ import { classifyExtraKeys } from '../../../src/config/extra-keys.ts';
 import { commandLineJvmFlags } from '../../../src/config/jvm/flags.ts';
 import { resolveHeap } from '../../../src/config/jvm/heap.ts';
 import { strictModeError } from '../../../src/server/report.ts';
+import { buildPlan } from '../../../src/server/validate.ts';
+import { buildImageServer } from '../../support/fixtures/dialects.ts';
 import { findRuleProblems } from '../../support/fixtures/rules.ts';
 import { buildSettings } from '../../support/fixtures/settings.ts';
 import { ruleCases } from '../../unit/config/rules/cases.ts';
@@ -36,6 +38,15 @@ export const configProblems: readonly ProblemCase[] = [
     id: 'heap-exceeds-limit',
     problems: () =>
       findRuleProblems({}, { jvmEnvironment: { JVMFLAGS: '-Xmx4G' }, memoryLimitBytes: 2 * 1024 ** 3 }),
+  },
+  {
+    id: 'heap-percentage-ignored',
+    problems: () =>
+      [{}, { ZK_HEAP_SIZE: '1g' }].flatMap(
+        (heap) =>
+          buildPlan(buildImageServer({ ZOO_MY_ID: '1', JVMFLAGS: '-XX:MaxRAMPercentage=25', ...heap }))
+            .problems,
+      ),
   },
   heapCase('invalid-heap-flag', { ZK_JVM_FLAGS: '-Xmx60%' }),
   heapCase('heap-share-without-limit', { ZK_HEAP_SIZE: '60%' }),

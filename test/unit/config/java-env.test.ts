@@ -2,10 +2,10 @@
 import { spawnSync } from 'node:child_process';
 import { describe, expect, it } from 'vitest';
 import { type JvmLaunch, javaEnvVariables, renderJavaEnv } from '../../../src/config/java-env.ts';
-import { commandLineJvmFlags, type JvmEnvironment } from '../../../src/config/jvm/flags.ts';
-import { heapFlags, resolveHeap } from '../../../src/config/jvm/heap.ts';
+import { chooseHeap } from '../../../src/config/jvm/choose-heap.ts';
+import type { JvmEnvironment } from '../../../src/config/jvm/flags.ts';
 import { publishedPath } from '../../../src/zookeeper/published-state.ts';
-import { buildSettings } from '../../support/fixtures/settings.ts';
+import { buildHost, buildServer } from '../../support/fixtures/settings.ts';
 
 const launch: JvmLaunch = {
   logDir: '/logs',
@@ -98,11 +98,10 @@ describe('renderJavaEnv', () => {
 describe('the effective heap on the zkServer.sh command line', () => {
   /** Returns the last JVM flag with the prefix. zkEnv.sh puts its own -Xmx1000m first. */
   function lastFlag(prefix: string, environment: Readonly<Record<string, string>>, jvm: JvmEnvironment) {
-    const settings = buildSettings(environment);
-    const resolved = resolveHeap(settings, commandLineJvmFlags(settings, jvm), undefined);
-    if ('id' in resolved) throw new Error(resolved.message);
+    const server = buildServer(environment, buildHost('zk-0'), { jvmEnvironment: jvm });
+    const heapFlags = chooseHeap(server).choice?.flags ?? [];
     const { serverFlags, flags } = sourceInShell(
-      render({ flags: [...heapFlags(resolved, []), ...(settings.values.jvmFlags ?? [])] }),
+      render({ flags: [...heapFlags, ...(server.settings.values.jvmFlags ?? [])] }),
       jvm,
     );
     const all = `-Xmx1000m ${serverFlags} ${flags}`.split(' ');
