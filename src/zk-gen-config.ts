@@ -64,7 +64,8 @@ const options = {
   },
   all: {
     about: 'Print the files for every member and verify that their member lists match',
-    excludes: ['for-ordinal'],
+    // This machine has only one member's files to compare.
+    excludes: ['for-ordinal', 'check'],
   },
   wait: {
     about: 'Also prepare the volume and wait for peers if necessary, as zk-entrypoint does',

@@ -431,6 +431,7 @@ describe('an invalid command line', () => {
     ['a flag without a value', ['--for-ordinal'], 'flag-needs-value'],
     ['--print with --check', ['--print', '--check'], 'conflicting-flags'],
     ['--print with --wait', ['--print', '--wait'], 'conflicting-flags'],
+    ['--all with --check', ['--check', '--all'], 'conflicting-flags'],
     ['--all with --for-ordinal', ['--all', '--for-ordinal=1'], 'conflicting-flags'],
     ['--json without an output mode', ['--json'], 'flag-needs-flag'],
     ['a non-numeric ordinal', ['--for-ordinal=one'], 'invalid-value'],
