@@ -23,7 +23,7 @@ import {
 } from '../config/java-env.ts';
 import type { HeapChoice } from '../config/jvm/choose-heap.ts';
 import { outOfMemoryFlags, syncFlags } from '../config/jvm/default-flags.ts';
-import { commitWorkerFlags, keptInliningFlags } from '../config/jvm/few-cpus.ts';
+import { commitWorkerFlags } from '../config/jvm/few-cpus.ts';
 import { clientMaxBufferFlags, serverMaxBufferFlags } from '../config/jvm/max-buffer.ts';
 import { snapshotTrustFlags } from '../config/jvm/snapshot-trust.ts';
 import { identityAfter, type PlannedFile } from '../volume/changes/next-state.ts';
@@ -142,7 +142,6 @@ function listJvmFlags(server: MemberServer, configuration: ValidConfiguration): 
     ...dnsCache.flags,
     ...(archive.flag ? [archive.flag] : []),
     ...runtimeFlags,
-    ...keptInliningFlags(server),
     ...jaasFlags(settings.values, confFiles),
     ...serverMaxBufferFlags(settings),
     // The user's flags come last, so that they take precedence.

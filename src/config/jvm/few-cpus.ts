@@ -7,18 +7,6 @@ import { findKeyOrFlag } from './flags.ts';
 /** Flags that change the JVM's CPU count, and options files, which may contain any flag. */
 const overridingFlag = /^(?:-XX:(?:ActiveProcessorCount=|-UseContainerSupport$|(?:Flags|VMOptionsFile)=)|@)/;
 
-const earlierInliningLimits: readonly string[] = ['-XX:FreqInlineSize=50', '-XX:InlineSmallCode=500'];
-
-/**
- * Keeps the inlining limits that an earlier release wrote to a read-only java.env. They are not a default, because they
- * shorten the warm-up at a permanent cost in CPU time (docs/java.md).
- */
-export function keptInliningFlags(context: ConfigContext): readonly string[] {
-  const isSetByUser = context.allJvmFlags.some(({ flag }) => earlierInliningLimits.includes(flag));
-  const isInJavaEnv = readOnlyJavaEnv(context)?.includes(earlierInliningLimits.join(' '));
-  return isInJavaEnv && !isSetByUser ? earlierInliningLimits : [];
-}
-
 /**
  * Saves a thread hand-over for each read. A member's commit processor passes reads to one worker thread per CPU. With a single
  * worker, reads already run one at a time and writes wait for them, so removing it cannot delay another request. With two
@@ -29,7 +17,7 @@ export function commitWorkerFlags(context: ConfigContext): readonly string[] {
   const key = 'commitProcessor.numWorkerThreads';
   // A line in a user-supplied zoo.cfg needs no check, because ZooKeeper copies it over the system property.
   const isSetByUser = findKeyOrFlag(settings, allJvmFlags, key) !== undefined;
-  // Earlier releases have a different commit processor.
+  // Earlier ZooKeeper releases have a different commit processor.
   if (isSetByUser || version === undefined || !isAtLeast(version, '3.6.0')) return [];
   if (allJvmFlags.some(({ flag }) => overridingFlag.test(flag))) return [];
   const noWorkers = `-Dzookeeper.${key}=0`;
@@ -37,7 +25,7 @@ export function commitWorkerFlags(context: ConfigContext): readonly string[] {
   return removesWorker ? [noWorkers] : [];
 }
 
-/** Startup fails if it has to change a read-only java.env, which may have been generated with other CPUs or by an earlier release. */
+/** Startup fails if it has to change a read-only java.env, which may have been generated with other CPUs. */
 function readOnlyJavaEnv({ confFiles }: ConfigContext): string | undefined {
   const javaEnv = confFiles['java.env'];
   return javaEnv?.isReadOnly && javaEnv.author === 'toolkit' ? javaEnv.text : undefined;

@@ -28,25 +28,3 @@ it.each<[string, Record<string, string>, ServerOverrides, boolean]>([
   });
   expect(files.get(path)?.includes(flag(0))).toBe(isRemoved);
 });
-
-const limits = '-XX:FreqInlineSize=50 -XX:InlineSmallCode=500';
-
-it.each<[string, Record<string, string>, ServerOverrides, string]>([
-  ['leaves inlining to the JVM', {}, {}, ''],
-  ['adds no inlining limits to a read-only java.env', {}, readOnly(''), ''],
-  ["keeps the inlining limits of an earlier release's read-only java.env", {}, readOnly(limits), limits],
-  [
-    'drops them from a writable java.env',
-    {},
-    { confFiles: { 'java.env': { path, text: limits, author: 'toolkit' } } },
-    '',
-  ],
-  ["does not repeat the user's inlining limits", { ZK_JVM_FLAGS: limits }, readOnly(limits), limits],
-])('%s', (_title, environment, machine, expected) => {
-  const files = renderFiles({ ZK_REPLICAS: '1', ...environment }, buildHost('zk-0'), {
-    cpuCount: 2,
-    ...machine,
-  });
-  const flags = files.get(path)?.match(/-XX:\w*Inline\w*=\d+/g) ?? [];
-  expect(flags.join(' ')).toBe(expected);
-});
