@@ -58,6 +58,12 @@ it.each([false, true])(
   },
 );
 
+it('warns under an init and a shell', async () => {
+  await using project = openProject({ init: true });
+  const { stderr } = await project.shell(composeRun.replace('zk-restore -', "sh -c 'cat | zk-restore -'"));
+  expect(printedIds(stderr)).toContain(id);
+});
+
 it('does not warn on named volumes', async () => {
   await using project = openProject({ volumes: ['data:/data', 'logs:/datalog'] });
   expect(printedIds((await project.shell(composeRun)).stderr)).not.toContain(id);
@@ -67,7 +73,9 @@ it('does not warn on named volumes', async () => {
 it('does not warn under exec', async () => {
   await using project = openProject({ command: ['sleep', 'infinity'] });
   await project.shell('docker compose up --detach');
-  const { stderr } = await project.shell(composeRun.replace('run --rm', 'exec'));
+  const { stderr } = await project.shell(
+    composeRun.replace('run --rm', 'exec').replace('zk-restore -', "sh -c 'cat | zk-restore -'"),
+  );
   expect(stderr).toContain(': staged: ');
   expect(printedIds(stderr)).not.toContain(id);
 });

@@ -21,8 +21,8 @@ function createServer(
   return server;
 }
 
-/** The container's shell is PID 1. Under `exec`, a command is neither that process nor its child. */
-const underExec = (command: string) => `(${command}; exit); exit`;
+/** Like `exec`, this starts the command in another session than the container's shell. */
+const underExec = (command: string) => `setsid --fork --wait ${command}`;
 
 async function previewStrictly(server: Deployment) {
   const { status, stderr } = await server.run('zk-gen-config --print --strict --heap=256m');
@@ -175,6 +175,12 @@ describe.runIf(isRoot)('zk-restore', () => {
     it.each([
       ['PID 1', 'exec zk-restore BACKUP', 1],
       ['the child of an init', 'zk-restore BACKUP; exit', 1],
+      ['a descendant of an init', 'sh -c "cat BACKUP | zk-restore -"; exit', 1],
+      [
+        'a descendant of an init that starts a new session',
+        'exec setsid setsid --fork --wait sh -c "cat BACKUP | zk-restore -"',
+        1,
+      ],
       ['a dry run', 'exec zk-restore --dry-run BACKUP', 0],
     ])('warns about an unused anonymous volume as %s: %s', async (_title, command, count) => {
       using server = createServer('container');

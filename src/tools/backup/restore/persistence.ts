@@ -1,4 +1,5 @@
 // Warns if zk-restore writes to storage that is removed with its container, so that the server may never see the backup.
+import { ignoreErrors, readText } from '../../../base/files.ts';
 import { lacksMountedVolume, readContainerMounts, readHost } from '../../../base/host.ts';
 import { editAdvice, type Problem } from '../../../base/problem.ts';
 import { checkOnVolume } from '../../../server/load-settings.ts';
@@ -18,9 +19,26 @@ export function checkRestorePersists({ settings, dirs }: LocalTarget, isDryRun: 
   const forBoth = (fix: string): string =>
     `in a temporary container, ${repeatOnServerVolumes}; in the server's own container, ${fix}`;
   if (problem) return [{ ...problem, ...editAdvice(problem, forBoth) }];
-  // An init, such as Docker's, runs the container's command as its child. Under `exec`, the parent's PID is 0.
-  const isContainerCommand = [process.pid, process.ppid].includes(1) && readContainerMounts(host).length > 0;
+  const isContainerCommand = readContainerMounts(host).length > 0 && isStartedWithContainer();
   return isContainerCommand && !isDryRun ? checkUnusedStorage(resolveLayout(dirs).dataDir) : [];
+}
+
+/**
+ * A container's command descends from PID 1, through any init and shells. Under `exec`, the ancestry ends at PID 0 instead.
+ * A container runtime makes PID 1 a session leader. Any other PID 1 is a sandbox's agent, whose other sessions are logins.
+ */
+function isStartedWithContainer(): boolean {
+  let pid = process.pid;
+  while (pid > 1) pid = readProcess(pid).parent;
+  return pid === 1 && [1, readProcess(process.pid).session].includes(readProcess(1).session);
+}
+
+/** Returns zeros for a process that has exited or is hidden. */
+function readProcess(pid: number): { readonly parent: number; readonly session: number } {
+  const stat = ignoreErrors(() => readText(`/proc/${pid}/stat`)) ?? '';
+  // The line starts with `PID (NAME) STATE PARENT GROUP SESSION`, and NAME may contain anything.
+  const [, parent = 0, session = 0] = /^.*\) \S (\d+) \d+ (\d+)/s.exec(stat) ?? [];
+  return { parent: Number(parent), session: Number(session) };
 }
 
 /** Only a server's files show that the server's container shares an anonymous volume. */
