@@ -142,3 +142,9 @@ function writeHolder(descriptor: number): void {
 export function readHolder(path: string): string {
   return ignoreErrors(() => readText(path).trim()) || 'another process';
 }
+
+/** Returns the PID of the process that holds the lock, if that process runs on this host. */
+export function findLocalHolder(path: string): number | undefined {
+  const [, host, pid] = /^(.*), process (\d+),/.exec(readHolder(path)) ?? [];
+  return host === hostname() && isLocked(path) ? Number(pid) : undefined;
+}

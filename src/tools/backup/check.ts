@@ -5,6 +5,7 @@ import type { Problem } from '../../base/problem.ts';
 import type { DataSet, Log } from '../../zookeeper/data/files.ts';
 import { type Damage, type DataState, loadState } from '../../zookeeper/data/state.ts';
 import { maxZxid } from '../../zookeeper/data/zxid.ts';
+import type { Manifest } from './archive/manifest.ts';
 import { lastCertainZxid } from './fuzzy-snapshot.ts';
 import {
   dataWarning,
@@ -15,6 +16,7 @@ import {
   rejection,
   snapshotAhead,
   snapshotOnly,
+  sourceUnconfirmed,
 } from './problems.ts';
 
 /** A server accepts records that exceed jute.maxbuffer by jute.maxbuffer.extrasize, which is at least this many bytes. */
@@ -69,6 +71,11 @@ export function findDataWarnings(subject: string, state: DataState, maxBuffer: n
     warnings.push(largeRecord(subject, file?.largestRecordPath, largestRecordBytes, maxBuffer));
   }
   return warnings;
+}
+
+/** Warns if the backup can lack writes from before it was taken. */
+export function findStaleWarnings(subject: string, manifest: Manifest | undefined): readonly Problem[] {
+  return manifest?.sourceState === 'unconfirmed' ? [sourceUnconfirmed(subject, manifest)] : [];
 }
 
 /**

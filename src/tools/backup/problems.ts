@@ -6,6 +6,7 @@ import { quoteForShell } from '../../base/shell.ts';
 import type { DataFile, Log } from '../../zookeeper/data/files.ts';
 import type { Damage } from '../../zookeeper/data/state.ts';
 import { zxidText } from '../../zookeeper/data/zxid.ts';
+import type { Manifest } from './archive/manifest.ts';
 import { formatPath } from './format.ts';
 
 const maxShownPathLength = 1024;
@@ -238,4 +239,15 @@ export function rejection(problems: Problem | readonly Problem[]): OperationalEr
 
 export function hasProblemId(error: unknown, id: Problem['id']): error is OperationalError {
   return error instanceof OperationalError && error.problems[0]?.id === id;
+}
+
+export function sourceUnconfirmed(subject: string, { last }: Pick<Manifest, 'last'>): Problem {
+  const lastTime = last.time === null ? '' : ` (${last.time})`;
+  return {
+    id: 'backup-source-stale',
+    severity: 'warning',
+    subject,
+    message: `${subject}: the member was not serving, or could not be queried, at the time of the backup; the backup can lack any write after zxid ${last.zxid}${lastTime}`,
+    fix: 'if another member or backup has a higher zxid, use that instead; zk-ok --all shows which members are serving',
+  };
 }

@@ -10,7 +10,7 @@ import type { LocalTarget } from '../../server/target/directories.ts';
 import type { Command, Invocation } from '../../settings/cli/dispatch.ts';
 import { renderManifest } from './archive/manifest.ts';
 import { openSource } from './archive/source.ts';
-import { findDataWarnings } from './check.ts';
+import { findDataWarnings, findStaleWarnings } from './check.ts';
 import { checkSourceFlags } from './check-flags.ts';
 import { runCli, withLocalTarget } from './cli.ts';
 import { backUp } from './create/run.ts';
@@ -86,6 +86,7 @@ async function verify({ options, flags, args: [path] }: Invocation): Promise<voi
   const { text, json, manifest, state } = await verifyBackup(source);
   const { settings } = readSettings(flags, process.env, readHost(process.env));
   logProblems(backupSpec.name, findDataWarnings(source.path, state, findMaxBuffer(settings, manifest)));
+  logProblems(backupSpec.name, findStaleWarnings(source.path, manifest));
   writeStdout(options.has('json') ? json : text);
 }
 

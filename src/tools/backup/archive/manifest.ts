@@ -20,7 +20,17 @@ export interface Manifest {
   readonly last: { readonly zxid: string; readonly time: string | null };
   /** The server's jute.maxbuffer; absent if it is the default, and in backups of earlier releases. */
   readonly maxBuffer?: number;
+  /** Absent in backups of earlier releases. */
+  readonly sourceState?: SourceState;
 }
+
+/**
+ * What was known about the server when the backup started.
+ * - `serving`: it was serving clients, so the backup has the writes up to that time.
+ * - `single`: it was not seen serving, but its volume lists no other voter that could have accepted writes.
+ * - `unconfirmed`: it is a member that was not seen serving, so the backup can lack any write after its last transaction.
+ */
+export type SourceState = 'serving' | 'single' | 'unconfirmed';
 
 export const manifestPath = 'manifest.json';
 /** The last file in a backup. An archive without it is truncated. */

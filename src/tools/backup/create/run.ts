@@ -32,6 +32,7 @@ import { readApiAccess } from './pod-exec.ts';
 import { backUpPods, selectPodFlags } from './pods.ts';
 import { noApiAccess } from './problems.ts';
 import { readSource } from './read-source.ts';
+import { querySource } from './source-state.ts';
 import { findSourceWarnings } from './source-volume.ts';
 import { writeArchive } from './write.ts';
 
@@ -64,16 +65,18 @@ async function backUpVolume(
   const time = new Date();
   const { settings } = target;
   const dirs = requireSourceDirs(target);
+  const resolveSourceState = await querySource(dirs, settings);
   using source = await readSource(dirs, settings, { includeOlder: options.has('all') });
   const { volume, state, files } = source;
   const maxBuffer = findMaxBuffer(settings);
   logProblems(name, findDataWarnings(formatDirs(dirs), state, maxBuffer));
-  logProblems(name, findSourceWarnings(volume, dirs.dataDir, state.last.timeMs));
 
   const manifest = {
     ...buildManifest(time, volume, state, settings, host),
     ...(maxBuffer !== defaultMaxBuffer && { maxBuffer }),
+    sourceState: resolveSourceState(volume, state.last.zxid),
   };
+  logProblems(name, findSourceWarnings(volume, dirs.dataDir, manifest));
   const totalBytes = files.reduce((sum, file) => sum + file.bytes, 0);
   const history = await readCurrentHistory(volume, state.last.zxid, surveyPeers);
   const read = (file: string): string | undefined =>

@@ -14,7 +14,9 @@ import { readVolume } from '../../../volume/read.ts';
 import type { History } from '../../../volume/records/history.ts';
 import { resolveVolumeState } from '../../../volume/state.ts';
 import type { DataDirs, Volume } from '../../../volume/volume.ts';
-import { type MemberList, toMembers } from '../../../zookeeper/member-list.ts';
+import { type ListedServer, type MemberList, toMembers } from '../../../zookeeper/member-list.ts';
+import type { Manifest } from '../archive/manifest.ts';
+import { findStaleWarnings } from '../check.ts';
 import { rejection, unreadable } from '../problems.ts';
 import { logsMissing, sourceRemoved, sourceStale } from './problems.ts';
 
@@ -81,9 +83,26 @@ export function isSoleVoter(dirs: DataDirs, settings: Settings): boolean {
   return typeof input.state.history?.volumeId === 'string' && findRedundancy(input) === 'none';
 }
 
-/** Warns if the volume may be out of date, because its server was removed or has been inactive. */
-export function findSourceWarnings(volume: Volume, dataDir: string, lastWriteMs = 0): readonly Problem[] {
+/** Returns the volume's own server and the others, from the stored list, the last startup, or another image's data. */
+export function readRecordedMembers(
+  volume: Volume,
+  dataDir: string,
+): { readonly own: ListedServer | undefined; readonly others: readonly ListedServer[] } {
+  const { history, lastServed } = resolveVolumeState(volume);
+  const list = readStoredList(history, dataDir) ?? history?.started.members ?? lastServed?.members;
+  const myId = history?.started.id ?? Number(volume.myId);
+  return {
+    own: list?.servers.get(myId),
+    others: [...(list?.servers.values() ?? [])].filter(({ id }) => id !== myId),
+  };
+}
+
+/** Warns if the volume may be out of date, because its server was removed, is not serving, or has been inactive. */
+export function findSourceWarnings(volume: Volume, dataDir: string, manifest: Manifest): readonly Problem[] {
   if (isRemoved(volume, dataDir)) return [sourceRemoved(dataDir)];
+  if (manifest.sourceState === 'serving') return [];
+  if (manifest.sourceState === 'unconfirmed') return findStaleWarnings(dataDir, manifest);
+  const lastWriteMs = Date.parse(manifest.last.time ?? '') || 0;
   // A member rewrites its currentEpoch file whenever it joins a leader, so that file's time also shows activity.
   const lastActiveAtMs = Math.max(lastWriteMs, volume.fingerprint.epoch?.writtenMs ?? 0);
   return lastActiveAtMs > 0 && Date.now() - lastActiveAtMs > staleAfterMs

@@ -6,7 +6,7 @@
 import { existsSync } from 'node:fs';
 import { findLockFailure, type Lock, lockFile, tryLockDirectory } from '../../../base/lock.ts';
 import { logInfo, logProblems } from '../../../base/log.ts';
-import { exitCodes, OperationalError } from '../../../base/problem.ts';
+import { exitCodes, OperationalError, type Problem } from '../../../base/problem.ts';
 import { beginUninterruptibleWork } from '../../../base/signals.ts';
 import { parseOptionValues, type RawOptions } from '../../../settings/cli/option-values.ts';
 import type { Settings } from '../../../settings/resolve.ts';
@@ -23,7 +23,7 @@ import type { DataState } from '../../../zookeeper/data/state.ts';
 import { scratchDirectory } from '../archive/extract.ts';
 import { type Backup, readBackup } from '../archive/read.ts';
 import { failOnRead, openSource, type Source } from '../archive/source.ts';
-import { findDataWarnings, findTruncatedLogs } from '../check.ts';
+import { findDataWarnings, findStaleWarnings, findTruncatedLogs } from '../check.ts';
 import { formatContents } from '../contents.ts';
 import { formatPoint } from '../format.ts';
 import { findMaxBuffer } from '../max-buffer.ts';
@@ -102,6 +102,7 @@ async function restore(
   const approval = await approveRestore(options, dirs, surveyPeers);
   if (approval) {
     const { backup, state } = await stageRestore(source, target, approval, destination);
+    logProblems(name, checkStaleness(backup, target));
     logResult(backup, 'staged', state, destination.settings);
     logInfo(name, options.has('for-startup') ? clientAdviceAtStartup : clientAdvice);
   }
@@ -133,7 +134,11 @@ async function dryRun(
   const backup = await readBackup(source, scratch && { snapshot: scratch.path, log: scratch.path });
   const state = loadRestoreState(backup, target);
   const isTruncated = findTruncatedLogs(state.logs, state.snapshot?.zxid).length > 0;
-  const integrity = isTruncated ? 'truncated' : 'whole';
+  const staleWarnings = checkStaleness(backup, target);
+  logProblems(name, staleWarnings);
+  // With a target, `whole` would claim that the backup has every write up to that point.
+  const completeness = target && staleWarnings.length > 0 ? 'intact' : 'whole';
+  const integrity = isTruncated ? 'truncated' : completeness;
   // A salvage reads only up to the first loss, so the integrity of that part says nothing about the volume.
   logResult(backup, options.has('salvage') ? 'salvageable' : integrity, state, settings);
   // This precedes the approval, because the first dry run of a procedure ends with `restore-over-data`.
@@ -142,6 +147,13 @@ async function dryRun(
   if (approval) rejectOtherServer(dirs, otherVolume);
   // The epoch is not needed here, but a real restore fails if it would exceed the maximum, so the dry run must fail too.
   if (approval) chooseEpochAbove(backup, dirs, approval.peers);
+}
+
+/** Even a member that was not serving has every write up to its last transaction, so an earlier target is not affected. */
+function checkStaleness({ path, manifest }: Backup, target: Target | undefined): readonly Problem[] {
+  const lastWriteMs = Date.parse(manifest?.last.time ?? '');
+  const isCovered = target !== undefined && (!('timeMs' in target) || target.timeMs < lastWriteMs);
+  return isCovered ? [] : findStaleWarnings(path, manifest);
 }
 
 function warnIfLockingFails({ dataDir }: DataDirs): void {
@@ -185,10 +197,9 @@ async function applyPendingRestore(dirs: DataDirs, heldLock?: Lock): Promise<voi
   }
 }
 
-/** @param result `whole` is the output's word for a backup that is intact */
 function logResult(
   { path, contents }: Backup,
-  result: 'whole' | 'truncated' | 'salvageable' | 'staged',
+  result: 'whole' | 'intact' | 'truncated' | 'salvageable' | 'staged',
   state: DataState,
   settings: Settings,
 ): void {
