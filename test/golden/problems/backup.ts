@@ -25,6 +25,7 @@ import {
   logTruncated,
   manifestMissing,
   multipleDataSets,
+  sourceUnconfirmed,
   unreadable,
   unsupportedCompression,
   unsupportedFormat,
@@ -174,6 +175,12 @@ export const backupProblems: readonly ProblemCase[] = [
   },
   { id: 'only-copy-in-memory', problems: () => [onlyCopyInMemory(dataDir)] },
   { id: 'backup-source-stale', problems: () => [sourceRemoved(dataDir), sourceStale(dataDir, timeMs)] },
+  {
+    id: 'backup-source-stale',
+    problems: () => [
+      sourceUnconfirmed(file, stored(ensembleId, 2, { lastWriteHour: 1 }).description.manifest),
+    ],
+  },
   { id: 'backup-not-rotated', problems: () => [notRotated(file, 'it is a backup of a different volume')] },
   {
     id: 'backup-log-truncated',

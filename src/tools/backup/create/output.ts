@@ -13,7 +13,7 @@ import { formatSummary } from '../format.ts';
 import { backupSpec, invalidFlag } from '../options.ts';
 import { hasProblemId } from '../problems.ts';
 import { addBackup, backupAt, describeBackups, isObjectUrl, listBackups } from '../store/catalog.ts';
-import type { StoredBackup } from '../store/entry.ts';
+import type { ReadableBackup, StoredBackup } from '../store/entry.ts';
 import { openStore } from '../store/open.ts';
 import { isStoreUrl, maxStoreRequests, type Store, type Write } from '../store/store.ts';
 import { verifyBackup } from '../verify.ts';
@@ -90,7 +90,7 @@ export async function saveArchive(archive: Archive, output: Output): Promise<voi
   );
   // Older backups are deleted only after the new one has been read back intact.
   const isIntact = await readBack(backup);
-  if (isIntact && output.keep !== 'all') await rotate(backup, description, output.keep);
+  if (isIntact && output.keep !== 'all') await rotate({ ...backup, bytes, description }, output.keep);
 }
 
 /**
@@ -119,9 +119,9 @@ async function isRotatedOut(backup: StoredBackup): Promise<boolean> {
   return !names.includes(backup.name) && names.some((other) => other > backup.name);
 }
 
-async function rotate(latest: StoredBackup, description: Description, keep: number): Promise<void> {
+async function rotate(latest: ReadableBackup, keep: number): Promise<void> {
   const entries = await describeBackups(await listBackups(latest.store));
-  const { expired, warnings } = planRotation({ name: latest.name, description }, entries, keep);
+  const { expired, warnings } = planRotation(latest, entries, keep);
   logProblems(name, warnings);
   await beginResumableWork(
     () => `${latest.location} is stored and verified; the next run with --keep completes the rotation`,

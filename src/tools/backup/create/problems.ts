@@ -100,7 +100,7 @@ export function notRotated(path: string, reason: string): Problem {
     severity: 'warning',
     subject: path,
     message: `--keep does not delete ${path}, because ${reason}`,
-    fix: 'check that the server has not lost data; delete the file yourself when you no longer need it',
+    fix: 'check that the server has not lost data, and that no copy of it backs up here; delete the file yourself when you no longer need it',
   };
 }
 

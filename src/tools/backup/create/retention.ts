@@ -1,9 +1,14 @@
 // Decides which backups --keep deletes. A backup is deleted only if the new backup supersedes it, so that the backups of a
-// server that has lost its data never displace the backups that could restore it.
+// server that has lost its data never displace the backups that could restore it. Likewise, a copy of the ensemble rotates
+// only the backups of its own branch.
 import type { Problem } from '../../../base/problem.ts';
 import { type Description, ensembleIdOf, lastZxidOf, mayBelongToSuccessor } from '../archive/description.ts';
+import { areForked, findBranches } from '../store/branches.ts';
 import { type CatalogEntry, isReadable, newestFirst, type ReadableBackup } from '../store/entry.ts';
 import { notRotated } from './problems.ts';
+
+const otherBranchReason =
+  'it may be on another branch, as when a copy of the ensemble shares this destination';
 
 export interface Rotation {
   readonly expired: readonly CatalogEntry[];
@@ -12,22 +17,42 @@ export interface Rotation {
 
 /**
  * @param entries the backups alongside the new backup
- * @param keep how many backups to keep, counting the new one. A backup with a `reasonToKeep` stays, and is not counted.
+ * @param keep how many backups of the new backup's branch to keep, counting the new one. A backup with a `reasonToKeep` stays,
+ *   and is not counted.
  */
 export function planRotation(
-  latest: Pick<ReadableBackup, 'name' | 'description'>,
+  latest: ReadableBackup,
   entries: readonly CatalogEntry[],
   keep: number,
 ): Rotation {
+  const others = entries.filter(({ name }) => name !== latest.name);
+  const sameEnsemble = others
+    .filter(isReadable)
+    .filter(({ description }) => ensembleIdOf(description) === ensembleIdOf(latest.description));
+  const otherBranches = findBranches([latest, ...sameEnsemble])
+    .map(({ backups }) => backups)
+    .filter((backups) => !backups.includes(latest));
+  const onOtherBranch = new Set<CatalogEntry>(otherBranches.flat());
+
   const superseded: CatalogEntry[] = [];
   const warnings: Problem[] = [];
   // A later name belongs to a concurrent run. Ignoring it keeps two runs from deleting each other's backup.
-  for (const old of entries.filter(({ name }) => name < latest.name)) {
+  for (const old of others.filter(({ name }) => name < latest.name)) {
     const reason = reasonToKeep(old, latest.description);
-    if (reason === undefined) superseded.push(old);
-    else warnings.push(notRotated(old.location, reason));
+    if (reason !== undefined) warnings.push(notRotated(old.location, reason));
+    else if (onOtherBranch.has(old)) warnings.push(notRotated(old.location, otherBranchReason));
+    else superseded.push(old);
   }
-  return { expired: superseded.sort(newestFirst).slice(keep - 1), warnings };
+  superseded.sort(newestFirst);
+
+  // Without a backup that proves the fork, the next run would take the other branch for its own past, and delete it.
+  const candidates = [latest, ...superseded.filter(isReadable)];
+  const proofs = new Set<CatalogEntry | undefined>(
+    otherBranches
+      .flatMap((backups) => backups.slice(0, keep))
+      .map((other) => candidates.find((own) => areForked(own, other))),
+  );
+  return { expired: superseded.slice(keep - 1).filter((old) => !proofs.has(old)), warnings };
 }
 
 /**

@@ -74,6 +74,12 @@ export function takenAtMs({ description }: ReadableBackup): number {
   return Date.parse(description.manifest.time);
 }
 
+/** Returns undefined if the time is unknown, because the last write is only in the snapshot. */
+export function lastWriteMs({ description }: ReadableBackup): number | undefined {
+  const timeMs = Date.parse(String(description.manifest.last.time));
+  return Number.isNaN(timeMs) ? undefined : timeMs;
+}
+
 /** Returns the ensembles that descend from an ensemble, directly or through others, in their given order. */
 export function findDescendants(
   id: string,

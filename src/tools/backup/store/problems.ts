@@ -97,13 +97,14 @@ export function formatPrefixes(ensembles: readonly BackedUpEnsemble[]): string {
 
 export function historyForked(
   location: string,
-  { higherZxid, laterWrite }: Fork,
+  { branches }: Fork,
   { isForStartup, timeMs }: Request,
 ): Problem {
   const describe = (backup: ReadableBackup): string => {
     const { last, time } = backup.description.manifest;
     return `${backup.location} (zxid ${last.zxid}, last write ${last.time ?? `before ${time}`})`;
   };
+  const newest = branches.flatMap(({ backups }) => backups.slice(0, 1));
   const action = isForStartup
     ? `run ${formatRestoreCommand(timeMs)} URL on this server, with the URL of one backup`
     : 'specify the URL of one backup';
@@ -111,8 +112,8 @@ export function historyForked(
     id: 'backup-history-forked',
     severity: 'error',
     subject: location,
-    message: `${location} holds two histories of one ensemble, as after a disk rollback: ${describe(laterWrite)} has a later write than ${describe(higherZxid)}, but no higher zxid`,
-    fix: `${action}, which gives up the other history's writes; the history that served last is in ${laterWrite.location}, and zk-backup list ${quoteForShell(location)} shows all backups`,
+    message: `${location} holds ${branches.length} branches of one ensemble's history, as after a copy of its volumes or a disk rollback; their newest backups are ${newest.map(describe).join(' and ')}`,
+    fix: `${action}, which gives up the writes of any other branch; or stop the copy's backups, and move the unwanted branch out of the destination; zk-backup list ${quoteForShell(location)} shows the backups of each branch`,
   };
 }
 

@@ -7,6 +7,7 @@
 // Invariant: the selected backup has every write that another backup of the same data has, up to the target time. If the
 // catalog does not prove that, nothing is selected, because a restore would silently lose acknowledged writes.
 import { ensembleIdOf, lastZxidOf } from '../archive/description.ts';
+import { type Branch, findForkedBranches } from './branches.ts';
 import {
   type CatalogEntry,
   isUnreadable,
@@ -26,6 +27,7 @@ import {
   findDescendants,
   groupByEnsemble,
   isFiledUnder,
+  lastWriteMs,
   takenAtMs,
   withCorrectedEnsembleIds,
 } from './lineage.ts';
@@ -43,11 +45,10 @@ export interface Ambiguity {
   readonly candidates: readonly BackedUpEnsemble[];
 }
 
-/** Two backups of one ensemble, each with writes that the other lacks. */
+/** The history of one ensemble has several branches. Only the operator knows which to keep. */
 export interface Fork {
   readonly kind: 'forked';
-  readonly higherZxid: ReadableBackup;
-  readonly laterWrite: ReadableBackup;
+  readonly branches: readonly Branch[];
 }
 
 export type Selection =
@@ -104,10 +105,9 @@ export function selectBackup(prefix: string, catalog: readonly CatalogEntry[], r
   const competing = request.isForStartup ? listCompetingPrefixes(latest, ensembles) : [];
   if (competing.length > 0) return { kind: 'possibly-outdated', prefix, candidates: competing };
 
-  // A target time can fall into either branch of a fork, even if the newest backup is ahead of both. So check every backup.
-  const backupsToCheck = request.timeMs === undefined ? [backup] : latest.backups;
-  const fork = findFork(backupsToCheck, latest.backups);
-  if (fork) return fork;
+  // Even a backup with both the highest zxid and the latest write can belong to a copy.
+  const branches = findForkedBranches(latest.backups);
+  if (branches.length > 0) return { kind: 'forked', branches };
 
   // A startup considers the whole destination. An operator's command considers only the backups under the prefix.
   const inScope = request.isForStartup ? catalog : catalog.filter((entry) => isUnder(prefix, entry));
@@ -172,30 +172,6 @@ function findDoubt(line: readonly BackedUpEnsemble[], { timeMs }: Request): stri
 }
 
 /**
- * Finds a backup that has a later write than one of `backupsToCheck`, but no higher zxid. That cannot happen within one history,
- * but a server whose disk was rolled back issues zxids again. Only the operator knows which history to keep.
- */
-function findFork(
-  backupsToCheck: readonly ReadableBackup[],
-  allBackups: readonly ReadableBackup[],
-): Fork | undefined {
-  const latestWriteFirst = allBackups
-    .flatMap((backup) => {
-      const writeMs = lastWriteMs(backup);
-      return writeMs === undefined ? [] : [{ backup, zxid: lastZxidOf(backup.description), writeMs }];
-    })
-    .sort((a, b) => b.writeMs - a.writeMs);
-  for (const backup of backupsToCheck) {
-    const zxid = lastZxidOf(backup.description);
-    // If the time of the last write is unknown, the time of the backup is an upper bound.
-    const writeMs = lastWriteMs(backup) || takenAtMs(backup);
-    const conflict = latestWriteFirst.find((other) => other.zxid <= zxid && other.writeMs > writeMs);
-    if (conflict) return { kind: 'forked', higherZxid: backup, laterWrite: conflict.backup };
-  }
-  return undefined;
-}
-
-/**
  * Returns the first backup that was taken at or after `timeMs`, and is not stale. An earlier backup may end too early, and a
  * later backup may begin too late. Falls back to the newest backup, so that the restore can report its restorable range.
  */
@@ -220,12 +196,6 @@ function isStaleAt(timeMs: number, backup: ReadableBackup, backups: readonly Rea
     const wasWrittenByThen = otherWriteMs !== undefined && otherWriteMs <= timeMs;
     return hasHigherZxid && (takenAtMs(other) < takenAtMs(backup) || wasWrittenByThen);
   });
-}
-
-/** Returns undefined if the time is unknown, because the last write is only in the snapshot. */
-function lastWriteMs({ description }: ReadableBackup): number | undefined {
-  const timeMs = Date.parse(String(description.manifest.last.time));
-  return Number.isNaN(timeMs) ? undefined : timeMs;
 }
 
 /**

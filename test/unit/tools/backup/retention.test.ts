@@ -1,10 +1,10 @@
 // Tests which backups --keep deletes. The new backup is aaaa@12, which ends at zxid 12.
-import { expect, it } from 'vitest';
+import { describe, expect, it } from 'vitest';
 import { planRotation } from '../../../../src/tools/backup/create/retention.ts';
-import type { CatalogEntry } from '../../../../src/tools/backup/store/entry.ts';
+import type { CatalogEntry, ReadableBackup } from '../../../../src/tools/backup/store/entry.ts';
 import { zxidOf } from '../../../../src/zookeeper/data/zxid.ts';
 import { epochGap } from '../../../../src/zookeeper/ensemble-id.ts';
-import { corrupt, labelOf, stored } from '../../../support/fixtures/catalog.ts';
+import { type BackupFacts, corrupt, labelOf, stored } from '../../../support/fixtures/catalog.ts';
 
 const latest = stored('aaaa', 12);
 const empty = (hour: number): CatalogEntry => ({ ...corrupt('aaaa', hour), bytes: 0 });
@@ -23,14 +23,9 @@ it.each([
   expect(rotate(entries, keep)).toEqual({ expired, warnings: [] });
 });
 
-it('deletes an empty file first, then a stale backup, then the earlier of two equal backups', () => {
-  const entries = [
-    stored('aaaa', 1, { zxid: 5n }),
-    stored('aaaa', 2, { zxid: 5n }),
-    stored('aaaa', 3),
-    empty(4),
-  ];
-  expect(rotate(entries, 2).expired).toEqual(['aaaa@1', 'aaaa@3', 'aaaa@4']);
+it('deletes an empty file first, then the earlier of two equal backups', () => {
+  const entries = [stored('aaaa', 1, { zxid: 5n }), stored('aaaa', 2, { zxid: 5n }), empty(4)];
+  expect(rotate(entries, 2).expired).toEqual(['aaaa@1', 'aaaa@4']);
 });
 
 it.each<[string, CatalogEntry]>([
@@ -73,4 +68,86 @@ it('rotates the backups that all follow a recovery', () => {
 it('rotates the backups of a standalone volume, whatever its epoch', () => {
   const newBackup = stored('one', 12, { ...standalone, zxid: zxidOf(epochGap, 1) });
   expect(rotate([stored('one', 1, standalone)], 1, newBackup).expired).toEqual(['one@1']);
+});
+
+describe('a destination that a copy of the ensemble shares', () => {
+  /** Returns the backup that a server stores at the hour. */
+  type Source = (hour: number) => ReadableBackup;
+  const busy =
+    (epoch: number): Source =>
+    (hour) =>
+      stored('aaaa', hour, { zxid: zxidOf(epoch, hour), lastWriteHour: hour - 0.5, sourceState: 'serving' });
+  const idle =
+    (epoch: number, facts: BackupFacts = { sourceState: 'serving' }): Source =>
+    (hour) =>
+      stored('aaaa', hour, { zxid: zxidOf(epoch, 1), lastWriteHour: 0, ...facts });
+
+  /**
+   * Runs one backup per hour, from the source that each letter of the schedule names.
+   * @returns the schedule, with a dot for each deleted backup
+   */
+  function simulate(schedule: string, sources: Readonly<Record<string, Source>>, keep: number): string {
+    const backups = [...schedule].map(
+      (letter, index) => sources[letter]?.(index + 1) ?? expect.unreachable(),
+    );
+    const remaining = new Set<CatalogEntry>();
+    for (const backup of backups)
+      for (const old of planRotation(backup, [...remaining.add(backup)], keep).expired) remaining.delete(old);
+    return backups.map((backup, index) => (remaining.has(backup) ? schedule[index] : '.')).join('');
+  }
+
+  describe.each([
+    ['both are busy', busy(1), busy(2)],
+    ['the original is idle', idle(1), busy(2)],
+    ['the copy is idle', busy(1), idle(2)],
+    ['both are idle', idle(1), idle(2, { lastWriteHour: 1 })],
+    ['the original has the higher epoch', busy(3), busy(2)],
+  ])('if %s', (_, o, c) => {
+    it.each([
+      ['in turn', 'oc'.repeat(40)],
+      ['in turn, the copy first', 'co'.repeat(40)],
+      ['at different rates', 'occccccccc'.repeat(9)],
+      ['until the original fails', 'oc'.repeat(10) + 'c'.repeat(60)],
+      ['until the copy is removed', 'oc'.repeat(10) + 'o'.repeat(60)],
+    ])('keeps the newest backups of each, and at most twice as many, when they back up %s', (_, schedule) => {
+      for (const keep of [1, 2, 7])
+        for (const letter of 'oc') {
+          const hoursIn = (text: string) =>
+            [...text].flatMap((other, hour) => (other === letter ? hour : []));
+          const kept = hoursIn(simulate(schedule, { o, c }, keep));
+          expect(kept.slice(-keep), `${letter}, --keep=${keep}`).toEqual(hoursIn(schedule).slice(-keep));
+          expect(kept.length, `${letter}, --keep=${keep}`).toBeLessThanOrEqual(2 * keep);
+        }
+    });
+  });
+
+  it('keeps one more backup of the higher branch, which proves the fork', () => {
+    expect(simulate('oc'.repeat(9), { o: busy(1), c: busy(2) }, 1)).toMatch(/^\.+coc$/);
+  });
+
+  it('keeps the backups of two copies', () => {
+    expect(simulate('ocd'.repeat(9), { o: busy(1), c: busy(2), d: busy(3) }, 1)).toMatch(/^\.+cdocd$/);
+  });
+
+  it('keeps the backup of an idle original whose manifest does not show that it was serving', () => {
+    expect(simulate('oc'.repeat(9), { o: idle(1, {}), c: busy(2) }, 1)).toMatch(/^\.+oc$/);
+  });
+
+  it("deletes a stale member's backup after the backup that was ahead of it", () => {
+    const sources = { o: busy(2), s: idle(2, { sourceState: 'unconfirmed', lastWriteHour: 0.5 }) };
+    expect(simulate('ooosoo', sources, 3)).toBe('..osoo');
+    expect(simulate('ooosoooo', sources, 3)).toBe('.....ooo');
+  });
+
+  it('does not treat concurrent backups of two members as branches', () => {
+    const ahead = stored('aaaa', 1, { zxid: 6n, lastWriteHour: 2, sourceState: 'serving' });
+    const behind = stored('aaaa', 2, { zxid: 5n, lastWriteHour: 2, sourceState: 'serving' });
+    expect(rotate([ahead, behind], 1)).toEqual({ expired: ['aaaa@1', 'aaaa@2'], warnings: [] });
+  });
+
+  it('warns about each backup of the other branch', () => {
+    expect(rotate([busy(2)(1), busy(1)(2)], 7, busy(2)(3)).warnings).toEqual([
+      expect.stringMatching(/T020000Z\.tar, because it may be on another branch/),
+    ]);
+  });
 });

@@ -1,5 +1,6 @@
 // Tests which backup a URL selects. A backup is written as ID@HOUR, and its zxid is the hour unless a case sets it.
 import { describe, expect, it } from 'vitest';
+import type { SourceState } from '../../../../src/tools/backup/archive/manifest.ts';
 import type { CatalogEntry, ReadableBackup } from '../../../../src/tools/backup/store/entry.ts';
 import {
   checkObjectForStartup,
@@ -33,7 +34,7 @@ function summarize(selection: Selection): string {
     case 'possibly-outdated':
       return `one of ${selection.candidates.map(({ id }) => id).join(' ')}`;
     case 'forked':
-      return `${labelOf(selection.laterWrite)} forks from ${labelOf(selection.higherZxid)}`;
+      return selection.branches.map(({ backups }) => backups.map(labelOf).join(' ')).join(' | ');
     case 'superseded':
       return `${labelOf(selection.backup)} is superseded by ${selection.descendant.prefix.replace(destination, '')}`;
     case 'blocked':
@@ -308,31 +309,48 @@ describe('a forked history', () => {
   const abandoned = written(2, 50n);
   const rolledBack = [written(1, 10n), abandoned, written(3, 20n), written(4, 30n)];
 
-  it.each([{}, startup, at(1)])('is reported with the latest write of each side for %j', (request) => {
-    expect(select('', rolledBack, request)).toBe('a@4 forks from a@2');
-    expect(select('a/', rolledBack, request)).toBe('a@4 forks from a@2');
+  it.each([{}, startup, at(1)])('is reported with the backups of each branch for %j', (request) => {
+    expect(select('', rolledBack, request)).toBe('a@2 a@1 | a@4 a@3');
+    expect(select('a/', rolledBack, request)).toBe('a@2 a@1 | a@4 a@3');
   });
 
   it('is reported if two writes have the same zxid', () => {
-    expect(select('', [written(3, 50n), written(4, 50n, 2)])).toBe('a@3 forks from a@4');
+    expect(select('', [written(3, 50n), written(4, 50n, 2)])).toBe('a@3 | a@4');
   });
 
-  it('matters only for a target time once the later history has the highest zxid', () => {
-    const overtaken = [...rolledBack, written(5, 60n)];
-    expect(select('', overtaken)).toBe('a@5');
-    expect(select('', overtaken, at(5))).toBe('a@4 forks from a@2');
+  it('is reported although one backup has both the highest zxid and the latest write', () => {
+    expect(select('', [...rolledBack, written(5, 60n)])).toBe('a@5 a@2 a@1 | a@4 a@3');
+  });
+
+  const idle = (hour: number, sourceState: SourceState, zxid = 20n): ReadableBackup =>
+    stored('a', hour, { zxid, lastWriteHour: 1, sourceState });
+
+  it('is reported if an idle server was serving without the writes of another backup', () => {
+    expect(select('', [abandoned, idle(3, 'serving')])).toBe('a@2 | a@3');
+  });
+
+  it("allows for a serving member's lag only within an epoch", () => {
+    const ahead = (zxid: bigint) => written(2, zxid, 3 - 1 / 120);
+    expect(select('', [ahead(50n), idle(3, 'serving')])).toBe('a@2');
+    expect(select('', [ahead(zxidOf(1, 1)), idle(3, 'serving')])).toBe('a@2 | a@3');
+  });
+
+  it('ends when either branch is removed', () => {
+    expect(select('', [written(1, 10n), abandoned], startup)).toBe('a@2');
+    expect(select('', [written(3, 20n), written(4, 30n)], startup)).toBe('a@4');
   });
 
   it('is reported if the later write follows a whole backup whose last write has no time', () => {
-    expect(select('', [stored('a', 2, { zxid: 50n }), written(3, 20n)])).toBe('a@3 forks from a@2');
+    expect(select('', [stored('a', 2, { zxid: 50n }), written(3, 20n)])).toBe('a@2 | a@3');
   });
 
   it('is not hidden by a backup whose last write has no time', () => {
-    expect(select('', [...rolledBack, stored('a', 5, { zxid: 40n })])).toBe('a@4 forks from a@2');
+    expect(select('', [...rolledBack, stored('a', 5, { zxid: 40n })])).toBe('a@2 a@1 | a@5 a@4 a@3');
   });
 
   it.each([
     ['a lagging member', [abandoned, written(3, 20n, 1)], 'a@2'],
+    ['a member that was not serving', [abandoned, idle(3, 'unconfirmed')], 'a@2'],
     ['an idle ensemble', [abandoned, written(3, 50n, 2)], 'a@3'],
     ['an unknown time at the lower zxid', [abandoned, stored('a', 3, { zxid: 20n })], 'a@2'],
     ['an unknown time at the higher zxid', [stored('a', 2, { zxid: 50n }), written(3, 20n, 1)], 'a@2'],

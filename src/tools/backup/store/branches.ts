@@ -1,0 +1,88 @@
+// Divides the backups of one ensemble into branches. A copy of the volumes keeps the ensemble ID, and so does a disk that is
+// rolled back. The history then forks: each branch has its own writes, and a higher zxid no longer means more data.
+//
+// A manifest does not name its branch. The evidence is a pair of backups that contradicts the order of one history, in which
+// zxids and write times rise together.
+import { compareZxids, epochOf, maxZxid } from '../../../zookeeper/data/zxid.ts';
+import { lastZxidOf } from '../archive/description.ts';
+import { latestNameFirst, newestFirst, type ReadableBackup } from './entry.ts';
+import { lastWriteMs, takenAtMs } from './lineage.ts';
+
+/** Covers a follower's lag and the difference between two members' clocks. */
+const maxLagMs = 60_000;
+
+/** A backup's place in the history. Each backup is compared with all others, so its manifest is parsed only once. */
+interface Position {
+  readonly backup: ReadableBackup;
+  readonly zxid: bigint;
+  readonly takenMs: number;
+  readonly writeMs: number | undefined;
+  /** The time of the last write or, if that is unknown, an upper bound. */
+  readonly writtenByMs: number;
+}
+
+export interface Branch {
+  /** Newest first. The backups from before the fork are in one of the branches. */
+  readonly backups: readonly ReadableBackup[];
+  /** False if the branch may only be the backups of a stale member. */
+  readonly isProven: boolean;
+}
+
+/** Assigns each backup, in the order of their names, to the branch with the highest zxid that it can continue. */
+export function findBranches(backups: readonly ReadableBackup[]): readonly Branch[] {
+  const positions = backups.toSorted(latestNameFirst).reverse().map(toPosition);
+  const branches: { zxid: bigint; readonly members: Position[] }[] = [];
+  for (const next of positions) {
+    const branch = branches.find(({ members }) => members.every((earlier) => mayContinue(earlier, next)));
+    if (branch) {
+      branch.members.push(next);
+      branch.zxid = maxZxid(branch.zxid, next.zxid);
+    } else branches.push({ zxid: next.zxid, members: [next] });
+    branches.sort((a, b) => compareZxids(b.zxid, a.zxid));
+  }
+  return branches.map(({ members }) => ({
+    backups: members.map(({ backup }) => backup).sort(newestFirst),
+    isProven: branches.length > 1 && members.some((a) => positions.some((b) => provesFork(a, b))),
+  }));
+}
+
+/** Returns the branches, highest zxid first, or none unless the backups prove a fork. */
+export function findForkedBranches(backups: readonly ReadableBackup[]): readonly Branch[] {
+  return findBranches(backups).filter(({ isProven }) => isProven);
+}
+
+/** True if the two backups cannot belong to one history. */
+export function areForked(a: ReadableBackup, b: ReadableBackup): boolean {
+  return provesFork(toPosition(a), toPosition(b));
+}
+
+function toPosition(backup: ReadableBackup): Position {
+  const [takenMs, writeMs] = [takenAtMs(backup), lastWriteMs(backup)];
+  return { backup, zxid: lastZxidOf(backup.description), takenMs, writeMs, writtenByMs: writeMs || takenMs };
+}
+
+function mayContinue(earlier: Position, later: Position): boolean {
+  return !isBehind(later, earlier) && !provesFork(earlier, later);
+}
+
+/** True if `a` lacks a write that `b` had before `a` was taken. Its server was either stale, or on another branch. */
+function isBehind(a: Position, b: Position, marginMs = 0): boolean {
+  return a.zxid < b.zxid && a.takenMs > b.writtenByMs + marginMs;
+}
+
+function provesFork(a: Position, b: Position): boolean {
+  return hasLaterWrite(a, b) || hasLaterWrite(b, a) || servedWithout(a, b) || servedWithout(b, a);
+}
+
+/** True if `a` has a later write than `b`, but no higher zxid. */
+function hasLaterWrite(a: Position, b: Position): boolean {
+  return a.zxid <= b.zxid && a.writeMs !== undefined && a.writeMs > b.writtenByMs;
+}
+
+/** True if the server of `a` was serving without a write of `b`. This reveals an idle branch, which has no later write. */
+function servedWithout(a: Position, b: Position): boolean {
+  const wasServing = a.backup.description.manifest.sourceState === 'serving';
+  if (!wasServing || !isBehind(a, b)) return false;
+  // A member cannot lag by an epoch, because it synchronizes with a new leader before it serves.
+  return epochOf(a.zxid) < epochOf(b.zxid) || isBehind(a, b, maxLagMs);
+}
