@@ -83,3 +83,17 @@ it('does not verify a copy without logs, or a truncated one', async () => {
   await expectFailure(backUp.replace(' datalog/version-2', ''));
   await expectFailure(backUp.replace('> $backup', '| head -c -100 > $backup'));
 });
+
+it("does not verify a copy without the newest log if tar, like BusyBox's, exits 1 for every error", async () => {
+  await using old = await startOldServer();
+  await writeSeveralLogs(old.address);
+  const otherTar = 'tar() { [ "$1" != --version ] || return; command tar "$@" || return 1; }; ';
+  const withOtherTar = backUp.replace("sh -c 'tar", () => `sh -c '${otherTar}tar`);
+  expect((await old.follow(withOtherTar)).stdout).toMatch(/^verified/m);
+
+  await old.container.exec(['sh', '-c', 'chmod 0 "$(ls -t /datalog/version-2/log.* | head -n 1)"']);
+  const { exitCode, all } = await old.follow(withOtherTar);
+  expect(all).toContain('Permission denied');
+  expect(all).not.toMatch(/^verified/m);
+  expect(exitCode).not.toBe(0);
+});
