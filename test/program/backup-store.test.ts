@@ -303,6 +303,37 @@ describe('an upload', () => {
   });
 });
 
+describe('a bucket that requires encryption', () => {
+  const header = 'x-amz-server-side-encryption';
+  const denyUnencrypted: Intercept = ({ operation, headers }, serve) =>
+    operation === 'start' && !headers[header]
+      ? {
+          status: 403,
+          body: '<Error><Code>AccessDenied</Code><Message>explicit deny for TESTACCESSKEY&#10;by policy</Message></Error>',
+        }
+      : serve();
+
+  it("shows the store's reason on one line and without the access key", async () => {
+    await using test = await setUp();
+    test.s3.intercept = denyUnencrypted;
+    const { stderr } = await test.backUp();
+    expect(stderr).toContain('(AccessDenied: explicit deny for [hidden]\\u000aby policy)');
+    expect(stderr).toMatch(/fix: .*AWS_S3_SSE=AES256/);
+  });
+
+  it.each([
+    [{ AWS_S3_SSE: 'AES256' }, ['AES256', undefined]],
+    [{ AWS_S3_SSE_KMS_KEY_ID: 'alias/zk' }, ['aws:kms', 'alias/zk']],
+    [{ AWS_S3_SSE: 'aws:kms:dsse', AWS_S3_SSE_KMS_KEY_ID: 'alias/zk' }, ['aws:kms:dsse', 'alias/zk']],
+  ])('accepts a backup with %j', async (variables, expected) => {
+    await using test = await setUp();
+    test.s3.intercept = denyUnencrypted;
+    expect(await test.backUp('1', variables)).toMatchObject({ status: 0 });
+    const { headers } = test.s3.requests.find(({ operation }) => operation === 'start') ?? {};
+    expect([headers?.[header], headers?.[`${header}-aws-kms-key-id`]]).toEqual(expected);
+  });
+});
+
 describe('a broken download', () => {
   const breakAfter = 300_000;
 
@@ -370,6 +401,23 @@ describe('the variables of the AWS CLI', () => {
     await using test = await setUp();
     const { stderr } = await test.zkBackup(['list', url], { AWS_REGION: '', [name]: value });
     expect(stderr).toContain(`fix: set ${name}`);
+  });
+
+  it.each([
+    ['endpoint_url', (endpoint: string) => `endpoint_url = ${endpoint}`],
+    ['services', (endpoint: string) => `services = own\n[services own]\ns3 =\n  endpoint_url = ${endpoint}`],
+  ])("may leave the endpoint to the profile's %s", async (_, render) => {
+    await using test = await setUp();
+    using directory = temporaryDirectory();
+    const host = `localhost:${test.s3.port}`;
+    const overrides = { AWS_ENDPOINT_URL: '', AWS_CONFIG_FILE: join(directory.path, 'config') };
+    writeFileSync(overrides.AWS_CONFIG_FILE, `[default]\n${render(`http://${host}`)}\n`);
+    expect(await test.backUp('1', overrides)).toMatchObject({ status: 0 });
+    expect(test.s3.requests[0]?.headers.host).toBe(host);
+    test.s3.intercept = () => s3Error(404, 'NoSuchBucket');
+    expect((await test.backUp('1', overrides)).stderr).toMatch(
+      /exist at http:..localhost.*profile's endpoint_url/s,
+    );
   });
 
   it('select a CA and a proxy', async () => {

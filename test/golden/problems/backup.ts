@@ -87,7 +87,10 @@ const url = 's3://backups/zk/';
 function storeCase(id: ProblemCase['id'], action: string, properties: object): ProblemCase {
   const error = Object.assign(new Error(), properties);
   const environment = { AWS_ENDPOINT_URL: 'https://user:secret@s3.example' };
-  return { id, problems: () => storeFailure(action, url, error, environment).problems };
+  return {
+    id,
+    problems: () => storeFailure(action, url, error, environment, environment.AWS_ENDPOINT_URL).problems,
+  };
 }
 
 const buildRestoringServer = () =>
@@ -96,6 +99,15 @@ const buildRestoringServer = () =>
 export const backupProblems: readonly ProblemCase[] = [
   storeCase('backup-store-denied', 'open', { name: 'CredentialsProviderError' }),
   storeCase('backup-store-denied', 'delete', { name: 'AccessDenied', $metadata: { httpStatusCode: 403 } }),
+  storeCase('backup-store-denied', 'write', {
+    name: 'AccessDenied',
+    storeReason: 'explicit deny in a resource-based policy',
+    $metadata: { httpStatusCode: 403 },
+  }),
+  storeCase('backup-store-denied', 'list', {
+    name: 'RequestTimeTooSkewed',
+    $metadata: { httpStatusCode: 403 },
+  }),
   storeCase('backup-bucket-missing', 'list', { name: 'NoSuchBucket', $metadata: { httpStatusCode: 404 } }),
   storeCase('backup-store-failed', 'write', { name: 'SlowDown', $metadata: { httpStatusCode: 503 } }),
   storeCase('backup-store-unreachable', 'list', { code: 'ECONNREFUSED' }),
@@ -155,6 +167,8 @@ export const backupProblems: readonly ProblemCase[] = [
     { HTTPS_PROXY: 'socks5://proxy:1080' },
     { AWS_MAX_ATTEMPTS: '1e+02' },
     { AWS_MAX_ATTEMPTS: 'many' },
+    { AWS_S3_SSE: 'kms' },
+    { AWS_S3_SSE: 'AES256', AWS_S3_SSE_KMS_KEY_ID: 'alias/zk' },
   ].map((environment) => ({
     id: 'invalid-value' as const,
     problems: () => problemsThrown(() => readS3Options(environment)),

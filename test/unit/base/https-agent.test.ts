@@ -23,7 +23,14 @@ async function listBucket(url: string, ca: string, proxyEnv: NodeJS.ProcessEnv) 
   for (const name of ['AWS_ACCESS_KEY_ID', 'AWS_SECRET_ACCESS_KEY', 'AWS_REGION']) vi.stubEnv(name, 'test');
   vi.stubEnv('AWS_CONFIG_FILE', '/dev/null');
   vi.stubEnv('AWS_ENDPOINT_URL', url);
-  const options = { forcePathStyle: true, defaultRegion: 'test', maxAttempts: 1, ca, proxyEnv };
+  const options = {
+    forcePathStyle: true,
+    defaultRegion: 'test',
+    maxAttempts: 1,
+    encryption: {},
+    ca,
+    proxyEnv,
+  };
   const { files } = await (await Bucket.open('backups', options, () => {})).list('');
   return files[0]?.name;
 }

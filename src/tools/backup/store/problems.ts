@@ -2,10 +2,14 @@
 import { exitCodes, OperationalError, type Problem } from '../../../base/problem.ts';
 import { quoteForShell } from '../../../base/shell.ts';
 import type { Environment } from '../../../settings/sources.ts';
+import { escapeControls } from '../format.ts';
 import type { ReadableBackup, UnreadableBackup } from './entry.ts';
 import type { BackedUpEnsemble } from './lineage.ts';
 import { asSdkError } from './s3-retry.ts';
 import type { Ambiguity, Fork, Request } from './select.ts';
+
+/** Amazon S3's reasons name the user, the action and the resource. */
+const maxReasonLength = 1000;
 
 /** The message does not repeat the URL, which may contain credentials. */
 export function invalidStoreUrl(): Problem {
@@ -172,6 +176,16 @@ export function invalidCaBundle(path: string, reason: string): Problem {
   };
 }
 
+export function kmsKeyUnused(): Problem {
+  return {
+    id: 'invalid-value',
+    severity: 'error',
+    subject: 'AWS_S3_SSE',
+    message: 'AWS_S3_SSE=AES256 uses no KMS key, but AWS_S3_SSE_KMS_KEY_ID is set',
+    fix: 'set AWS_S3_SSE=aws:kms, or unset AWS_S3_SSE_KMS_KEY_ID',
+  };
+}
+
 /** The message does not repeat the URL, which may contain credentials. */
 export function invalidProxy(name: string): Problem {
   return {
@@ -184,19 +198,23 @@ export function invalidProxy(name: string): Problem {
 }
 
 /**
- * Translates an error of the AWS SDK. Only the error's code is shown, because its message can quote the access key.
+ * Translates an error of the AWS SDK.
  * @param action the verb for the message. `open` only resolves the credentials, and does not contact the store.
+ * @param endpointUrl the endpoint that a variable or the AWS profile configures
  */
 export function storeFailure(
   action: string,
   url: string,
   error: unknown,
   environment: Environment,
+  endpointUrl?: string,
 ): OperationalError {
-  const { name = 'Error', code, $metadata } = asSdkError(error);
+  const { name = 'Error', code, storeReason, $metadata } = asSdkError(error);
   const status = $metadata?.httpStatusCode;
-  const variable = environment.AWS_ENDPOINT_URL_S3 ? 'AWS_ENDPOINT_URL_S3' : 'AWS_ENDPOINT_URL';
-  const endpointUrl = environment[variable];
+  const variable =
+    ['AWS_ENDPOINT_URL_S3', 'AWS_ENDPOINT_URL'].find((candidate) => environment[candidate]) ??
+    (endpointUrl ? "the AWS profile's endpoint_url" : 'AWS_ENDPOINT_URL');
+  const reply = storeReason ? `${name}: ${escapeControls(storeReason.slice(0, maxReasonLength))}` : name;
   // Everything up to an @ is credentials.
   const endpoint = endpointUrl?.replace(/^(\w+:\/\/)?.*@/, '$1') || 'the S3 endpoint';
   const failure = (exitCode: number, id: Problem['id'], reason: string, fix: string) => {
@@ -236,8 +254,10 @@ export function storeFailure(
     return failure(
       exitCodes.configuration,
       'backup-store-denied',
-      `${endpoint} denied access (${name})`,
-      `check the credentials and the clock, and that the credentials may ${action} objects under this prefix${action === 'delete' ? '; if the bucket forbids deletes, use --keep=all (chart: backup.retain=all)' : ''}`,
+      `${endpoint} denied access (${reply})`,
+      /AccessKey|Token|Signature|Skewed/.test(name)
+        ? 'check the credentials and the clock'
+        : suggestPermission(action),
     );
   if (status === undefined && endpointUrl && !/^https?:$/.test(URL.parse(endpointUrl)?.protocol ?? ''))
     return failure(
@@ -264,9 +284,17 @@ export function storeFailure(
   return failure(
     exitCodes.files,
     'backup-store-failed',
-    `${endpoint} responded with HTTP status ${status} (${name})`,
+    `${endpoint} responded with HTTP status ${status} (${reply})`,
     status >= 500
       ? "see the store's status and log, and try again later"
       : `check that ${variable} is the store's S3 API and that AWS_REGION is the bucket's region, and see the store's log`,
   );
+}
+
+function suggestPermission(action: string): string {
+  const check = `check that the credentials and the bucket's policy allow you to ${action} objects under this prefix`;
+  if (action === 'delete')
+    return `${check}; if the bucket forbids deletes, use --keep=all (chart: backup.retain=all)`;
+  if (action !== 'write') return check;
+  return `${check}; if the policy requires encryption, set AWS_S3_SSE=AES256, or AWS_S3_SSE=aws:kms and AWS_S3_SSE_KMS_KEY_ID`;
 }

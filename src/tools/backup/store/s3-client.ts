@@ -38,6 +38,10 @@ export class Bucket {
     return new Bucket(await connect(options, note), name);
   }
 
+  get endpoint(): string | undefined {
+    return this.#connection.endpoint;
+  }
+
   /** @param prefix empty, or ends with a slash */
   async list(prefix: string): Promise<Listing> {
     const { client, send } = this.#connection;

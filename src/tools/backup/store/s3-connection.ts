@@ -1,8 +1,8 @@
 // Configures the AWS SDK's client, and sends each request to the bucket's region, with retries.
 import { Agent as PlainAgent } from 'node:http';
-import { S3Client, type S3ClientConfig } from '@aws-sdk/client-s3';
+import { S3Client, type S3ClientConfig, S3ServiceException } from '@aws-sdk/client-s3';
 import { HttpsAgent } from '../../../base/https-agent.ts';
-import type { S3Options } from './s3-environment.ts';
+import type { Encryption, S3Options } from './s3-environment.ts';
 import { asSdkError, Retrier } from './s3-retry.ts';
 
 const connectionTimeoutMs = 10_000;
@@ -14,15 +14,22 @@ export interface Connection {
   readonly client: S3Client;
   /** Has a longer timeout, for the request that completes an upload. */
   readonly patientClient: S3Client;
+  /** The URL from a variable or the AWS profile. Undefined for Amazon S3's own endpoints. */
+  readonly endpoint: string | undefined;
+  readonly encryption: Encryption;
   /** Runs a request of either client, and repeats it after a redirect or a temporary failure. */
   send<Result>(request: () => Promise<Result>): Promise<Result>;
 }
 
 /** Resolves the credentials from the SDK's standard sources, but does not contact the store. */
 export async function connect(options: S3Options, note: (message: string) => void): Promise<Connection> {
-  let region = await new S3Client().config.region().catch(() => options.defaultRegion);
+  const { config } = new S3Client();
+  let region = await config.region().catch(() => options.defaultRegion);
+  const endpoint = await config.serviceConfiguredEndpoint?.();
   const configure = (socketTimeout: number): S3ClientConfig => ({
     ...buildConfig(options, socketTimeout),
+    // Most S3-compatible servers have no DNS name for each bucket.
+    forcePathStyle: options.forcePathStyle ?? endpoint !== undefined,
     region: async () => region,
   });
   const client = new S3Client(configure(idleTimeoutMs));
@@ -44,17 +51,28 @@ export async function connect(options: S3Options, note: (message: string) => voi
       return request();
     }
   };
+  // A store's message can quote the credentials, and only the SDK knows those from a profile or a role.
+  const addReason = async (error: unknown): Promise<never> => {
+    // The SDK substitutes this text for a missing message.
+    if (!(error instanceof S3ServiceException) || error.message === 'UnknownError') throw error;
+    const { accessKeyId, secretAccessKey, sessionToken } = await credentials();
+    let storeReason = error.message;
+    for (const secret of [sessionToken, secretAccessKey, accessKeyId])
+      if (secret) storeReason = storeReason.replaceAll(secret, '[hidden]');
+    throw Object.assign(error, { storeReason });
+  };
   return {
+    endpoint,
+    encryption: options.encryption,
     client,
     patientClient: new S3Client({ ...configure(completionTimeoutMs), credentials }),
-    send: (request) => retrier.run(() => followRedirect(request)),
+    send: (request) => retrier.run(() => followRedirect(request)).catch(addReason),
   };
 }
 
-function buildConfig({ forcePathStyle, ca, proxyEnv }: S3Options, socketTimeout: number): S3ClientConfig {
+function buildConfig({ ca, proxyEnv }: S3Options, socketTimeout: number): S3ClientConfig {
   const agentOptions = { keepAlive: true, proxyEnv };
   return {
-    forcePathStyle,
     // `Retrier` replaces the SDK's retries.
     maxAttempts: 1,
     // Many S3-compatible servers reject the SDK's default CRC checksums. Each part has a Content-MD5 header instead.

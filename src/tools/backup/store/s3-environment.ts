@@ -1,13 +1,23 @@
 // Makes the S3 variables work as they do in the AWS CLI. The AWS SDK ignores some of them, and is stricter about others.
 import { readText } from '../../../base/files.ts';
 import { findIntendedValue } from '../../../base/intended-value.ts';
-import { boolean, invalidValue, type Parser, wholeNumber } from '../../../base/parsers.ts';
+import { boolean, invalidValue, oneOf, type Parser, wholeNumber } from '../../../base/parsers.ts';
 import { errorCode, exitCodes, OperationalError, type Problem } from '../../../base/problem.ts';
 import type { Environment } from '../../../settings/sources.ts';
-import { invalidCaBundle, invalidProxy } from './problems.ts';
+import { invalidCaBundle, invalidProxy, kmsKeyUnused } from './problems.ts';
+
+const encryptionModes = ['AES256', 'aws:kms', 'aws:kms:dsse'] as const;
+
+/** The parameters of an upload that request server-side encryption. Without them, the bucket's default applies. */
+export interface Encryption {
+  readonly ServerSideEncryption?: (typeof encryptionModes)[number];
+  readonly SSEKMSKeyId?: string;
+}
 
 export interface S3Options {
-  readonly forcePathStyle: boolean;
+  /** If undefined, it depends on whether an endpoint is configured. */
+  readonly forcePathStyle: boolean | undefined;
+  readonly encryption: Encryption;
   readonly defaultRegion: string;
   /** The maximum number of attempts for one request. If undefined, only the limits in s3-retry.ts apply. */
   readonly maxAttempts: number | undefined;
@@ -30,7 +40,7 @@ export function normalizeVariables(environment: Environment): Environment {
 
 /** @throws {OperationalError} if a variable is invalid */
 export function readS3Options(environment: Environment): S3Options {
-  const { AWS_ENDPOINT_URL, AWS_ENDPOINT_URL_S3, AWS_DEFAULT_REGION, AWS_CA_BUNDLE } = environment;
+  const { AWS_DEFAULT_REGION, AWS_CA_BUNDLE, AWS_S3_SSE_KMS_KEY_ID } = environment;
   const parse = <Value>(name: string, parser: Parser<Value>): Value | undefined => {
     const text = environment[name];
     if (!text) return undefined;
@@ -42,9 +52,8 @@ export function readS3Options(environment: Environment): S3Options {
     throw invalid(invalidValue(name, result.expected, text, fix));
   };
   return {
-    // Most S3-compatible servers have no DNS name for each bucket.
-    forcePathStyle:
-      parse('AWS_S3_FORCE_PATH_STYLE', boolean) ?? Boolean(AWS_ENDPOINT_URL_S3 || AWS_ENDPOINT_URL),
+    forcePathStyle: parse('AWS_S3_FORCE_PATH_STYLE', boolean),
+    encryption: toEncryption(parse('AWS_S3_SSE', oneOf(...encryptionModes)), AWS_S3_SSE_KMS_KEY_ID),
     // The SDK requires a region, but many S3-compatible servers have none, and AWS redirects to the bucket's region.
     defaultRegion: AWS_DEFAULT_REGION || 'us-east-1',
     maxAttempts: parse('AWS_MAX_ATTEMPTS', wholeNumber(1, 1_000_000)),
@@ -55,6 +64,12 @@ export function readS3Options(environment: Environment): S3Options {
       NO_PROXY: readNoProxy(environment),
     },
   };
+}
+
+function toEncryption(mode: Encryption['ServerSideEncryption'], keyId: string | undefined): Encryption {
+  if (!keyId) return mode ? { ServerSideEncryption: mode } : {};
+  if (mode === 'AES256') throw invalid(kmsKeyUnused());
+  return { ServerSideEncryption: mode ?? 'aws:kms', SSEKMSKeyId: keyId };
 }
 
 function readCaBundle(path: string): string {

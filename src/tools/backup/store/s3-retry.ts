@@ -7,6 +7,8 @@ export interface SdkError {
   readonly name?: string;
   /** Set for a network or TLS error. */
   readonly code?: string;
+  /** The message in the store's reply, without credentials. */
+  readonly storeReason?: string;
   readonly $metadata?: { readonly httpStatusCode?: number; readonly clockSkewCorrected?: boolean };
   readonly $response?: { readonly headers?: Readonly<Record<string, string>> };
 }

@@ -67,8 +67,14 @@ export class Upload {
     { mayReplace = true } = {},
   ): Promise<Upload> {
     const token = randomUUID();
-    const request = { Bucket, Key, ContentType: 'application/x-tar', Metadata: { upload: token } };
-    const { client, send } = connection;
+    const { client, send, encryption } = connection;
+    const request = {
+      Bucket,
+      Key,
+      ContentType: 'application/x-tar',
+      Metadata: { upload: token },
+      ...encryption,
+    };
     const starting = send(() => client.send(new CreateMultipartUploadCommand(request))).then(
       ({ UploadId }) => new Upload(connection, signals, { Bucket, Key, UploadId }, token, mayReplace),
     );

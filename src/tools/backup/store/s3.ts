@@ -34,12 +34,13 @@ export async function openS3Store(bucketName: string, segments: readonly string[
 function s3Store(bucket: Bucket, bucketUrl: string, segments: readonly string[]): Store {
   const prefix = segments.map((segment) => `${segment}/`).join('');
   const location = `${bucketUrl}/${prefix}`;
+  const fail = (action: string, url: string) => failWith(action, url, bucket.endpoint);
   async function* read(name: string, position?: number, length?: number): AsyncGenerator<Chunk> {
     try {
       yield* bucket.read(prefix + name, position, length);
     } catch (error) {
       const isPastTheEnd = asSdkError(error).name === 'InvalidRange';
-      if (!isPastTheEnd) failWith('read', location + name)(error);
+      if (!isPastTheEnd) fail('read', location + name)(error);
     }
   }
   return {
@@ -47,7 +48,7 @@ function s3Store(bucket: Bucket, bucketUrl: string, segments: readonly string[])
     locationOf: (name) => location + name,
     subdirectory: (name) => s3Store(bucket, bucketUrl, [...segments, name]),
     parent: () => s3Store(bucket, bucketUrl, segments.slice(0, -1)),
-    list: () => bucket.list(prefix).catch(failWith('list', location)),
+    list: () => bucket.list(prefix).catch(fail('list', location)),
     read: (name) => withProgress(read(name)),
     async readRange(name, position, length) {
       const contents: Buffer[] = [];
@@ -55,14 +56,14 @@ function s3Store(bucket: Bucket, bucketUrl: string, segments: readonly string[])
       return Buffer.concat(contents);
     },
     write: (name, produce) =>
-      bucket.write(prefix + name, produce, signals).catch(failWith('write', location + name)),
+      bucket.write(prefix + name, produce, signals).catch(fail('write', location + name)),
     async create(nextName, produce) {
       const key = await bucket
         .create(() => prefix + nextName(), produce, signals)
-        .catch(failWith('write', location));
+        .catch(fail('write', location));
       return key.slice(prefix.length);
     },
-    remove: (name) => bucket.remove(prefix + name).catch(failWith('delete', location + name)),
+    remove: (name) => bucket.remove(prefix + name).catch(fail('delete', location + name)),
   };
 }
 
@@ -75,8 +76,8 @@ async function* withProgress(chunks: AsyncIterable<Chunk>): AsyncGenerator<Buffe
 }
 
 /** Returns an error handler. An OperationalError comes from the data being written, not from the store. */
-function failWith(action: string, url: string): (error: unknown) => never {
+function failWith(action: string, url: string, endpoint?: string): (error: unknown) => never {
   return (error) => {
-    throw error instanceof OperationalError ? error : storeFailure(action, url, error, process.env);
+    throw error instanceof OperationalError ? error : storeFailure(action, url, error, process.env, endpoint);
   };
 }
