@@ -72,8 +72,7 @@ async function backUpPod(
     const description = await readDescription(async (position, length) =>
       start.subarray(position, position + length),
     );
-    if (!description)
-      throw skipError(pod, 'its archive does not start with a manifest, so its image is older than this one');
+    if (!description) throw skipError(pod, 'its archive does not start with a manifest');
     const writeTo = async (write: Write): Promise<void> => {
       for await (const chunk of stream.read()) await write(chunk);
     };
