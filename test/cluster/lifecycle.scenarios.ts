@@ -4,7 +4,7 @@ import { cpSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect } from 'vitest';
 import { readSectionCode, readSectionLines } from '../support/documents/blocks.ts';
-import { chart } from '../support/kubernetes/manifests.ts';
+import { chart, lastReleaseValues } from '../support/kubernetes/manifests.ts';
 import { until } from '../support/process/poll.ts';
 import { checkout } from './namespace.ts';
 import { Release } from './release.ts';
@@ -18,7 +18,7 @@ describe('a Helm release', () => {
     release = await Release.create('lifecycle');
     const earlierChart = join(release.namespace.directory, 'earlier');
     cpSync(chart, earlierChart, { recursive: true });
-    cpSync(join(checkout, 'test/kubernetes/released-values/da00a23.yaml'), join(earlierChart, 'values.yaml'));
+    cpSync(lastReleaseValues, join(earlierChart, 'values.yaml'));
     await release.runAndSettle(`helm install zk ${earlierChart} -f values.yaml --set membership=static`, 3);
   });
 

@@ -1,45 +1,34 @@
 // Tests upgrades and rollbacks of an installed release, and values that must survive YAML rendering.
-import { cpSync, readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { parse } from 'yaml';
 import {
-  chart,
   findManifest,
+  helmTemplateWith,
   helmUpgrade,
+  lastReleaseValues,
   type Manifest,
   parseManifests,
   renderChart as render,
   renderNotes,
 } from '../support/kubernetes/manifests.ts';
-import { temporaryDirectory } from '../support/process/run.ts';
 
-/** Holds the values.yaml of each earlier release, named after its commit. */
-const released = join(import.meta.dirname, 'released-values');
-const readYaml = (path: string): Manifest => parse(readFileSync(path, 'utf8'));
 const backup = { enabled: true, claimName: 'backups' };
 
 const statefulSetWith = async (values: object) => findManifest(await render(values), 'StatefulSet');
 
-describe.each(readdirSync(released))('the complete values of release %s', (file) => {
-  // Some releases had a fixed default for this value.
-  const earlierDefaults = { initTicks: readYaml(join(released, file)).initTicks };
-
+describe('the complete values of the last release', () => {
   it.each([
     {},
     { membership: 'static', servers: 1, persistence: { enabled: false } },
     { backup, autoscaling: { enabled: true }, metrics: { enabled: true, dashboard: { enabled: true } } },
   ])('render like the current defaults with --reuse-values and %j', async (values) => {
-    using copy = temporaryDirectory();
-    cpSync(chart, copy.path, { recursive: true });
-    cpSync(join(released, file), join(copy.path, 'values.yaml'));
-    expect(await render(values, { directory: copy.path })).toEqual(
-      await render({ ...earlierDefaults, ...values }),
-    );
+    const { stdout } = await helmTemplateWith(values, { reusedValues: lastReleaseValues });
+    expect(parseManifests(stdout)).toEqual(await render(values));
   });
 
   it('render like the current defaults as a values file', async () => {
-    expect(await render(readYaml(join(released, file)))).toEqual(await render(earlierDefaults));
+    expect(await render(parse(readFileSync(lastReleaseValues, 'utf8')))).toEqual(await render({}));
   });
 });
 

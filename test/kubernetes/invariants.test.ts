@@ -240,17 +240,10 @@ describe.each(deployments)('$name', ({ all, statefulSet, pod, server }) => {
   });
 
   it('never restarts a pod for a lack of quorum, and gives zk-ok time to report a failure', async () => {
-    const [shell, flag, script] = server.livenessProbe.exec.command;
-    expect([shell, flag]).toEqual(['sh', '-c']);
-    const probe = (code: number) =>
-      run('bash', ['-c', `zk-ok() { echo "($*)"; return $(($# ? ${code} : 0)); }; ${script}`], {}, ['bash']);
-    const withFlag = expect.stringMatching(/^\(--startup-seconds=\d+\)$/);
-    expect(await probe(0)).toMatchObject({ status: 0, stdout: withFlag });
-    expect(await probe(1)).toMatchObject({ status: 1, stdout: withFlag });
-    expect(await probe(64), 'with an older image').toMatchObject({
-      status: 0,
-      stdout: expect.stringMatching(/\(\)$/),
-    });
+    expect(server.livenessProbe.exec.command).toEqual([
+      'zk-ok',
+      expect.stringMatching(/^--startup-seconds=\d+$/),
+    ]);
     expect(server.startupProbe.exec.command).toEqual(['zk-ok']);
     const deadline = await probeDeadlineSeconds();
     expect(deadline).toBeGreaterThan(0);

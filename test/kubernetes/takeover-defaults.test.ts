@@ -8,6 +8,8 @@ import {
   containerEnvironment,
   findManifest,
   helmTemplateWith,
+  lastReleaseValues,
+  listErrors,
   type Manifest,
   parseManifests,
   renderChart,
@@ -17,7 +19,7 @@ import {
 const bitnami = (values: object = {}) => ({ migrateFrom: 'bitnami', ...values });
 const incubator = (values: object = {}) => ({ migrateFrom: 'incubator', ...values });
 const readChartFile = (file: string): Manifest => parse(readFileSync(`${chart}/files/${file}`, 'utf8'));
-const reusedValues = join(import.meta.dirname, 'released-values/31357cc2.yaml');
+const earlyValues = join(import.meta.dirname, 'released-values/with-native-defaults.yaml');
 
 async function render(...args: Parameters<typeof helmTemplateWith>): Promise<readonly Manifest[]> {
   const { status, stdout, stderr } = await helmTemplateWith(...args);
@@ -67,12 +69,28 @@ describe.each(['bitnami', 'incubator'])('migrateFrom: %s', (migrateFrom) => {
 
   it('treats the defaults that --reuse-values carries over as defaults', async () => {
     const values = { migrateFrom, metrics: { enabled: true } };
-    expect(await render(values, { reusedValues })).toEqual(await renderChart(values));
+    expect(await render(values, { reusedValues: lastReleaseValues })).toEqual(await renderChart(values));
+  });
+
+  it('rejects the reused defaults of a chart before 0.1.0, which would change the PVC and the user', async () => {
+    const { stderr } = await helmTemplateWith({ migrateFrom }, { reusedValues: earlyValues });
+    expect(listErrors(stderr)).toEqual([
+      expect.stringMatching(/persistence.claimName, .*security.runAsUser/),
+    ]);
+    expect(stderr).toContain('--reset-then-reuse-values');
+  });
+
+  it.each([
+    { imagePullPolicy: 'Always' },
+    { image: { pullPolicy: 'Always' }, security: { runAsUser: 1000 } },
+  ])('does not mistake %j for those defaults', async (values) => {
+    const supplied = { migrateFrom, storageSubPath: 'data', zoneSpread: 'soft', ...values };
+    expect(await helmTemplateWith(supplied, {})).toMatchObject({ status: 0 });
   });
 });
 
-it('explains how to apply a value that equals a reused default', async () => {
-  expect(await renderNotes(bitnami(), { reusedValues })).toContain('--reset-then-reuse-values');
+it('accepts the reused defaults of a chart before 0.1.0 without migrateFrom', async () => {
+  expect(await render({}, { reusedValues: earlyValues })).toEqual(await renderChart({}));
 });
 
 it('keeps a supplied metrics policy while it admits every client', async () => {
@@ -115,8 +133,7 @@ describe('the resources and heap of a takeover', () => {
     return statefulSet;
   }
 
-  const merged = { requests: { cpu: '500m', memory: '2Gi' }, limits: { memory: '4Gi' } };
-  // Columns: running resources, supplied values, whether earlier defaults are reused, resulting resources and heap.
+  // Columns: running resources, supplied values, whether the last release's defaults are reused, resulting resources and heap.
   it.each<[object, object, boolean, object, string | undefined]>([
     [micro, {}, false, micro, undefined],
     [{}, {}, false, {}, '1024m'],
@@ -130,10 +147,13 @@ describe('the resources and heap of a takeover', () => {
       '1024m',
     ],
     [large, {}, true, large, '1024m'],
-    [merged, { resources: { limits: merged.limits } }, true, merged, '1024m'],
+    [large, { resources: limit }, true, limit, '1024m'],
   ])('follow the running %j with %j (reused: %s)', async (running, values, isReused, resources, heap) => {
     const lookups = { StatefulSet: await runningWith(running) };
-    const manifests = await render(bitnami(values), { lookups, ...(isReused && { reusedValues }) });
+    const manifests = await render(bitnami(values), {
+      lookups,
+      ...(isReused && { reusedValues: lastReleaseValues }),
+    });
     expect(memorySettings(manifests)).toEqual({ resources, heap });
   });
 

@@ -90,9 +90,9 @@ spec:
             timeoutSeconds: 5
             failureThreshold: 150 # five minutes, for a large snapshot
           # Passes without a quorum, because a restart would not restore it. Also passes while the JVM loads the data, because
-          # a server that waits for peers passes the startup probe early. An image without that flag exits with code 64.
+          # a server that waits for peers passes the startup probe early.
           livenessProbe:
-            exec: { command: [sh, -c, "zk-ok --startup-seconds=300 || { [ $? = 64 ] && zk-ok; }"] }
+            exec: { command: [zk-ok, --startup-seconds=300] }
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6

@@ -134,9 +134,8 @@ spec:
         livenessProbe:
           exec:
             command:
-            - sh
-            - -c
-            - zk-ok --startup-seconds=300 || { [ $? = 64 ] && zk-ok; }
+            - zk-ok
+            - --startup-seconds=300
           failureThreshold: 6
           periodSeconds: 10
           terminationGracePeriodSeconds: 5

@@ -267,7 +267,7 @@ spec:
         app.kubernetes.io/name: zookeeper
         release: myzk
       annotations:
-        zk-bootstrap/template-checksum: "84a7967241b8366c"
+        zk-bootstrap/template-checksum: "6c47a5566670fed7"
     spec:
       enableServiceLinks: false # a Service called zk-client would set ZK_CLIENT_PORT=tcp://...
       serviceAccountName: "myzk-zookeeper"
@@ -346,9 +346,9 @@ spec:
             timeoutSeconds: 5
             failureThreshold: 150 # allows startupSeconds for loading a large snapshot
           # Passes without a quorum, because a restart would not restore it. Also passes while the JVM loads the data, because
-          # a server that waits for peers passes the startup probe early. An image without that flag exits with code 64.
+          # a server that waits for peers passes the startup probe early.
           livenessProbe:
-            exec: { command: [sh, -c, "zk-ok --startup-seconds=300 || { [ $? = 64 ] && zk-ok; }"] }
+            exec: { command: [zk-ok, --startup-seconds=300] }
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
@@ -583,7 +583,7 @@ spec:
             - name: OPERATION
               value: '{"action":"upgrade","namespace":"default","release":"myzk","revision":1,"statefulSet":"myzk-zookeeper","valuePrefix":""}'
             - name: TARGET
-              value: '{"checksum":"84a7967241b8366c","observers":0,"partition":0,"replicas":3}'
+              value: '{"checksum":"6c47a5566670fed7","observers":0,"partition":0,"replicas":3}'
             - name: POD_SELECTOR
               value: app=zookeeper,release=myzk
             - name: SERVICE_ACCOUNT_DIR
@@ -655,7 +655,7 @@ spec:
             - name: OPERATION
               value: '{"action":"rollback","namespace":"default","release":"myzk","revision":1,"statefulSet":"myzk-zookeeper","valuePrefix":""}'
             - name: TARGET
-              value: '{"checksum":"84a7967241b8366c","observers":0,"partition":0,"replicas":3}'
+              value: '{"checksum":"6c47a5566670fed7","observers":0,"partition":0,"replicas":3}'
             - name: POD_SELECTOR
               value: app=zookeeper,release=myzk
             - name: SERVICE_ACCOUNT_DIR

@@ -13,6 +13,11 @@ export const supportedVersions = { oldest: '1.27', newest: '1.37' } as const;
 const release = 'myzk';
 export const deployDirectory = fileURLToPath(new URL('../../../deploy', import.meta.url));
 export const chart = `${deployDirectory}/helm/zk-bootstrap`;
+/** The chart's values.yaml in the last release. */
+export const lastReleaseValues = join(
+  import.meta.dirname,
+  '../../kubernetes/released-values/last-release.yaml',
+);
 
 /** Any Kubernetes object. It is untyped because other tests validate the manifests against the schemas. */
 // biome-ignore lint/suspicious/noExplicitAny: validated against the schemas of Kubernetes

@@ -1,5 +1,5 @@
-# Maps values from other ZooKeeper charts, and from earlier versions of this chart, to the fix that is shown. With
-# migrateFrom, a fix is shown only for a value that files/migrate-from does not translate.
+# Maps values from other ZooKeeper charts to the fix that is shown. With migrateFrom, a fix is shown only for a value
+# that files/migrate-from does not translate.
 
 # The ensemble
 Servers: use servers instead

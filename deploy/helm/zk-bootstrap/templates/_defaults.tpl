@@ -32,9 +32,9 @@ because a parent chart reads the original. It also sets .resolved:
   {{- $_ := set .resolved "nativeDefaults" (.Files.Get "files/native-defaults.yaml" | fromYaml) -}}
   {{- $translation := include "zk.translationTable" . | fromYaml -}}
 
-  {{- /* 1. Convert the values of an earlier version of this chart, or of another chart. */ -}}
+  {{- /* 1. Convert the values of another chart. */ -}}
   {{- include "zk.addCommonDefaults" . -}}
-  {{- include "zk.resetEarlierDefaults" . -}}
+  {{- $reuseProblems := include "zk.reusedDefaultProblems" . -}}
   {{- $translationProblems := include "zk.translate" (list . $translation) -}}
 
   {{- /* 2. Replace each invalid value with its default, so that the remaining checks can report their problems too. */ -}}
@@ -53,7 +53,7 @@ because a parent chart reads the original. It also sets .resolved:
   {{- include "zk.adaptToOpenShift" . -}}
   {{- include "zk.keepIdOffset" . -}}
 
-  {{- $_ := set .resolved "problems" (print $translationProblems $schemaProblems $takeoverProblems) -}}
+  {{- $_ := set .resolved "problems" (print $reuseProblems $translationProblems $schemaProblems $takeoverProblems) -}}
 {{- end -}}
 {{- end -}}
 
@@ -75,9 +75,30 @@ that the user has removed stays removed, because its default would set a limit o
 {{- end -}}
 {{- if kindIs "map" .Values.networkPolicy -}}
   {{- $_ := unset $defaults.networkPolicy "clients" -}}
-  {{- if not (include "zk.predatesMetricsPolicy" .) }}{{ $_ := unset $defaults.networkPolicy "metrics" }}{{ end -}}
+  {{- $_ := unset $defaults.networkPolicy "metrics" -}}
 {{- end -}}
 {{- include "zk.addMissing" (list .Values $defaults) -}}
+{{- end -}}
+
+{{/* Charts before 0.1.0 had the native defaults in values.yaml, and --reuse-values carries them through every later upgrade
+as if the user had set them. With migrateFrom, they would move the servers to other PVCs and to another user ID. */}}
+{{- define "zk.reusedDefaultProblems" -}}
+{{- if and .Values.migrateFrom (include "zk.predatesNativeDefaults" .) -}}
+  {{- $reused := list -}}
+  {{- range $path := list "persistence.claimName" "persistence.mountPath" "persistence.logs.claimName" "security.runAsUser" "security.fsGroup" -}}
+    {{- if include "zk.isSameAt" (list $.Values $path $.resolved.nativeDefaults) }}{{ $reused = append $reused $path }}{{ end -}}
+  {{- end -}}
+  {{- with $reused -}}
+    {{- template "zk.problem" (list (printf "the values include the defaults of a chart before 0.1.0 for %s; with migrateFrom, the servers could lose access to their data" (join ", " .)) "upgrade with --reset-then-reuse-values instead of --reuse-values; if your own values are a copy of that chart's values.yaml, keep only those that you changed; if you chose them all, replace imagePullPolicy with image.pullPolicy") -}}
+  {{- end -}}
+{{- end -}}
+{{- end -}}
+
+{{/* Non-empty if the values set three keys that values.yaml set before 0.1.0, and now leaves null. A test for a missing key
+would fail in a subchart, where Helm also merges in the current values.yaml. */}}
+{{- define "zk.predatesNativeDefaults" -}}
+{{- $kinds := list (kindOf .Values.imagePullPolicy) (kindOf .Values.storageSubPath) (kindOf .Values.zoneSpread) -}}
+{{- if not (has "invalid" $kinds) }}true{{ end -}}
 {{- end -}}
 
 {{/* Replaces the remaining placeholders and nulls. zk.resolveResources handles the resources. */}}

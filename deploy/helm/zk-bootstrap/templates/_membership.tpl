@@ -67,8 +67,8 @@ membership it therefore keeps its bootstrap value when the ensemble is scaled. *
 {{- end -}}
 {{- end -}}
 
-{{/* A dynamic member needs up to 60 seconds to leave. Earlier charts defaulted to 30, so a lower value is raised
-rather than rejected unless membership is set explicitly. */}}
+{{/* A dynamic member needs up to 60 seconds to leave. A lower value is raised rather than rejected if the chart chose
+the membership mode. */}}
 {{- define "zk.gracePeriod" -}}
 {{- $seconds := default 30 .Values.terminationGracePeriodSeconds | int -}}
 {{- eq (include "zk.membership" .) "static" | ternary $seconds (max $seconds 60) -}}
