@@ -43,7 +43,7 @@ const skipped: string[] = [];
 const workDir = mkdtempSync(join(tmpdir(), 'zk-bench-'));
 const zkLocal = execa(
   join(binDir, 'zk-local'),
-  ['--servers', '1', '--client-port', '0', '--dir', join(workDir, 'zk')],
+  ['--servers', '1', '--client-port', '0', '--data-dir', join(workDir, 'zk')],
   {
     reject: false,
     all: true,

@@ -138,7 +138,6 @@ export type ProblemId =
   | 'flag-needs-flag'
   | 'flag-needs-value'
   | 'flag-not-applicable'
-  | 'flag-renamed'
   | 'flags-not-given'
   | 'folder-in-use'
   | 'folder-not-writable'

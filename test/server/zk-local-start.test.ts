@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { describe, expect, it } from 'vitest';
 import { loopback } from '../../src/tools/local/servers/ports.ts';
 import { until } from '../support/process/poll.ts';
-import { printedIds, temporaryDirectory } from '../support/process/run.ts';
+import { temporaryDirectory } from '../support/process/run.ts';
 import { createSandbox, readServerLog } from '../support/server/local-sandbox.ts';
 import { createFakeHome } from '../support/server/one-shot-server.ts';
 
@@ -99,15 +99,6 @@ describe('zk-local --exit', () => {
     const { connect, servers } = await local.untilReady();
     expect(connect).toBe(`127.0.0.2:${servers[0]?.ports.client}`);
   });
-});
-
-it('accepts --dir, the former name of --data-dir, with a note', async () => {
-  await using sandbox = createSandbox();
-  const data = join(sandbox.path, 'ensemble');
-  const outcome = await sandbox.run([...freePorts, '--servers', '1', '--exit', '--dir', data]);
-  expect(outcome).toMatchObject({ status: 0, stdout: expect.stringContaining(` under ${data}\n`) });
-  expect(printedIds(outcome.stderr)).toEqual(['flag-renamed']);
-  expect(readdirSync(data)).toContain('zk-0');
 });
 
 describe('zk-local in the foreground', () => {

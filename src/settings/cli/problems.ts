@@ -53,11 +53,17 @@ function suggestArgument(command: CommandSpec, typed: string, names: readonly st
   if (isSubcommand) return `put the subcommand first: ${command.name} ${typed} [options]`;
   const name = typed.replace(/^-+/, '');
   if (closestMatch(name, ['dry-run']) && !names.includes('dry-run')) return suggestPreview(command, names);
-  const suggestion = closestMatch(name, names);
+  const suggestion = closestMatch(name, names) ?? findOnlyFlagEndingIn(name, names);
   const isOpposite = name.startsWith('no-') && suggestion?.startsWith('no-') === false;
   if (isOpposite) return 'remove it; to disable a switch, use the form --NAME=false';
   const isSafe = suggestion !== undefined && !command.options[suggestion]?.isDestructive;
   return isSafe ? `use --${suggestion}` : `see ${command.name} --help`;
+}
+
+/** Finds the flag that `word` abbreviates, as --dir does --data-dir, unless several end in that word. */
+function findOnlyFlagEndingIn(word: string, names: readonly string[]): string | undefined {
+  const matches = names.filter((name) => name.endsWith(`-${word}`) && !name.startsWith('no-'));
+  return matches.length === 1 ? matches[0] : undefined;
 }
 
 /** Returns the fix for --dry-run in a command that lacks it. */
@@ -109,17 +115,6 @@ function duplicateFlag(occurrences: readonly (readonly [name: string, text: stri
     subject: `--${name}`,
     message: `--${name} is specified more than once: ${uses.join(' ')}`,
     fix: 'keep only one',
-  };
-}
-
-/** Notes the use of a deprecated flag name that is still accepted. */
-export function renamedFlag(name: string, value: string, successor: string): Problem {
-  return {
-    id: 'flag-renamed',
-    severity: 'note',
-    subject: `--${name}`,
-    message: `--${name} was renamed to --${successor}`,
-    fix: formatAssignment(`--${successor}`, value),
   };
 }
 

@@ -59,13 +59,13 @@ async function startEnsemble(
   { options: flags, trailingArgs }: Invocation,
   argv: readonly string[],
 ): Promise<number> {
-  const dataDir = flags.get('data-dir') ?? flags.get('dir');
+  const dataDir = flags.get('data-dir');
   const savedPorts = dataDir === undefined ? [] : readSavedPorts(dataDir);
   const options = parseOptions(flags, trailingArgs !== undefined, savedPorts);
   const command = trailingArgs && findCommand(trailingArgs);
   // With --detach, this function runs again in a background process, which skips this block.
   if (!isDetachedProcess()) {
-    logProblems(name, [...options.notes, ...checkOverriddenVariables(options, process.env)]);
+    logProblems(name, checkOverriddenVariables(options, process.env));
     if (options.isDetached) return detach(argv, options);
   }
   const zookeeper = await provideZooKeeper(options);

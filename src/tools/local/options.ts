@@ -4,7 +4,6 @@ import { address, oneOf, wholeNumber } from '../../base/parsers.ts';
 import { exitCodes, OperationalError, type Problem } from '../../base/problem.ts';
 import type { CommandOptions } from '../../settings/cli/command.ts';
 import { parseOptionValues, type RawOptions, validateOption } from '../../settings/cli/option-values.ts';
-import { renamedFlag } from '../../settings/cli/problems.ts';
 import type { Ports } from './document.ts';
 import type { ServerOptions } from './servers/ensemble.ts';
 import { checkIgnoredPortFlags, checkPortRanges, checkSavedPorts, portFlags } from './servers/port-flags.ts';
@@ -74,12 +73,7 @@ export const flagDefinitions = {
     about: 'Persistent directory for configuration, data and logs [default a temporary directory]',
     value: 'DIR',
   },
-  dir: {
-    about: 'Deprecated alias of --data-dir; subcommands still use --dir',
-    value: 'DIR',
-    excludes: ['data-dir'],
-  },
-  keep: { about: 'Keep the temporary directory', excludes: ['data-dir', 'dir'] },
+  keep: { about: 'Keep the temporary directory', excludes: ['data-dir'] },
   json: { about: 'Print one line of JSON on stdout when the ensemble is ready' },
   detach: { about: 'Run in the background, and print the ensemble directory when ready', excludes: ['exit'] },
   exit: { about: 'Exit after the startup check' },
@@ -102,8 +96,6 @@ export interface Options extends ServerOptions {
   readonly exitAfterCheck: boolean;
   /** True if a test or script uses the ensemble. It then defaults to free ports and skips the startup check. */
   readonly isScripted: boolean;
-  /** Notes to log, such as the use of a deprecated flag. */
-  readonly notes: readonly Problem[];
 }
 
 /**
@@ -146,14 +138,13 @@ export function parseOptions(
     hasTls: values.tls,
     hasSasl: values.sasl,
     zookeeper: values.zookeeper,
-    dataDir: values['data-dir'] ?? values.dir,
+    dataDir: values['data-dir'],
     keepDirectory: values.keep,
     printJson: values.json,
     isDetached: values.detach,
     exitAfterCheck: values.exit,
     exitOnFailure: values['exit-on-failure'],
     isScripted,
-    notes: values.dir === undefined ? [] : [renamedFlag('dir', values.dir, 'data-dir')],
   };
 }
 

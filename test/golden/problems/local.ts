@@ -28,7 +28,6 @@ import { type ProblemCase, problemsThrown } from './case.ts';
 export const localProblems: readonly ProblemCase[] = [
   { id: 'invalid-value', problems: () => parseFlags({ servers: 'many' }) },
   { id: 'conflicting-flags', problems: () => parseFlags({ 'client-port': '0', 'server-port': '2888' }) },
-  { id: 'flag-renamed', problems: () => parseOptions(new Map([['dir', '/data/zk']]), false).notes },
   {
     id: 'members-keep-ports',
     problems: () =>

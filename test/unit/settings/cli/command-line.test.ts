@@ -121,6 +121,8 @@ describe('readCommandLine with an invalid command line', () => {
       'a--tick-time=1',
       /--help|use/,
     ],
+    ['the last word of one flag', ['--level=1'], 'unknown-flag', '--level', /^use --log-level$/],
+    ['the last word of several flags', ['--port=1'], 'unknown-flag', '--port', /--help/],
     ['an empty argument', [''], 'unexpected-argument', '', /--help/],
     [
       'a setting flag without a value',

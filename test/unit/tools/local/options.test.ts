@@ -34,7 +34,6 @@ it('defaults to three servers on the standard ports', () => {
     exitAfterCheck: false,
     exitOnFailure: false,
     isScripted: false,
-    notes: [],
   });
 });
 
