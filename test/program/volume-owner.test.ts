@@ -191,7 +191,7 @@ describe.runIf(process.getuid?.() === 0)("with another user's file on the volume
 
 describe.runIf(process.getuid?.() === 0)('as root, on a volume that is in use', () => {
   const otherUser = `${otherUid}:${otherUid}`;
-  const backup = join(import.meta.dirname, '../support/last-release/volumes/5dcbbb0d-backup.tar');
+  const backup = join(import.meta.dirname, '../support/last-release/volumes/7f9e93b8-backup.tar');
   const restore = ['zk-restore', '--replace=0xffff', backup] as const;
 
   async function createLockedVolume(held: 'path' | 'logDir', name = lock) {

@@ -27,7 +27,7 @@ async function expectAllWritten(pods: Pods): Promise<void> {
 
 const membershipModes = currentPart ? ['auto'] : ['static', 'auto', 'dynamic'];
 
-/** Every run includes the last release, from which most users upgrade. */
+/** Every run includes the newest format, from which most users upgrade. */
 const commitsInRun = (commits: readonly string[]) => [
   ...variantsInRun(commits.slice(0, -1)),
   ...commits.slice(-1),

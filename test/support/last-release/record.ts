@@ -27,8 +27,7 @@ if (import.meta.main) {
   const commit = process.argv[2] ?? readRecording().commit;
   const root = await buildRelease(commit);
   const table = await import(join(root, 'src/settings/table.ts'));
-  // Releases up to b638062 export the settings as `rows`.
-  const rows: readonly (readonly [string, SettingDefinition])[] = table.settingEntries ?? table.rows;
+  const rows: readonly (readonly [string, SettingDefinition])[] = table.settingEntries;
   const uses: Record<string, Recording['uses'][string]> = {};
   for (const [name, use] of Object.entries(listUses(rows.map(([, row]) => row))))
     uses[name] = { use, observed: await observe(root, use) };

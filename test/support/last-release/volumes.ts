@@ -1,5 +1,5 @@
-// Records and unpacks volumes that real servers of earlier releases wrote, so that tests can start this checkout on
-// them. The volumes/ directory has up to three archives for each release:
+// Records and unpacks volumes that real servers wrote in each stored format, so that tests can start this checkout
+// on them. The volumes/ directory has up to three archives for each format:
 //
 //   served        three servers that served normally
 //   start-failed  three servers whose bootstrap failed on an invalid JVM flag and left markers; server 1 then ran
@@ -19,11 +19,11 @@ import { StatefulSet } from '../server/stateful-set.ts';
 import { current } from '../server/zookeeper-jars.ts';
 import { buildRelease } from './build.ts';
 
-/** The recorded releases. The first used an older history format and different marker text. */
-export const volumeCommits = [
-  'f2a7b08',
-  'da00a23',
-  '6a9705f',
+/** The formats that predate dynamic membership and backups. */
+const staticCommits = ['f2a7b08', 'da00a23'] as const;
+
+/** The formats that have dynamic volumes and backups. */
+export const dynamicCommits = [
   '1226270',
   'b638062',
   '31357cc2',
@@ -31,45 +31,10 @@ export const volumeCommits = [
   'b11a3385',
   '826e7303',
   '7f9e93b8',
-  '5dcbbb0d',
-  '1538c35a',
-  'b95209c2',
-  'ed53bfc4',
-  'a6bf3292',
-  '8a678c05',
-  '05f91172',
-  '86cb1e9a',
-  'c4fe57e2',
-  '2dbbd596',
-  '32e275c4',
-  '2b07cfe2',
-  '0a71cc5f',
 ] as const;
 
-/** The recorded releases that support dynamic membership and backups. */
-export const dynamicCommits = [
-  '6a9705f',
-  '1226270',
-  'b638062',
-  '31357cc2',
-  '0534cffe',
-  'b11a3385',
-  '826e7303',
-  '7f9e93b8',
-  '5dcbbb0d',
-  '1538c35a',
-  'b95209c2',
-  'ed53bfc4',
-  'a6bf3292',
-  '8a678c05',
-  '05f91172',
-  '86cb1e9a',
-  'c4fe57e2',
-  '2dbbd596',
-  '32e275c4',
-  '2b07cfe2',
-  '0a71cc5f',
-] as const;
+/** One commit for each stored format, oldest first. */
+export const volumeCommits = [...staticCommits, ...dynamicCommits] as const;
 
 export type Scenario = 'served' | 'start-failed' | 'dynamic';
 
