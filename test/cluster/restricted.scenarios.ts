@@ -40,7 +40,7 @@ scenario('restricted', async () => {
   expect(await release.runShell(`${exportValues}cat values.yaml`)).not.toContain('mistyped');
 
   const [rollBack = ''] = readSectionCode(guide, 'Roll back');
-  await release.runShell(asDeployer(`${upgrade}\n${rollBack.replace(/^kubectl .*/m, '')}`));
+  await release.runShell(asDeployer(`${upgrade}\n${rollBack}`));
   expect(await namespace.kubectl('get', 'cronjob/zk-backup', '-o=yaml')).toContain('--keep=7');
 
   await release.runShell(asDeployer('helm uninstall zk'));

@@ -85,7 +85,7 @@ export const exampleTests: Readonly<Record<string, Readonly<Record<string, reado
     'Change or remove a value': ['test/cluster/lifecycle.scenarios.ts'],
     'Try a change on the last pod': [partition, partition],
     'Repair a pod before an update': [readme, partition, readme, readme, readme, partition],
-    'Roll back': [plain, plain],
+    'Roll back': [restricted, plain, plain],
     'Expand the volumes': [clientSide, clientSide],
     'Drain a node': ['test/cluster/served-record.scenarios.ts'],
     'Inspect a volume': [clientSide],
