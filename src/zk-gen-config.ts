@@ -55,7 +55,8 @@ const options = {
     excludes: ['print', 'explain'],
   },
   json: {
-    about: 'With --print, --explain or --check, print JSON',
+    about:
+      'With --print, --explain or --check, print JSON: an object, or an array if --all covers more than one server',
     needs: ['print', 'explain', 'check', 'for-ordinal', 'all'],
   },
   'for-ordinal': {

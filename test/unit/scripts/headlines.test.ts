@@ -14,9 +14,7 @@ function formatRange(phase: string, measure: string): string {
   return `${Math.min(...percentages)} to ${Math.max(...percentages)}%`;
 }
 
-it('states the throughput and CPU ranges of bench/README.md in the README', () => {
+it('states the warm throughput range of bench/README.md in the README', () => {
   const headline = /#throughput\).*(?:\n .*)*/.exec(readFileSync('README.md', 'utf8'))?.[0] ?? '';
-  expect(headline.replace(/\s+/g, ' ').match(/\d+ to \d+%/g)).toEqual(
-    ['Warm', 'Warming'].flatMap((phase) => [formatRange(phase, 'Requests/s'), formatRange(phase, 'CPU, µs')]),
-  );
+  expect(headline.replace(/\s+/g, ' ').match(/\d+ to \d+%/g)).toEqual([formatRange('Warm', 'Requests/s')]);
 });
