@@ -1,7 +1,7 @@
 // Tests restores of a Helm release while a client writes.
 
 import { expect } from 'vitest';
-import { readSectionCode } from '../support/documents/blocks.ts';
+import { readSectionCode, readSectionLines } from '../support/documents/blocks.ts';
 import { chart } from '../support/kubernetes/manifests.ts';
 import { startClusterObjectStore } from './object-store.ts';
 import { Release } from './release.ts';
@@ -40,6 +40,7 @@ const [createSecret = '', , runJob = ''] = readSectionCode('docs/backup.md', 'Sc
 const [reinstall = '', installClone = ''] = readSectionCode('docs/restore.md', 'Restore at installation').map(
   (code) => code.replace(/^kubectl create namespace .*\n/, ''),
 );
+const [update = ''] = readSectionLines('docs/kubernetes.md', 'Update', 'helm upgrade');
 
 /** Installs a release whose values.yaml has a backup destination, and backs it up while a client writes. */
 async function createBackedUpRelease() {
@@ -86,10 +87,15 @@ scenario('restore-clone', async () => {
   const clone = await createRelease('clone');
   await clone.runAndSettle(installClone.replaceAll('-n drill', `-n ${clone.namespace.name}`), 3);
   expect(await countWrites(clone, 'zk-2')).toBeGreaterThanOrEqual(writesBeforeBackup);
-  const log = await clone.runShell(runJob);
-  expect(log).toContain('s3://backups/drill/');
-  expect(log).not.toContain('s3://backups/zk/');
+  const expectOwnDestination = async () => {
+    const log = await clone.runShell(runJob);
+    expect(log).toContain('s3://backups/drill/');
+    expect(log).not.toContain('s3://backups/zk/');
+  };
+  await expectOwnDestination();
+  await clone.runAndSettle(`${update.replace('values.yaml', 'drill.yaml')} --set backup.retain=3`, 3);
+  await expectOwnDestination();
   for (const release of [original, clone])
     await release.runShell('kubectl exec zk-0 -- zk-ok --all --strict --wait=60');
-  return { note: 'the clone has the data, and backs up to its own destination' };
+  return { note: 'the clone has the data, and backs up to its own destination, also after an upgrade' };
 });
