@@ -136,6 +136,7 @@ export const exampleTests: Readonly<Record<string, Readonly<Record<string, reado
   },
   'docs/restore.md': {
     'Restore at installation': [restore, restore],
+    'If startup rejects a restore': [clientSide],
     'Restore a single server': ['test/program/backup.test.ts'],
     'Use a temporary container': [anonymousLogs],
     'Restore onto empty volumes': [clientSide, compose],
