@@ -38,9 +38,11 @@ export async function checkQuorumTls(program: string, server: MemberServer): Pro
   if (quorum === undefined || ensemble.members.length < 2) return;
   const { checkReverseName } = await import('../tls/reverse-name.ts');
   const { checkElectionPorts } = await import('../tls/election-ports.ts');
+  const { systemNetwork, toLookupFunction } = await import('./peers/query.ts');
   const problems = [
     ...(await checkReverseName(settings, ensemble, quorum, nameCheck)),
-    ...(await checkElectionPorts(settings, ensemble)),
+    // A peer's pod may be too new for a plain lookup (peers/pod-name.ts).
+    ...(await checkElectionPorts(settings, ensemble, toLookupFunction(systemNetwork))),
   ];
   const errors = selectErrors(problems);
   if (errors.length > 0) throw new OperationalError(exitCodes.configuration, errors);

@@ -196,6 +196,16 @@ function preparePorts(
   };
 }
 
+/** Lets a connection resolve its host through the network's lookup. */
+export function toLookupFunction({ lookup }: Pick<Network, 'lookup'>): LookupFunction {
+  return async (host, options, callback) => {
+    const result = await lookup(host);
+    if (result.kind === 'found') return fixedLookup(result.addresses)(host, options, callback);
+    const code = result.kind === 'failed' ? result.code : 'EAI_AGAIN';
+    callback(Object.assign(new Error(`cannot resolve ${host}`), { code }), []);
+  };
+}
+
 /** Lets all the commands of a query share one DNS lookup. Node tries the addresses in turn. */
 function fixedLookup(addresses: readonly LookupAddress[]): LookupFunction {
   return (_host, { all }, callback) => {

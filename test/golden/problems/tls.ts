@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import type { ProblemId } from '../../../src/base/problem-ids.ts';
 import { classifyExtraKeys } from '../../../src/config/extra-keys.ts';
 import { buildPlan } from '../../../src/server/validate.ts';
+import { systemNetwork, toLookupFunction } from '../../../src/startup/peers/query.ts';
 import { checkElectionPorts } from '../../../src/tls/election-ports.ts';
 import { checkReverseName, type ReverseName } from '../../../src/tls/reverse-name.ts';
 import { validateCertificates } from '../../../src/tls/validate.ts';
@@ -70,6 +71,7 @@ export const tlsProblems: readonly ProblemCase[] = [
       const problems = await checkElectionPorts(
         buildSettings({ ZK_QUORUM_TLS_DIR: '/tls' }),
         localEnsemble(port.number),
+        toLookupFunction(systemNetwork),
       );
       return problems.map((problem) => ({
         ...problem,
