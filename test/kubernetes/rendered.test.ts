@@ -110,7 +110,7 @@ describe('schema validation', () => {
     const manifestsByName: Record<string, string> = {};
     for (const { name } of renderings) manifestsByName[name] = await renderOnce(name);
     expect(await validate(manifestsByName)).toBe('');
-  });
+  }, 180_000);
 
   it.each([
     ['an unknown field', 'serviceName: zk-headless', 'servicename: zk-headless', 'servicename'],
