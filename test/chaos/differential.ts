@@ -4,6 +4,7 @@ import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { execa } from 'execa';
 import { writeFile } from '../../src/base/files.ts';
+import { temporaryDirectory } from '../support/process/run.ts';
 import { setup as installServerTools } from '../support/server/server-tools.ts';
 import { StatefulSet } from '../support/server/stateful-set.ts';
 import { current } from '../support/server/zookeeper-jars.ts';
@@ -62,11 +63,12 @@ async function runIsolated(): Promise<void> {
     failUsage(`${values.checkout} is not built: run npm run setup there`);
   await installServerTools();
   await install(values.release);
+  using mountPoint = temporaryDirectory();
   // The shell stays as PID 1 to reap orphans.
   const script = `set -e; mkdir -p /run/netns; mount -t tmpfs none /run/netns
-    mount -t tmpfs none /dev/shm; ip link set lo up; TMPDIR=/dev/shm "$@"; exit`;
+    mount -t tmpfs none "$1"; export TMPDIR=$1; shift; ip link set lo up; "$@"; exit`;
   const unshare = ['unshare', '--mount-proc', '--net', '--pid', '--kill-child', 'sh', '-c', script, 'sh'];
-  const command = ['--pdeathsig', 'KILL', ...unshare, ...process.argv, '--isolated'];
+  const command = ['--pdeathsig', 'KILL', ...unshare, mountPoint.path, ...process.argv, '--isolated'];
   process.exitCode = (await execa('setpriv', command, { stdio: 'inherit', reject: false })).exitCode ?? 1;
 }
 
