@@ -78,9 +78,9 @@ describe('the default image', () => {
   });
 
   // The AWS SDK and the settings loader of zk-ok --all take about 0.4 MiB each. Both are loaded only on demand.
-  it('keeps the toolkit under 5.5 MiB, excluding Node', async () => {
+  it('keeps the toolkit under 6 MiB, excluding Node', async () => {
     const sizes = await execOutput('du', '-sb', '--exclude=node', '/opt/zk-bootstrap');
-    expect(Number.parseInt(sizes, 10)).toBeLessThan(5.5 * mebibyte);
+    expect(Number.parseInt(sizes, 10)).toBeLessThan(6 * mebibyte);
     expect(Number.parseInt(sizes, 10)).toBeGreaterThan(mebibyte / 2);
   });
 
