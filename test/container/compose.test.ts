@@ -163,7 +163,7 @@ describe('a three-server Compose ensemble', () => {
     await create(project.address(0), '/app', 'drilled');
     const output = await project.runDocumented(`exec 2>&1\n${drill}`);
     expect(output).toMatch(/^drilled$/m);
-    expect(output).not.toContain('data-not-on-volume');
+    expect(output.match(/(?<=warning\[)[\w-]+/g)).toEqual(['data-not-on-volume']);
     await expectFailure(drill.replace('zk-backup |', 'zk-backup | head -c 4096 |'), 'zk-restore: error[');
     expect(await project.compose(['ps', '--quiet'])).toBe(containers);
     for (const address of addresses) await untilRead(address, '/app', 'drilled');
