@@ -169,6 +169,7 @@ export class Deployment {
     const script = [
       shell`mkdir -p ${root}; mount -t tmpfs -o mode=755 root ${root}; cd ${root}; mkdir tmp`,
       'for path in /usr /bin /lib /lib64 /etc /dev /proc; do [ ! -d $path ] || { mkdir .$path; mount --rbind $path .$path; }; done',
+      'mount -t tmpfs shm ./dev/shm',
       ...this.#mountPoints().map(
         (path) => shell`mkdir -p .${path}; mount --bind ${this.hostPath(path)} .${path}`,
       ),
