@@ -21,8 +21,8 @@ function createServer(
   return server;
 }
 
-/** Like `exec`, this starts the command in another session than the container's shell. */
-const underExec = (command: string) => `setsid --fork --wait ${command}`;
+/** The container's shell is PID 1 but no session leader, so its grandchild does not count as the container's command. */
+const underExec = (command: string) => `(${command}; exit); exit`;
 
 async function previewStrictly(server: Deployment) {
   const { status, stderr } = await server.run('zk-gen-config --print --strict --heap=256m');
@@ -171,16 +171,18 @@ describe.runIf(isRoot)('zk-restore', () => {
 
   describe("as a container's command", () => {
     const atZk = '--data-dir=/zk --data-log-dir=/zk';
+    const viaShell = 'sh -c "cat | zk-restore -"; exit';
 
     it.each([
       ['PID 1', 'exec zk-restore BACKUP', 1],
       ['the child of an init', 'zk-restore BACKUP; exit', 1],
-      ['a descendant of an init', 'sh -c "cat BACKUP | zk-restore -"; exit', 1],
+      ['a descendant of an init', `exec setsid sh -c '${viaShell}' <BACKUP`, 1],
       [
-        'a descendant of an init that starts a new session',
-        'exec setsid setsid --fork --wait sh -c "cat BACKUP | zk-restore -"',
+        'a descendant of an init, in a new session',
+        `exec setsid sh -c 'setsid --wait ${viaShell}' <BACKUP`,
         1,
       ],
+      ["a descendant of a sandbox's agent", `exec <BACKUP; ${viaShell}`, 0],
       ['a dry run', 'exec zk-restore --dry-run BACKUP', 0],
     ])('warns about an unused anonymous volume as %s: %s', async (_title, command, count) => {
       using server = createServer('container');

@@ -23,14 +23,13 @@ export function checkRestorePersists({ settings, dirs }: LocalTarget, isDryRun: 
   return isContainerCommand && !isDryRun ? checkUnusedStorage(resolveLayout(dirs).dataDir) : [];
 }
 
-/**
- * A container's command descends from PID 1, through any init and shells. Under `exec`, the ancestry ends at PID 0 instead.
- * A container runtime makes PID 1 a session leader. Any other PID 1 is a sandbox's agent, whose other sessions are logins.
- */
+/** A container's command descends from PID 1, through any init and shells. Under `exec`, the ancestry ends at PID 0 instead. */
 function isStartedWithContainer(): boolean {
+  // A container runtime makes PID 1 a session leader. Any other PID 1 can be a sandbox's agent, from which every process descends.
+  if (readProcess(1).session !== 1) return [process.pid, process.ppid].includes(1);
   let pid = process.pid;
   while (pid > 1) pid = readProcess(pid).parent;
-  return pid === 1 && [1, readProcess(process.pid).session].includes(readProcess(1).session);
+  return pid === 1;
 }
 
 /** Returns zeros for a process that has exited or is hidden. */
