@@ -88,13 +88,14 @@ describe('three voters', () => {
   scenario('unready-2', () => measureWhileUnready('zk-2', acceptUpgradeAndRollback));
 
   // --atomic waits for the unready pod until the timeout, in the upgrade and again in its rollback.
-  const atomicUpgrade = `${changeTemplate} --atomic --timeout=30s`;
+  const atomicUpgrade = (seconds: number) => `${changeTemplate} --atomic --timeout=${seconds}s`;
   const readTemplate = () => release.namespace.kubectl('get', 'sts/zk', '-o=jsonpath={.spec.template}');
 
   scenario('atomic-rejected', () =>
     measureWhileUnready('zk-0', async () => {
       const template = await readTemplate();
-      await expectRejection(atomicUpgrade, 'zk-0');
+      // The held pod is new, so the check waits up to a minute before it rejects the upgrade.
+      await expectRejection(atomicUpgrade(75), 'zk-0');
       expect(await readTemplate()).toBe(template);
     }),
   );
@@ -103,7 +104,7 @@ describe('three voters', () => {
     measureWhileUnready('zk-2', async () => {
       const template = await readTemplate();
       await release.namespace.untilReplaced(['zk-2'], () =>
-        expect(release.runShell(atomicUpgrade)).rejects.toThrow(),
+        expect(release.runShell(atomicUpgrade(30))).rejects.toThrow(),
       );
       expect(await readTemplate()).toBe(template);
       await release.untilHeld('zk-2');
