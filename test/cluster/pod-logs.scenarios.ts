@@ -157,10 +157,12 @@ async function moveWithRestore({ namespace, pods }: Ensemble, hasFlags = false):
 
 async function followNextLine({ namespace, pods }: Ensemble, output: string): Promise<void> {
   const restart = readSectionCode('docs/restore.md', 'Restore over a serving ensemble')[2] ?? '';
-  const held: string[] =
-    /next: run zk-member resync --force [^;]*/.exec(output)?.[0].match(/(?<=\()zk-\d+/g) ?? [];
-  for (const pod of held) await namespace.kubectl('exec', pod, '--', 'zk-member', 'resync', '--force');
-  if ((await namespace.kubectl('logs', 'zk-0')).includes('startup is on hold')) held.push('zk-0');
+  const held: string[] = [];
+  for (const pod of pods)
+    if ((await namespace.kubectl('logs', pod)).includes('startup is on hold')) held.push(pod);
+  const toResync = /next: run zk-member resync --force .*; restart/.exec(output)?.[0].match(/(?<=\()zk-\d+/g);
+  for (const pod of held.filter((name) => toResync?.includes(name)))
+    await namespace.kubectl('exec', pod, '--', 'zk-member', 'resync', '--force');
   for (const pod of pods) if (!held.includes(pod)) await namespace.runShell(restart.replaceAll('zk-0', pod));
 }
 

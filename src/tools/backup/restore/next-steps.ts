@@ -5,7 +5,7 @@ import type { Ensemble } from '../../../settings/members.ts';
 import type { PeerStates } from '../../../startup/decision/peer-state.ts';
 import type { RecoveryRequest } from '../../../volume/records/marker.ts';
 import { without } from '../../../zookeeper/quorum.ts';
-import { peersOnHold } from './peers.ts';
+import { peersOnHold, unreachablePeers } from './peers.ts';
 
 export const clientAdvice =
   'stop the client applications before the restored data is served, and start them afterwards: their sessions expire, and a running application can delete its own data to match the backup, as Solr does';
@@ -21,17 +21,23 @@ export function formatNextSteps(
 ): string {
   const replacesEnsemble = replaces !== undefined;
   const heldIds = without(peersOnHold(peers), lostIds);
+  const unreachableIds = without(unreachablePeers(peers), lostIds);
   const hosts = new Map(ensemble?.members.map(({ id, host }) => [id, host]));
   const steps: string[] = [];
   if (replacesEnsemble && heldIds.length > 0)
     steps.push(`run zk-member resync --force on each member on hold: ${formatServers(heldIds, hosts)}`);
+  if (replacesEnsemble && unreachableIds.length > 0)
+    steps.push(
+      `run zk-member resync --force on each unreachable member whose log shows that it is on hold: ${formatServers(unreachableIds, hosts)}`,
+    );
   if (lostIds.length > 0)
     steps.push(
       `fence the lost ${formatServers(lostIds, hosts)}: stop each, and delete or detach its volumes`,
     );
   // A member that was on hold needs no restart: it starts automatically after its resync. Restarting it could also take away a
   // vote that is needed for a quorum.
-  const toRestart = heldIds.length > 0 ? 'any other member that was not on hold' : 'all other members';
+  const mayHaveHeld = heldIds.length > 0 || unreachableIds.length > 0;
+  const toRestart = mayHaveHeld ? 'any other member that was not on hold' : 'all other members';
   // A static restore does not wait for an observer that is down, and the restored ensemble then rejects its volume.
   const hasObservers = ensemble?.members.some(({ id, role }) => role === 'observer' && id !== ensemble.myId);
   const observersFirst = hasObservers ? 'do the same for the observers, ' : '';

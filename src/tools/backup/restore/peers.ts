@@ -76,6 +76,14 @@ export function peersOnHold(peers: PeerStates): readonly number[] {
   return idsWhere(peers, (state) => state.kind === 'absent' && state.cause === 'on-hold');
 }
 
+/** Returns the server IDs of the peers that may be on hold. DNS caches make even a running peer unreachable if its pod is new. */
+export function unreachablePeers(peers: PeerStates): readonly number[] {
+  return idsWhere(
+    peers,
+    (state) => state.kind === 'absent' && state.cause !== 'on-hold' && state.cause !== 'source-retired',
+  );
+}
+
 /**
  * Returns `existing` with the ID of the ensemble that last wrote to it. If this server kept running while a peer recovered
  * the ensemble under a new ID, its volume still records the old ID, although it has the new ensemble's writes.

@@ -10,6 +10,7 @@ const peers = new Map<number, PeerState>([
   [2, { kind: 'serving', mode: 'leader', reportedVoters: undefined, identity, zxid: 0x9_0000_0001n }],
   [3, { kind: 'absent', reason: 'is down', cause: 'down' }],
 ]);
+const reachable = new Map([...peers].filter(([, { kind }]) => kind !== 'absent'));
 /** Local data that does not belong to the ensemble of the peers. */
 const otherData = { dataDir: '/data', lastZxid: 7n, ensembleId: 'none' };
 const flags = (values: Record<string, string>): Map<string, string> => new Map(Object.entries(values));
@@ -53,13 +54,13 @@ it('suggests the ID of the serving ensemble, and rejects any other ID', () => {
 });
 
 it('tells the operator to resync members on hold before the restart', () => {
-  const held = new Map(peers).set(4, { kind: 'absent', reason: 'is on hold', cause: 'on-hold' });
+  const held = new Map(reachable).set(4, { kind: 'absent', reason: 'is on hold', cause: 'on-hold' });
   expect(formatNextSteps({ replaces: identity.id }, held)).toMatch(/resync --force .*: server 4; restart/);
-  expect(formatNextSteps({ replaces: identity.id }, peers)).not.toContain('resync');
+  expect(formatNextSteps({ replaces: identity.id }, reachable)).not.toContain('resync');
 });
 
 it('names the hosts of held and lost members, whose IDs are not their ordinals', () => {
-  const held = new Map(peers).set(4, { kind: 'absent', reason: 'is on hold', cause: 'on-hold' });
+  const held = new Map(reachable).set(4, { kind: 'absent', reason: 'is on hold', cause: 'on-hold' });
   const members = [2, 3, 4].map(
     (id) =>
       ({ id, host: `zk-${id - 1}`, serverPort: 2888, electionPort: 3888, role: 'participant' }) as const,
@@ -70,9 +71,18 @@ it('names the hosts of held and lost members, whose IDs are not their ordinals',
 });
 
 it('does not tell the operator to restart a member on hold', () => {
-  const held = new Map(peers).set(4, { kind: 'absent', reason: 'is on hold', cause: 'on-hold' });
+  const held = new Map(reachable).set(4, { kind: 'absent', reason: 'is on hold', cause: 'on-hold' });
   expect(formatNextSteps({ replaces: identity.id }, held)).toMatch(/any other member that was not on hold$/);
-  expect(formatNextSteps({ replaces: identity.id }, peers)).toMatch(/restart all other members$/);
+  expect(formatNextSteps({ replaces: identity.id }, reachable)).toMatch(/restart all other members$/);
+});
+
+it.each(['down', 'name-not-found'] as const)('names a member that may be on hold, if it is %s', (cause) => {
+  const unreachable = new Map(reachable).set(4, { kind: 'absent', reason: 'no reply', cause });
+  expect(formatNextSteps({ replaces: identity.id }, unreachable)).toMatch(
+    /resync --force on each unreachable member .* on hold: server 4; restart .* that was not on hold$/,
+  );
+  expect(formatNextSteps({ replaces: identity.id, lost: [4] }, unreachable)).not.toContain('resync');
+  expect(formatNextSteps({ lost: [2] }, unreachable)).not.toContain('resync');
 });
 
 it('rejects --lost for a server that is not a peer, and proposes no other server', () => {
@@ -106,6 +116,8 @@ it.each([
 ])('names the observers before the other members, unless server %i is the only one', (myId, isNamed) => {
   const members = [{ id: 4, host: 'zk-3', serverPort: 2888, electionPort: 3888, role: 'observer' }] as const;
   expect(
-    /observers, then restart all/.test(formatNextSteps({ replaces: identity.id }, peers, { myId, members })),
+    /observers, then restart all/.test(
+      formatNextSteps({ replaces: identity.id }, reachable, { myId, members }),
+    ),
   ).toBe(isNamed);
 });
