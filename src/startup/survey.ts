@@ -48,6 +48,15 @@ export async function createPeerIo(server: MemberServer): Promise<PeerIo> {
 }
 
 /**
+ * Returns the network for a command that queries its peers only once. It skips the probes of peers/pod-name.ts, because a
+ * probe can get a cached failure for a pod that exists, and only a caller that repeats its query recovers from that.
+ */
+export async function createCommandNetwork(server: MemberServer): Promise<PeerIo['network']> {
+  const { lookUpHost } = await import('./peers/dns.ts');
+  return { ...(await createPeerIo(server)).network, lookup: lookUpHost };
+}
+
+/**
  * Returns the address on which the server answers queries before ZooKeeper starts, or undefined for all addresses. Peers
  * must reach the plaintext port then, even if ZooKeeper will bind it to loopback.
  */

@@ -3,6 +3,7 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { uptime } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { extract } from '../support/fixes/printed-fix.ts';
 import { until } from '../support/process/poll.ts';
 import { launcherPath } from '../support/process/run.ts';
 import type { NameServer } from '../support/server/name-server.ts';
@@ -70,6 +71,27 @@ describe.skipIf(process.getuid?.() !== 0).each(['dynamic', 'static'])(
       await restartContainer(pod(1));
       expect(set.pods.map(readyAtUptime)).toEqual([0, 0, 0]);
       for (const server of set.pods) expect(await probe(server, '--ready --wait=30')).toMatch(/^0 ok/);
+    });
+
+    it('lets commands reach the pods whose names failed the probes of the installation', async () => {
+      for (const { host, address } of set.pods) dns.set(host, { address, hasCachedFailures: true });
+      using _ = {
+        [Symbol.dispose]() {
+          for (const { host, address } of set.pods) dns.set(host, { address });
+        },
+      };
+      const run = async (command: string, ...args: readonly string[]) => {
+        const { exitCode, stderr } = await pod(2).exec([launcherPath(command), ...args], set.environment);
+        return `${exitCode} ${stderr}`;
+      };
+      expect(await run('zk-member', 'resync')).toMatch(/^0 /);
+      expect(await run('zk-member', 'resync', '--cancel')).toMatch(/^0 /);
+
+      const backup = join(pod(2).sharedMemory, 'backup.tar');
+      expect(await run('zk-backup', `--output=${backup}`)).toMatch(/^0 /);
+      const flag = extract(await run('zk-restore', backup), /(--replace-ensemble=\w+)/);
+      expect(await run('zk-restore', flag, backup)).toMatch(/^0 .*restart all other members$/s);
+      expect(await run('zk-restore', '--cancel')).toMatch(/^0 /);
     });
 
     it('fails the checks that allow the next stop while a replaced pod settles, and no others', async () => {

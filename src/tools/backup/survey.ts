@@ -6,7 +6,7 @@ import type { Invocation } from '../../settings/cli/dispatch.ts';
 import { type Ensemble, resolveEnsemble } from '../../settings/members.ts';
 import type { Settings } from '../../settings/resolve.ts';
 import type { PeerStates } from '../../startup/decision/peer-state.ts';
-import { surveyMembers } from '../../startup/survey.ts';
+import { createCommandNetwork, surveyMembers } from '../../startup/survey.ts';
 
 export type SurveyPeers = () => Promise<PeerStates>;
 
@@ -16,11 +16,14 @@ export function findEnsemble(settings: Settings): Ensemble | undefined {
   return 'myId' in resolved ? resolved : undefined;
 }
 
+/** @param isForStartup true if startup runs the command; the other pods may then not be in DNS yet */
 export async function surveyPeers(
   flags: Invocation['flags'],
   ensemble: Ensemble | undefined,
+  isForStartup = false,
 ): Promise<PeerStates> {
   if (!ensemble) return new Map();
   const server = withEnsemble(loadServer(flags, process.env), ensemble);
-  return server.isStandalone ? new Map() : (await surveyMembers(server)).peers;
+  if (server.isStandalone) return new Map();
+  return (await surveyMembers(server, isForStartup ? undefined : await createCommandNetwork(server))).peers;
 }

@@ -17,7 +17,7 @@ import { parseOptionValues } from '../../settings/cli/option-values.ts';
 import { peerSettings, volumeSettings } from '../../settings/cli/used-settings.ts';
 import { resolveHostname } from '../../settings/hostname.ts';
 import { displayName, type Settings } from '../../settings/resolve.ts';
-import { createPeerIo } from '../../startup/survey.ts';
+import { createCommandNetwork } from '../../startup/survey.ts';
 import { commandName, log, type Subcommand } from './command.ts';
 import { createLocalMember } from './local-member.ts';
 import { subcommands } from './subcommands.ts';
@@ -104,8 +104,7 @@ async function runSubcommand(
       ...server.ensembleProblems,
     ]);
 
-  // Reuse the network client with which startup queries the other servers. It uses TLS if the server has certificates.
-  const { network } = await createPeerIo(server);
+  const network = await createCommandNetwork(server);
   const instance = { host, names: resolveHostname(host, settings), settings, environment: process.env };
   const local = createLocalMember(instance, server.ensemble, network.sendCommand);
   return subcommand.run(local, parseOptionValues(subcommand.options, subcommandFlags), { server, network });

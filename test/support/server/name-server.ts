@@ -4,7 +4,8 @@ import { once } from 'node:events';
 
 /** An A record, a PTR record with an optional delay, an SOA record, NXDOMAIN ('unknown') or no response ('silence'). */
 export type Answer =
-  | { readonly address: string }
+  /** With `hasCachedFailures`, only address queries succeed, as if the others had been cached before the name existed. */
+  | { readonly address: string; readonly hasCachedFailures?: boolean }
   | { readonly name: string; readonly afterMs?: number }
   | { readonly minimumTtl: number }
   | 'unknown'
@@ -29,6 +30,7 @@ export interface NameServer extends AsyncDisposable {
 const typeA = 1;
 const typeSoa = 6;
 const typePtr = 12;
+const typeAaaa = 28;
 const flags = { answer: 0x8180, unknown: 0x8183 };
 
 /** Starts a DNS server on a local address. Port 0 selects a free port. */
@@ -38,7 +40,9 @@ export async function startNameServer(address: string, port = 53): Promise<NameS
   const queries: Query[] = [];
   socket.on('message', (message, from: RemoteInfo) => {
     const { name, type, end } = readQuestion(message);
-    const answer = answers.get(name) ?? 'unknown';
+    const known = answers.get(name) ?? 'unknown';
+    const hasCachedFailures = typeof known === 'object' && 'address' in known && known.hasCachedFailures;
+    const answer = hasCachedFailures && type !== typeA && type !== typeAaaa ? 'unknown' : known;
     if (type === typeA) queries.push({ name, answer });
     if (answer === 'silence') return;
     const send = () =>
