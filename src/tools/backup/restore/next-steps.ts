@@ -21,8 +21,9 @@ export function formatNextSteps(
 ): string {
   const replacesEnsemble = replaces !== undefined;
   const heldIds = without(peersOnHold(peers), lostIds);
-  const unreachableIds = without(unreachablePeers(peers), lostIds);
   const hosts = new Map(ensemble?.members.map(({ id, host }) => [id, host]));
+  // With dynamic membership, the survey also tries the names of pods that may not exist.
+  const unreachableIds = without(unreachablePeers(peers), lostIds).filter((id) => hosts.has(id));
   const steps: string[] = [];
   if (replacesEnsemble && heldIds.length > 0)
     steps.push(`run zk-member resync --force on each member on hold: ${formatServers(heldIds, hosts)}`);

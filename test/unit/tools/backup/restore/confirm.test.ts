@@ -77,12 +77,20 @@ it('does not tell the operator to restart a member on hold', () => {
 });
 
 it.each(['down', 'name-not-found'] as const)('names a member that may be on hold, if it is %s', (cause) => {
-  const unreachable = new Map(reachable).set(4, { kind: 'absent', reason: 'no reply', cause });
-  expect(formatNextSteps({ replaces: identity.id }, unreachable)).toMatch(
-    /resync --force on each unreachable member .* on hold: server 4; restart .* that was not on hold$/,
+  const absent = { kind: 'absent', reason: 'no reply', cause } as const;
+  // Server 5 is only a guess of the survey.
+  const unreachable = new Map(reachable).set(4, absent).set(5, absent);
+  const members = [
+    { id: 4, host: 'zk-3', serverPort: 2888, electionPort: 3888, role: 'participant' },
+  ] as const;
+  const ensemble = { myId: 1, members };
+  expect(formatNextSteps({ replaces: identity.id }, unreachable, ensemble)).toMatch(
+    /resync --force on each unreachable member .* on hold: server 4 \(zk-3\); restart .* that was not on hold$/,
   );
-  expect(formatNextSteps({ replaces: identity.id, lost: [4] }, unreachable)).not.toContain('resync');
-  expect(formatNextSteps({ lost: [2] }, unreachable)).not.toContain('resync');
+  expect(formatNextSteps({ replaces: identity.id, lost: [4] }, unreachable, ensemble)).not.toContain(
+    'resync',
+  );
+  expect(formatNextSteps({ lost: [2] }, unreachable, ensemble)).not.toContain('resync');
 });
 
 it('rejects --lost for a server that is not a peer, and proposes no other server', () => {
