@@ -5,6 +5,7 @@ import { emptyFingerprint } from '../../src/volume/volume.ts';
 import { parseMemberList } from '../../src/zookeeper/member-list.ts';
 import { settingsOf, writeData, writeHistory } from '../support/data-files/data-directories.ts';
 import { answering, fakeServer } from '../support/fakes/fake-server.ts';
+import { backupPath } from '../support/last-release/volumes.ts';
 import { printedIds, run, temporaryDirectory } from '../support/process/run.ts';
 
 const id = 'backup-source-stale';
@@ -80,4 +81,13 @@ describe('the backup of a member that was not serving', () => {
       expect(printedIds(stderr)).toEqual([]);
     }
   });
+});
+
+it.each([
+  ['7f9e93b8', undefined],
+  ['a652d043', 'serving'],
+])('verifies a backup that commit %s wrote, with the source state %s', async (commit, sourceState) => {
+  const { status, stdout, stderr } = await run('zk-backup', ['verify', '--json', backupPath(commit)], {});
+  expect([status, ...printedIds(stderr)]).toEqual([0]);
+  expect(JSON.parse(stdout).sourceState).toBe(sourceState);
 });

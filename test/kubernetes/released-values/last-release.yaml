@@ -71,8 +71,8 @@ persistence:
   enabled: true
   # Allow disabling persistence with more than one server.
   acceptDataLoss: false
-  # Record in a ConfigMap that the release has served, so that it waits for a restore if every volume is lost. Needs
-  # the servers' Role; see docs/startup.md#the-served-record.
+  # Record in a ConfigMap that the release has served, so that it waits for a restore if every volume is lost. always
+  # also covers the static releases that true leaves out; see docs/startup.md#the-served-record.
   servedRecord: true
   # Use the global storage class if storageClass is empty. Disable it if Helm renders without cluster access and the
   # existing StatefulSet has no class.
@@ -187,7 +187,7 @@ rbac:
   create: true
 
 serviceAccount:
-  # Create a ServiceAccount. Implied unless membership is static or a name is set. Defaults to false.
+  # Create a ServiceAccount. Without a name, dynamic membership and the served record imply it. Defaults to false.
   create: null
   # Defaults to the StatefulSet name if the account is created, otherwise to default.
   name: ""

@@ -31,6 +31,7 @@ export const dynamicCommits = [
   'b11a3385',
   '826e7303',
   '7f9e93b8',
+  'a652d043',
 ] as const;
 
 /** One commit for each stored format, oldest first. */
@@ -100,14 +101,19 @@ async function recordServed(commit: string, bin: string): Promise<void> {
     await pods.untilAllServe();
     await create(pods.pod(1).address, path, path);
     await untilPersisted(pods.all, path);
+    // The backup of a stopped member would add a warning to every test that restores it.
+    if (path === writtenPaths.at(-1)) recordBackup(commit, bin, pods.pod(1));
     await pods.stopAll();
   }
   pack(archivePath(commit, 'served'), pods.directory);
+}
+
+function recordBackup(commit: string, bin: string, pod: Pod): void {
   const backup = join(bin, 'zk-backup');
   if (!existsSync(backup)) return;
   const file = backupPath(commit);
   rmSync(file, { force: true });
-  execFileSync(backup, [`--output=${file}`], { env: pods.pod(1).environment() });
+  execFileSync(backup, [`--output=${file}`], { env: pod.environment() });
 }
 
 async function recordStartFailed(commit: string, bin: string): Promise<void> {
