@@ -32,7 +32,10 @@ export interface Problem {
   /** The safest remedy, as a command or setting if possible. */
   readonly fix: string;
   readonly inPod?: PodAdvice;
-  /** Exempts this warning from ZK_STRICT, although other problems with its ID stop startup. See `strictExemptIds`. */
+  /**
+   * Exempts this warning from ZK_STRICT. A server whose configuration has not changed must keep starting, both as its data
+   * grows and after an upgrade that adds a warning.
+   */
   readonly isExemptFromStrict?: true;
 }
 

@@ -28,7 +28,9 @@ export function checkOverriddenFlags(server: Server, zooCfg: readonly ConfigEntr
     // Either value may be a secret, and the flag's value may not be safe in the setting.
     const message = `${subject} has no effect, because the generated zoo.cfg sets ${key} to a different value`;
     const fix = `remove the flag from ${source}${setting ? `; to change the value, use ${setting}` : ''}`;
-    return [{ id: 'jvm-flag-overridden', severity: 'warning', subject, message, fix }];
+    return [
+      { id: 'jvm-flag-overridden', severity: 'warning', isExemptFromStrict: true, subject, message, fix },
+    ];
   });
 }
 

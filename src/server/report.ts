@@ -27,31 +27,9 @@ export function requirePlan(
   return plan;
 }
 
-/**
- * The warnings that ZK_STRICT does not make fatal. A server whose configuration has not changed must keep starting, both
- * as its data grows and after an upgrade that adds a warning.
- */
-const strictExemptIds: readonly ProblemId[] = [
-  // Appears after a ZooKeeper upgrade, and may not apply to the certificates.
-  'fips-mode-checks-addresses',
-  // Appears as the data grows.
-  'init-limit-too-short',
-  // Earlier builds started with these configurations, and reported nothing.
-  'admin-server-shows-secrets',
-  'client-address-not-bound',
-  'jmx-rejects-clients',
-  'jvm-flag-overridden',
-  'logs-not-persistent',
-  'sasl-provider-not-found',
-  'sasl-provider-without-jaas',
-  'template-ignored',
-];
-
 /** Returns the error that ZK_STRICT adds. The warnings keep their severity, so they read the same with and without it. */
 export function strictModeError(settings: Settings, warnings: readonly Problem[]): Problem | undefined {
-  const fatal = warnings.filter(
-    ({ id, isExemptFromStrict }) => !isExemptFromStrict && !strictExemptIds.includes(id),
-  );
+  const fatal = warnings.filter(({ isExemptFromStrict }) => !isExemptFromStrict);
   if (!settings.values.strict || fatal.length === 0) return undefined;
   const subject = displayName(settings, 'strict');
   const ids = [...new Set(fatal.map(({ id }) => id))].join(', ');

@@ -15,7 +15,7 @@ export function checkConfluentTemplate(
   if (!fileExists(subject)) return [];
   const message = `${subject} has no effect; the server starts without its settings, including any for authentication`;
   const fix = `move your own lines from the template to ${destination}, and remove the template`;
-  return [{ id: 'template-ignored', severity: 'warning', subject, message, fix }];
+  return [{ id: 'template-ignored', severity: 'warning', isExemptFromStrict: true, subject, message, fix }];
 }
 
 /** Captures a statement, an expression or a comment, each of which can span several lines. */

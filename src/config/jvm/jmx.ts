@@ -228,5 +228,12 @@ const noKeyStore: Obstacle = {
 
 function rejectsClients(port: string, { reason, fix }: Obstacle): Problem {
   const message = `JMX on port ${port} rejects every client, because ${reason}`;
-  return { id: 'jmx-rejects-clients', severity: 'warning', subject: 'JMX', message, fix };
+  return {
+    id: 'jmx-rejects-clients',
+    severity: 'warning',
+    isExemptFromStrict: true,
+    subject: 'JMX',
+    message,
+    fix,
+  };
 }

@@ -88,6 +88,7 @@ export const authRules = {
   /** Only a warning, because ZooKeeper starts without the provider. */
   'sasl-provider-not-found': {
     severity: 'warning',
+    isExemptFromStrict: true,
     reads: ['extraConfig'],
     withCustomConfig: 'unchanged',
     find: ({ missingSaslProvider }) =>
@@ -101,6 +102,7 @@ export const authRules = {
   },
   'sasl-provider-without-jaas': {
     severity: 'warning',
+    isExemptFromStrict: true,
     reads: ['saslUsers', 'extraConfig', 'jvmFlags'],
     withCustomConfig: (_files, { settings }) => passJaasFile(settings),
     find({ settings, allJvmFlags }) {

@@ -15,6 +15,7 @@ import { describeExtraConfig, type EnsembleContext, type Finding, type Rules } f
 export const exposureRules = {
   'admin-server-shows-secrets': {
     severity: 'warning',
+    isExemptFromStrict: true,
     reads: ['adminPort', 'extraConfig', 'guard'],
     withCustomConfig: 'unchanged',
     find(context) {
@@ -39,6 +40,7 @@ export const exposureRules = {
   },
   'client-address-not-bound': {
     severity: 'warning',
+    isExemptFromStrict: true,
     reads: ['members', 'clientPortAddress', 'extraConfig'],
     // ZooKeeper reads the server lines of a user-supplied file itself.
     withCustomConfig: 'skipped',

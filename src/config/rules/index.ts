@@ -86,7 +86,13 @@ function runRule<S extends ConfigContext>(id: ProblemId, rule: Rule<S>, context:
   if (rule.reads.some((name) => settings.invalid.has(name))) return [];
   if (customConfig && rule.withCustomConfig === 'skipped') return [];
   const findings = [rule.find(context) ?? []].flat();
-  const problems = findings.map((finding) => ({ id, severity: rule.severity, ...finding }));
+  const { severity, isExemptFromStrict } = rule;
+  const problems = findings.map((finding) => ({
+    id,
+    severity,
+    ...(isExemptFromStrict && { isExemptFromStrict }),
+    ...finding,
+  }));
   const treatment = rule.withCustomConfig;
   if (!customConfig || treatment === 'unchanged') return problems;
   return problems.map((problem) => ({

@@ -63,6 +63,8 @@ export const timingRules = {
   },
   'init-limit-too-short': {
     severity: 'warning',
+    // It appears as the data grows.
+    isExemptFromStrict: true,
     reads: ['initLimit', 'tickTime'],
     withCustomConfig: ({ path }, context) =>
       `set initLimit to at least ${requiredInitLimit(context)} in ${path} on every server`,

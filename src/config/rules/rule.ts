@@ -39,8 +39,7 @@ export interface CustomConfigFiles {
   readonly membersPath: string;
 }
 
-export interface Rule<S extends ConfigContext> {
-  readonly severity: Severity;
+export interface Rule<S extends ConfigContext> extends Pick<Problem, 'severity' | 'isExemptFromStrict'> {
   /** The settings that the rule reads. The rule is skipped if any of them has an invalid value. */
   readonly reads: readonly SettingName[];
   readonly withCustomConfig: CustomConfigTreatment<S>;

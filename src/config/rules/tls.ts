@@ -70,6 +70,8 @@ export const tlsRules = {
   },
   'fips-mode-checks-addresses': {
     severity: 'warning',
+    // It appears after a ZooKeeper upgrade, and may not apply to the certificates.
+    isExemptFromStrict: true,
     reads: ['quorumTlsDir', 'extraConfig', 'jvmFlags'],
     withCustomConfig: 'unchanged',
     find(context) {
