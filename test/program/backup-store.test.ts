@@ -80,16 +80,15 @@ describe('selection', () => {
     expect((await test.restoreAtStartup('/aaaa')).stderr).toContain(`${current}: whole`);
   });
 
-  it('lists the branches of a fork, and selects a backup again once one branch is removed', async () => {
+  it('rejects a fork, and names both sides', async () => {
     await using test = await setUp();
     writeFileSync(join(test.dirs.dataDir, 'version-2/log.300000001'), logOf(0x300000001n));
     const copy = await test.store('aaaa', 2001);
     rmSync(join(test.dirs.dataDir, 'version-2/log.300000001'));
-    const kept = await test.store('aaaa', 2002);
-    expect(outcomeOf(await test.restoreAtStartup(''))).toEqual([78, 'backup-history-forked']);
-    expect((await test.zkBackup(['list', url])).stderr).toMatch(/branch 1 .*-2001.*\n.*branch 2 .*-2002/);
-    test.s3.objects.delete(copy);
-    expect((await test.restoreAtStartup('')).stderr).toContain(`${kept}: whole`);
+    const original = await test.store('aaaa', 2002);
+    const result = await test.restoreAtStartup('');
+    expect(outcomeOf(result)).toEqual([78, 'backup-history-forked']);
+    expect(result.stderr).toMatch(new RegExp(`${copy} .* and .*${original} `));
   });
 
   it('follows a line of descent from a destination, but not to a target time or from an ancestor', async () => {

@@ -1,9 +1,9 @@
 // Decides which backups --keep deletes. A backup is deleted only if the new backup supersedes it, so that the backups of a
 // server that has lost its data never displace the backups that could restore it. Likewise, a copy of the ensemble rotates
-// only the backups of its own branch.
+// only the backups that seem to be on its own branch.
 import type { Problem } from '../../../base/problem.ts';
 import { type Description, ensembleIdOf, lastZxidOf, mayBelongToSuccessor } from '../archive/description.ts';
-import { areForked, findBranches } from '../store/branches.ts';
+import { areForked, findContradiction, guessBranches } from '../store/branches.ts';
 import { type CatalogEntry, isReadable, newestFirst, type ReadableBackup } from '../store/entry.ts';
 import { notRotated } from './problems.ts';
 
@@ -29,9 +29,9 @@ export function planRotation(
   const sameEnsemble = others
     .filter(isReadable)
     .filter(({ description }) => ensembleIdOf(description) === ensembleIdOf(latest.description));
-  const otherBranches = findBranches([latest, ...sameEnsemble])
-    .map(({ backups }) => backups)
-    .filter((backups) => !backups.includes(latest));
+  const otherBranches = guessBranches([latest, ...sameEnsemble]).filter(
+    (backups) => !backups.includes(latest),
+  );
   const onOtherBranch = new Set<CatalogEntry>(otherBranches.flat());
 
   const superseded: CatalogEntry[] = [];
@@ -47,11 +47,13 @@ export function planRotation(
 
   // Without a backup that proves the fork, the next run would take the other branch for its own past, and delete it.
   const candidates = [latest, ...superseded.filter(isReadable)];
-  const proofs = new Set<CatalogEntry | undefined>(
-    otherBranches
+  const proofs = new Set<CatalogEntry | undefined>([
+    ...otherBranches
       .flatMap((backups) => backups.slice(0, keep))
       .map((other) => candidates.find((own) => areForked(own, other))),
-  );
+    // Even if the guess is wrong, a restore must still find the fork.
+    ...(findContradiction([latest, ...sameEnsemble]) ?? []),
+  ]);
   return { expired: superseded.slice(keep - 1).filter((old) => !proofs.has(old)), warnings };
 }
 

@@ -1,8 +1,8 @@
-// Divides the backups of one ensemble into branches. A copy of the volumes keeps the ensemble ID, and so does a disk that is
-// rolled back. The history then forks: each branch has its own writes, and a higher zxid no longer means more data.
+// Detects a fork in the backups of one ensemble. A copy of the volumes keeps the ensemble ID, and so does a disk that is
+// rolled back. The history then has several branches, each with its own writes, and a higher zxid no longer means more data.
 //
-// A manifest does not name its branch. The evidence is a pair of backups that contradicts the order of one history, in which
-// zxids and write times rise together.
+// A manifest does not name its branch. The only evidence is a pair of backups that contradicts the order of one history, in
+// which zxids and write times rise together. The pair is from two branches, but any other backup may be from either.
 import { compareZxids, epochOf, maxZxid } from '../../../zookeeper/data/zxid.ts';
 import { lastZxidOf } from '../archive/description.ts';
 import { latestNameFirst, newestFirst, type ReadableBackup } from './entry.ts';
@@ -21,18 +21,32 @@ interface Position {
   readonly writtenByMs: number;
 }
 
-export interface Branch {
-  /** Newest first. The backups from before the fork are in one of the branches. */
-  readonly backups: readonly ReadableBackup[];
-  /** False if the branch may only be the backups of a stale member. */
-  readonly isProven: boolean;
+/** Two backups that cannot belong to one history, in the order of their names. */
+export type Contradiction = readonly [earlier: ReadableBackup, later: ReadableBackup];
+
+/** Returns the latest backup that contradicts another, with the latest backup that it contradicts. */
+export function findContradiction(backups: readonly ReadableBackup[]): Contradiction | undefined {
+  const positions = backups.toSorted(latestNameFirst).map(toPosition);
+  for (const [index, later] of positions.entries()) {
+    const earlier = positions.slice(index + 1).find((other) => provesFork(later, other));
+    if (earlier) return [earlier.backup, later.backup];
+  }
+  return undefined;
 }
 
-/** Assigns each backup, in the order of their names, to the branch with the highest zxid that it can continue. */
-export function findBranches(backups: readonly ReadableBackup[]): readonly Branch[] {
-  const positions = backups.toSorted(latestNameFirst).reverse().map(toPosition);
+/** True if the two backups cannot belong to one history. */
+export function areForked(a: ReadableBackup, b: ReadableBackup): boolean {
+  return provesFork(toPosition(a), toPosition(b));
+}
+
+/**
+ * Assigns each backup, in the order of their names, to the branch with the highest zxid that it can continue. Once one side
+ * overtakes the other, a branch mixes the backups of both, so the result must never select a backup or be shown to an operator.
+ * @returns the backups of each branch, newest first
+ */
+export function guessBranches(backups: readonly ReadableBackup[]): readonly (readonly ReadableBackup[])[] {
   const branches: { zxid: bigint; readonly members: Position[] }[] = [];
-  for (const next of positions) {
+  for (const next of backups.toSorted(latestNameFirst).reverse().map(toPosition)) {
     const branch = branches.find(({ members }) => members.every((earlier) => mayContinue(earlier, next)));
     if (branch) {
       branch.members.push(next);
@@ -40,20 +54,7 @@ export function findBranches(backups: readonly ReadableBackup[]): readonly Branc
     } else branches.push({ zxid: next.zxid, members: [next] });
     branches.sort((a, b) => compareZxids(b.zxid, a.zxid));
   }
-  return branches.map(({ members }) => ({
-    backups: members.map(({ backup }) => backup).sort(newestFirst),
-    isProven: branches.length > 1 && members.some((a) => positions.some((b) => provesFork(a, b))),
-  }));
-}
-
-/** Returns the branches, highest zxid first, or none unless the backups prove a fork. */
-export function findForkedBranches(backups: readonly ReadableBackup[]): readonly Branch[] {
-  return findBranches(backups).filter(({ isProven }) => isProven);
-}
-
-/** True if the two backups cannot belong to one history. */
-export function areForked(a: ReadableBackup, b: ReadableBackup): boolean {
-  return provesFork(toPosition(a), toPosition(b));
+  return branches.map(({ members }) => members.map(({ backup }) => backup).sort(newestFirst));
 }
 
 function toPosition(backup: ReadableBackup): Position {

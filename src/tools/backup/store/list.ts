@@ -2,11 +2,9 @@
 import { formatColumns, formatSize } from '../../../base/format.ts';
 import { exitCodes, OperationalError } from '../../../base/problem.ts';
 import { ensembleIdOf } from '../archive/description.ts';
-import { logNote } from '../diagnostics.ts';
-import { findForkedBranches } from './branches.ts';
 import { describeBackups, listDestination } from './catalog.ts';
 import { type CatalogEntry, isReadable, latestNameFirst } from './entry.ts';
-import { groupByEnsemble, withCorrectedEnsembleIds } from './lineage.ts';
+import { withCorrectedEnsembleIds } from './lineage.ts';
 import { openStore } from './open.ts';
 import { notDestination } from './problems.ts';
 
@@ -20,20 +18,11 @@ export async function formatBackupList(
   const entries = withCorrectedEnsembleIds(await describeBackups(backups))
     .toSorted(latestNameFirst)
     .reverse();
-  logBranches(entries);
   if (json) return entries.map(toJsonLine).join('');
   return formatColumns([
     ['TIME', 'ZXID', 'SIZE', 'ENSEMBLE', 'DESCENDS FROM', 'LOCATION'],
     ...entries.map(toCells),
   ]);
-}
-
-function logBranches(entries: readonly CatalogEntry[]): void {
-  for (const { id, backups } of groupByEnsemble(entries))
-    for (const [index, branch] of findForkedBranches(backups).entries())
-      logNote(
-        `branch ${index + 1} of ${id}, newest first: ${branch.backups.map(({ name }) => name).join(' ')}`,
-      );
 }
 
 function toCells(entry: CatalogEntry): readonly string[] {

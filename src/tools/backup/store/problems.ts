@@ -99,25 +99,35 @@ export function formatPrefixes(ensembles: readonly BackedUpEnsemble[]): string {
   return ensembles.map(describe).join(', ');
 }
 
+/**
+ * Nothing shows which branch the other backups are on, so neither way out sorts them. A new destination leaves them behind,
+ * and a restored ensemble supersedes them all, unless a copy adds another one afterward.
+ */
 export function historyForked(
   location: string,
-  { branches }: Fork,
+  { contradiction }: Fork,
   { isForStartup, timeMs }: Request,
 ): Problem {
   const describe = (backup: ReadableBackup): string => {
     const { last, time } = backup.description.manifest;
     return `${backup.location} (zxid ${last.zxid}, last write ${last.time ?? `before ${time}`})`;
   };
-  const newest = branches.flatMap(({ backups }) => backups.slice(0, 1));
-  const action = isForStartup
+  const restore = isForStartup
     ? `run ${formatRestoreCommand(timeMs)} URL on this server, with the URL of one backup`
     : 'specify the URL of one backup';
+  const steps = [
+    'first stop the backups of any copy',
+    'if the ensemble to keep is running, restore nothing, and back it up to a new, empty destination from now on',
+    `otherwise, ${restore}, which gives up the writes that it lacks, and back up the restored ensemble to the same destination as before`,
+    'if you use ZK_RESTORE_FROM (chart: restore.from), then set it to the destination of that new backup',
+    `zk-backup list ${quoteForShell(location)} shows all backups`,
+  ];
   return {
     id: 'backup-history-forked',
     severity: 'error',
     subject: location,
-    message: `${location} holds ${branches.length} branches of one ensemble's history, as after a copy of its volumes or a disk rollback; their newest backups are ${newest.map(describe).join(' and ')}`,
-    fix: `${action}, which gives up the writes of any other branch; or stop the copy's backups, and move the unwanted branch out of the destination; zk-backup list ${quoteForShell(location)} shows the backups of each branch`,
+    message: `${location} holds backups of one ensemble that contradict each other, as after a copy of its volumes, a disk rollback or a wrong clock: ${contradiction.map(describe).join(' and ')}; any other backup, even a later one, can be from either side`,
+    fix: steps.join('; '),
   };
 }
 

@@ -7,7 +7,7 @@
 // Invariant: the selected backup has every write that another backup of the same data has, up to the target time. If the
 // catalog does not prove that, nothing is selected, because a restore would silently lose acknowledged writes.
 import { ensembleIdOf, lastZxidOf } from '../archive/description.ts';
-import { type Branch, findForkedBranches } from './branches.ts';
+import { type Contradiction, findContradiction } from './branches.ts';
 import {
   type CatalogEntry,
   isUnreadable,
@@ -48,7 +48,7 @@ export interface Ambiguity {
 /** The history of one ensemble has several branches. Only the operator knows which to keep. */
 export interface Fork {
   readonly kind: 'forked';
-  readonly branches: readonly Branch[];
+  readonly contradiction: Contradiction;
 }
 
 export type Selection =
@@ -106,8 +106,8 @@ export function selectBackup(prefix: string, catalog: readonly CatalogEntry[], r
   if (competing.length > 0) return { kind: 'possibly-outdated', prefix, candidates: competing };
 
   // Even a backup with both the highest zxid and the latest write can belong to a copy.
-  const branches = findForkedBranches(latest.backups);
-  if (branches.length > 0) return { kind: 'forked', branches };
+  const contradiction = findContradiction(latest.backups);
+  if (contradiction) return { kind: 'forked', contradiction };
 
   // A startup considers the whole destination. An operator's command considers only the backups under the prefix.
   const inScope = request.isForStartup ? catalog : catalog.filter((entry) => isUnder(prefix, entry));

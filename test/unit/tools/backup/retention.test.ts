@@ -125,6 +125,22 @@ describe('a destination that a copy of the ensemble shares', () => {
     expect(simulate('oc'.repeat(9), { o: busy(1), c: busy(2) }, 1)).toMatch(/^\.+coc$/);
   });
 
+  it.each([1, 2, 7])(
+    'keeps the newest backup of a stopped original that the copy overtakes, with --keep=%i',
+    (keep) => {
+      const overtaking: Source = (hour) => busy(hour < 6 ? 1 : 3)(hour);
+      expect(simulate(`ooo${'c'.repeat(20)}`, { o: busy(2), c: overtaking }, keep)).toMatch(/^..o/);
+    },
+  );
+
+  it('keeps a backup at the start of an epoch, which can have any earlier write, until a write follows', () => {
+    const atEpochStart: Source = (hour) =>
+      stored('aaaa', hour, { zxid: zxidOf(2, 0), sourceState: 'serving' });
+    const sources = { s: atEpochStart, i: idle(1), w: busy(2) };
+    expect(simulate('siiii', sources, 2)).toBe('s..ii');
+    expect(simulate('siiiiwwww', sources, 2)).toBe('.......ww');
+  });
+
   it('keeps the backups of two copies', () => {
     expect(simulate('ocd'.repeat(9), { o: busy(1), c: busy(2), d: busy(3) }, 1)).toMatch(/^\.+cdocd$/);
   });

@@ -34,7 +34,7 @@ function summarize(selection: Selection): string {
     case 'possibly-outdated':
       return `one of ${selection.candidates.map(({ id }) => id).join(' ')}`;
     case 'forked':
-      return selection.branches.map(({ backups }) => backups.map(labelOf).join(' ')).join(' | ');
+      return selection.contradiction.map(labelOf).join(' | ');
     case 'superseded':
       return `${labelOf(selection.backup)} is superseded by ${selection.descendant.prefix.replace(destination, '')}`;
     case 'blocked':
@@ -309,9 +309,9 @@ describe('a forked history', () => {
   const abandoned = written(2, 50n);
   const rolledBack = [written(1, 10n), abandoned, written(3, 20n), written(4, 30n)];
 
-  it.each([{}, startup, at(1)])('is reported with the backups of each branch for %j', (request) => {
-    expect(select('', rolledBack, request)).toBe('a@2 a@1 | a@4 a@3');
-    expect(select('a/', rolledBack, request)).toBe('a@2 a@1 | a@4 a@3');
+  it.each([{}, startup, at(1)])('is reported with the latest contradiction for %j', (request) => {
+    expect(select('', rolledBack, request)).toBe('a@2 | a@4');
+    expect(select('a/', rolledBack, request)).toBe('a@2 | a@4');
   });
 
   it('is reported if two writes have the same zxid', () => {
@@ -319,7 +319,12 @@ describe('a forked history', () => {
   });
 
   it('is reported although one backup has both the highest zxid and the latest write', () => {
-    expect(select('', [...rolledBack, written(5, 60n)])).toBe('a@5 a@2 a@1 | a@4 a@3');
+    expect(select('', [...rolledBack, written(5, 60n)])).toBe('a@2 | a@4');
+  });
+
+  it('names a backup of each side, although the two latest are of the side that has overtaken the other', () => {
+    const catalog = [written(1, 40n), abandoned, written(3, 20n), written(4, 60n), written(5, 70n)];
+    expect(select('', catalog)).toBe('a@2 | a@3');
   });
 
   const idle = (hour: number, sourceState: SourceState, zxid = 20n): ReadableBackup =>
@@ -345,7 +350,7 @@ describe('a forked history', () => {
   });
 
   it('is not hidden by a backup whose last write has no time', () => {
-    expect(select('', [...rolledBack, stored('a', 5, { zxid: 40n })])).toBe('a@2 a@1 | a@5 a@4 a@3');
+    expect(select('', [...rolledBack, stored('a', 5, { zxid: 40n })])).toBe('a@2 | a@4');
   });
 
   it.each([
