@@ -3,7 +3,7 @@
 //
 // A manifest does not name its branch. The only evidence is a pair of backups that contradicts the order of one history, in
 // which zxids and write times rise together. The pair is from two branches, but any other backup may be from either.
-import { compareZxids, epochOf, maxZxid } from '../../../zookeeper/data/zxid.ts';
+import { compareZxids, counterOf, epochOf, maxZxid } from '../../../zookeeper/data/zxid.ts';
 import { lastZxidOf } from '../archive/description.ts';
 import { latestNameFirst, newestFirst, type ReadableBackup } from './entry.ts';
 import { lastWriteMs, takenAtMs } from './lineage.ts';
@@ -66,7 +66,7 @@ function mayContinue(earlier: Position, later: Position): boolean {
   return !isBehind(later, earlier) && !provesFork(earlier, later);
 }
 
-/** True if `a` lacks a write that `b` had before `a` was taken. Its server was either stale, or on another branch. */
+/** True if `a` was taken after `b` had reached a higher zxid. */
 function isBehind(a: Position, b: Position, marginMs = 0): boolean {
   return a.zxid < b.zxid && a.takenMs > b.writtenByMs + marginMs;
 }
@@ -77,13 +77,16 @@ function provesFork(a: Position, b: Position): boolean {
 
 /** True if `a` has a later write than `b`, but no higher zxid. */
 function hasLaterWrite(a: Position, b: Position): boolean {
-  return a.zxid <= b.zxid && a.writeMs !== undefined && a.writeMs > b.writtenByMs;
+  // A write's time comes from the leader's clock, which was ahead if that time is well after the backup's.
+  return a.zxid <= b.zxid && a.writeMs !== undefined && Math.min(a.writeMs, a.takenMs) > b.writtenByMs;
 }
 
 /** True if the server of `a` was serving without a write of `b`. This reveals an idle branch, which has no later write. */
 function servedWithout(a: Position, b: Position): boolean {
   const wasServing = a.backup.description.manifest.sourceState === 'serving';
-  if (!wasServing || !isBehind(a, b)) return false;
+  // A member that syncs by snapshot before the epoch's first write is at counter 0, with the same data as peers at a lower zxid.
+  const endsWithWrite = counterOf(b.zxid) > 0;
+  if (!wasServing || !endsWithWrite || !isBehind(a, b)) return false;
   // A member cannot lag by an epoch, because it synchronizes with a new leader before it serves.
   return epochOf(a.zxid) < epochOf(b.zxid) || isBehind(a, b, maxLagMs);
 }

@@ -340,6 +340,32 @@ describe('a forked history', () => {
     expect(select('', [ahead(zxidOf(1, 1)), idle(3, 'serving')])).toBe('a@2 | a@3');
   });
 
+  const atEpochStart = stored('a', 2, { zxid: zxidOf(2, 0), sourceState: 'serving' });
+
+  it('is not inferred from a member that synced by snapshot before the first write of an epoch', () => {
+    expect(select('', [atEpochStart, idle(3, 'serving')])).toBe('a@2');
+  });
+
+  it('is reported if an earlier epoch has a write after the backup of such a member', () => {
+    expect(select('', [atEpochStart, written(3, 20n)])).toBe('a@2 | a@3');
+  });
+
+  it('is reported if such a member was serving without an earlier write of its epoch', () => {
+    expect(select('', [written(1, zxidOf(2, 1)), atEpochStart])).toBe('a@1 | a@2');
+  });
+
+  it('is not inferred from a write whose time is after its backup, because the clock was ahead', () => {
+    expect(select('', [written(1, 10n, 3), written(2, 20n)])).toBe('a@2');
+  });
+
+  it('is reported for a write during a backup that started after the last write of a higher zxid', () => {
+    expect(select('', [abandoned, written(3, 20n, 3.001)])).toBe('a@2 | a@3');
+  });
+
+  it('is reported if the later write follows by only a second', () => {
+    expect(select('', [abandoned, written(3, 20n, 2 + 1 / 3600)])).toBe('a@2 | a@3');
+  });
+
   it('ends when either branch is removed', () => {
     expect(select('', [written(1, 10n), abandoned], startup)).toBe('a@2');
     expect(select('', [written(3, 20n), written(4, 30n)], startup)).toBe('a@4');
