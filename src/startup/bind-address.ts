@@ -1,7 +1,7 @@
-// Checks before startup that ZooKeeper can bind its quorum and election ports.
+// Checks before startup that ZooKeeper can bind its ports.
 //
-// ZooKeeper binds them to the host in its own server line, and exits with code 14 if it cannot. That host may be a
-// Service or NAT address, or a name that resolves only after the container has started. It may also resolve to
+// ZooKeeper binds its quorum and election ports to the host in its own server line, and exits with code 14 if it cannot. That
+// host may be a Service or NAT address, or a name that resolves only after the container has started. It may also resolve to
 // loopback, as a Debian or Ubuntu machine's own name does. ZooKeeper then starts, but its peers cannot connect. The same
 // happens if it binds one address of a dual-stack pod, and DNS publishes only the other.
 
@@ -11,11 +11,12 @@ import { logInfo, logProblems } from '../base/log.ts';
 import { deadlineAfter, poll } from '../base/poll.ts';
 import type { Problem } from '../base/problem.ts';
 import { findPropertyValue } from '../config/jvm/flags.ts';
+import { isPlaintextLoopbackOnly } from '../config/security.ts';
 import type { MemberServer, Server } from '../server/server.ts';
 import { advertisedHost } from '../settings/members.ts';
 import { displayName } from '../settings/resolve.ts';
 import { settingsTable } from '../settings/table.ts';
-import { isLoopback, isWildcard } from '../zookeeper/address.ts';
+import { isIpAddress, isLoopback, isWildcard } from '../zookeeper/address.ts';
 import type { HostLocation } from './peers/dns.ts';
 
 /**
@@ -30,6 +31,17 @@ const resolverFlag = /^-D(?:jdk\.net\.hosts\.file|sun\.net\.spi\.nameservice)/;
 
 /** `as-configured` leaves the choice to the settings. `all-addresses` overrides them, because the server's host is unusable. */
 type BindAddress = 'as-configured' | 'all-addresses';
+
+/**
+ * A server that does not wait for peers has not opened its client port, so ZooKeeper would fail with a BindException.
+ * @throws {OperationalError} if the client port is bound to an IP address that this machine does not have
+ */
+export async function rejectRemoteClientAddress({ settings: { values } }: Server): Promise<void> {
+  const { clientPortAddress: address, clientPort, secureClientPort = clientPort } = values;
+  if (address === undefined || !isIpAddress(address) || isWildcard(address)) return;
+  const { checkClientAddress } = await import('./peers/listener.ts');
+  await checkClientAddress(isPlaintextLoopbackOnly(values) ? secureClientPort : clientPort, address);
+}
 
 /** Waits for the server's name to resolve, and logs a problem if the resulting address is unusable. */
 export async function chooseBindAddress(program: string, server: MemberServer): Promise<BindAddress> {

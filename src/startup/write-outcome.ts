@@ -17,7 +17,7 @@ import { zooCfgPath } from '../volume/paths.ts';
 import { removeLegacyGuardRecord } from '../volume/records/guard-record.ts';
 import { removeSeenRecord } from '../volume/records/seen-record.ts';
 import type { StartupOutcome } from '../zookeeper/startup-outcome.ts';
-import { chooseBindAddress } from './bind-address.ts';
+import { chooseBindAddress, rejectRemoteClientAddress } from './bind-address.ts';
 import type { Configured } from './configure.ts';
 import { rejectTakenId } from './taken-id.ts';
 import { checkQuorumTls } from './tls.ts';
@@ -36,6 +36,7 @@ export async function writeOutcome(
   outcome: StartupOutcome,
 ): Promise<PreparedServer> {
   await rejectTakenId(server, outcome);
+  await rejectRemoteClientAddress(server);
   const listensOnAllAddresses = (await chooseBindAddress(program, server)) === 'all-addresses';
   const { plan, problems } = buildPlan(verifyVolume(server), outcome, { listensOnAllAddresses });
   if (plan === undefined) throw toOperationalError(selectErrors(problems));

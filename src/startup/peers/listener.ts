@@ -71,6 +71,17 @@ export function listen(
   });
 }
 
+/**
+ * Checks the address of the client port without opening that port.
+ * @throws {OperationalError} if the address is not this machine's
+ */
+export async function checkClientAddress(port: number, address: string): Promise<void> {
+  const listener = await serve(0, address, (socket) => socket.destroy()).catch((error: Error) => {
+    throw cannotListen(port, address, error);
+  });
+  await listener.close();
+}
+
 /** Accepts a limited number of connections, which `sockets` tracks. */
 export function serve(
   port: number,
@@ -211,7 +222,7 @@ function cannotListen(port: number, address: string | undefined, error: Error): 
     id: 'client-port-unavailable',
     severity: 'error',
     subject,
-    message: `${subject} cannot be opened (${code}); peers could not query this server's volume state`,
+    message: `${subject} cannot be opened (${code})`,
     fix:
       fixes[isUnresolved ? 'EADDRNOTAVAIL' : code] ??
       `set ${portSetting} to a port that this process can open`,
@@ -223,6 +234,6 @@ function cannotListen(port: number, address: string | undefined, error: Error): 
 const portSetting = `${settingsTable.clientPort.env} (clientPort in a custom zoo.cfg)`;
 const fixes: Readonly<Record<string, string>> = {
   EADDRINUSE: `stop the process that listens there, or set ${portSetting} to another port on every server`,
-  EADDRNOTAVAIL: `set ${settingsTable.clientPortAddress.env} (clientPortAddress in a custom zoo.cfg) to an address of this host, or to 0.0.0.0 to listen on all addresses`,
+  EADDRNOTAVAIL: `set ${settingsTable.clientPortAddress.env} (in a custom zoo.cfg: the client address in this server's line, or else clientPortAddress) to an address of this host, or to 0.0.0.0 to listen on all addresses`,
   EACCES: `set ${portSetting} to a port above 1023, or run the container with NET_BIND_SERVICE`,
 };
