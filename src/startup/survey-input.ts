@@ -6,12 +6,14 @@ import { findKeyOrFlag, findProperty } from '../config/jvm/flags.ts';
 import type { DesiredMembers } from '../server/desired-members.ts';
 import { bootstrapSizeTooLarge, waitingForMembers } from '../server/membership-problems.ts';
 import type { MemberServer, Server } from '../server/server.ts';
+import { findListedLine } from '../settings/members.ts';
 import { displayName, type Settings } from '../settings/resolve.ts';
 import { findDisjointAddresses, isUnlistedButKeepsHostName } from '../volume/checks/rules/other-ensemble.ts';
 import { findSourceServers } from '../volume/checks/rules/source.ts';
 import { parseDynamicConfig } from '../volume/membership/format.ts';
 import { isRestoreOverdue } from '../volume/records/expiry.ts';
 import { isJustRestored } from '../volume/records/history.ts';
+import { isSeparateAddress } from '../zookeeper/address.ts';
 import type { Member } from '../zookeeper/member.ts';
 import {
   indexById,
@@ -22,6 +24,7 @@ import {
   toMembers,
 } from '../zookeeper/member-list.ts';
 import { type QuorumConfig, toQuorumConfig } from '../zookeeper/quorum.ts';
+import { findSeparateClientAddress } from '../zookeeper/server-line.ts';
 import { isAtLeast } from '../zookeeper/version.ts';
 import type { LocalState } from './decision/state.ts';
 import type { QuorumPortFallback } from './peers/addresses.ts';
@@ -260,17 +263,34 @@ function listKnownHosts({ lastServed }: VolumeLists, currentMembers: readonly Me
 }
 
 /**
- * An explicit member list may omit a peer's client port, so a query may have to check the peer's quorum ports instead.
- * That suffices only for static membership: the other modes need the peers' member list, which only a client port reports.
+ * A query may have to check a peer's quorum ports, if an explicit member list omits its client port, or if that port is bound
+ * to another address than the peer's host. That suffices only for static membership: the other modes need the peers' member
+ * list, which only a client port reports.
  */
-function chooseQuorumPortFallback({
-  mode,
-  settings,
-  ensemble,
-}: MemberServer): QuorumPortFallback | undefined {
-  if (mode !== 'static') return undefined;
-  const localEntry = settings.values.members?.find(({ id }) => id === ensemble.myId);
-  return localEntry && { localEntry };
+function chooseQuorumPortFallback(server: MemberServer): QuorumPortFallback | undefined {
+  if (server.mode !== 'static') return undefined;
+  const isForAllMembers = hasSeparateClientAddresses(server);
+  const isNeeded = isForAllMembers || server.settings.values.members !== undefined;
+  return isNeeded ? buildQuorumPortFallback(server, isForAllMembers) : undefined;
+}
+
+/** A peer's own settings are unknown, so it is assumed to bind a separate address if this server does. */
+function hasSeparateClientAddresses({ settings, ensemble }: MemberServer): boolean {
+  return ensemble.members.some(({ id, host }) => {
+    if (id === ensemble.myId && isSeparateAddress(settings.values.clientPortAddress, host)) return true;
+    const line = findListedLine(settings, id);
+    return line !== undefined && findSeparateClientAddress(line) !== undefined;
+  });
+}
+
+export function buildQuorumPortFallback(
+  { settings, ensemble }: MemberServer,
+  isForAllMembers: boolean,
+): QuorumPortFallback | undefined {
+  const localEntry = ensemble.members.find(({ id }) => id === ensemble.myId);
+  return (
+    localEntry && { localEntry, isForAllMembers, listensOnAllAddresses: settings.values.quorumListenOnAllIPs }
+  );
 }
 
 /** Returns the notes that are logged while a server with dynamic membership waits. */

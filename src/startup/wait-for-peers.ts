@@ -14,7 +14,6 @@ import { readResyncRequest } from '../volume/records/resync-request.ts';
 import { proposeIdentity } from './decision/outcome.ts';
 import type { PeerState, PeerStates } from './decision/peer-state.ts';
 import { allowStartOver } from './decision/served-record.ts';
-import type { QuorumPortFallback } from './peers/addresses.ts';
 import type { Announcements } from './peers/announcements.ts';
 import type { EarlierPeers } from './peers/earlier-peers.ts';
 import type { WaitResult } from './peers/finish.ts';
@@ -23,7 +22,7 @@ import { recordSuperseded, writeProgress } from './progress.ts';
 import { rejectUnprotectedBootstrap } from './root-acl.ts';
 import { createRecordCheck, explainUncheckableRecord } from './served-record.ts';
 import { createPeerIo, fetchDesiredMembers, listenAddress } from './survey.ts';
-import { buildSurveyInput } from './survey-input.ts';
+import { buildQuorumPortFallback, buildSurveyInput } from './survey-input.ts';
 import { findLastWrite, verifyVolume } from './verify-volume.ts';
 
 const watchIntervalMs = 2_000;
@@ -125,8 +124,8 @@ function buildStartingServer(
     notes: [...input.notes, ...recordNotes],
     program,
     address: listenAddress(server),
-    // The survey's fallback covers only peers whose client port is not listed.
-    quorumPortFallback: isIntactMember ? fallbackForAllMembers(server) : input.quorumPortFallback,
+    // A firewall may block the client port between members, and members with data must still be able to restart.
+    quorumPortFallback: isIntactMember ? buildQuorumPortFallback(server, true) : input.quorumPortFallback,
     readLastWrite: () => findLastWrite(server),
     recordSuperseded: (peerId, successor) => recordSuperseded(program, server, peerId, successor),
     prepareBootstrap(preparedVoters) {
@@ -137,16 +136,6 @@ function buildStartingServer(
     },
     checkInputs,
   };
-}
-
-/**
- * Queries normally go to a peer's client port, which a firewall may block between members. Members with data must still be
- * able to restart, so they fall back to the quorum and election ports of every peer. `localEntry` supplies this server's own
- * quorum port, on which it answers the peers that fall back too.
- */
-function fallbackForAllMembers({ ensemble }: MemberServer): QuorumPortFallback | undefined {
-  const localEntry = ensemble.members.find(({ id }) => id === ensemble.myId);
-  return localEntry && { localEntry, isForAllMembers: true };
 }
 
 /** True if an operator has requested a resync, or has added, changed or withdrawn a recovery request. */

@@ -38,3 +38,12 @@ export function isIpAddress(host: string): boolean {
 export function isLoopback(host = ''): boolean {
   return /^(?:127\.|::1$|localhost$)/.test(host);
 }
+
+/** True if a port that is bound to `address` may be closed at `host`. A name is not resolved, so it differs from every address. */
+export function isSeparateAddress(address: string | undefined, host: string): boolean {
+  return (
+    address !== undefined &&
+    !isWildcard(canonicalHost(address)) &&
+    canonicalHost(address) !== canonicalHost(host)
+  );
+}

@@ -1,5 +1,6 @@
 // Parses one `server.N=` line, as it appears in zoo.cfg, dynamic configuration files, the `conf` reply and ZK_SERVERS.
 
+import { isSeparateAddress } from './address.ts';
 export type Role = 'participant' | 'observer';
 
 export interface ClientEndpoint {
@@ -75,4 +76,9 @@ function withoutBrackets(host: string): string {
 
 function isPort(port: number): boolean {
   return port >= 1 && port <= 65_535;
+}
+
+/** Returns the client address in a line, if a port that is bound to it may be closed at the member's host. */
+export function findSeparateClientAddress({ host, client, secureClient }: ServerLine): string | undefined {
+  return [secureClient?.address, client?.address].find((address) => isSeparateAddress(address, host));
 }

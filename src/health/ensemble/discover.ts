@@ -7,8 +7,8 @@ import { ignoreErrors, readBytes, readText } from '../../base/files.ts';
 import { errorCode, type Problem } from '../../base/problem.ts';
 import { queryStatefulSet } from '../../kubernetes.ts';
 import { restoreRequestPath, resyncRequestPath } from '../../volume/paths.ts';
-import { type Member, parseMembers } from '../../zookeeper/member.ts';
-import { observersHintKey, type Role } from '../../zookeeper/server-line.ts';
+import { parseMemberLines } from '../../zookeeper/member.ts';
+import { observersHintKey, type Role, type ServerLine } from '../../zookeeper/server-line.ts';
 import { parseZooCfg } from '../../zookeeper/zoo-cfg.ts';
 import { withDynamicEntries } from '../client-port.ts';
 import { findZooCfg, readLocalId, readServerConfiguration } from '../server-config.ts';
@@ -32,7 +32,7 @@ export async function createTopologyReader(
       withAttached(await readConfiguration(), attachedEntries),
       isTls,
       myId,
-      readPeerPorts(environment),
+      readListedLines(environment),
     );
   const initial =
     deployment && !existsSync(findZooCfg(environment)) ? await readFromSettings(deployment) : read();
@@ -76,7 +76,7 @@ export function readTopology(
       withAttached(configuration, attachedEntries),
       isTls,
       localId,
-      readPeerPorts(environment),
+      readListedLines(environment),
     );
   } catch (error) {
     return [unreadableFileProblem(file, error)];
@@ -98,7 +98,7 @@ export async function queryDesiredState(environment: NodeJS.ProcessEnv): Promise
   const size = await queryStatefulSet(statefulSet, environment);
   if (size.kind !== 'replicas') return undefined;
 
-  const listed = new Map(readListedMembers(environment).map(({ id, role }) => [id, role]));
+  const listed = new Map([...readListedLines(environment)].map(([id, { role }]) => [id, role]));
   if (listed.size > 0) return { roles: listed, isOwn: ({ id }) => id !== undefined && listed.has(id) };
   // A server ID is the pod's ordinal plus ZK_ID_OFFSET, so the local server reveals that offset.
   const idOffset = Number(readLocalId(configuration)) - Number(ordinal);
@@ -129,19 +129,12 @@ function formatRequest(request: string, cancelCommand: string): string {
   return `a ${request} is pending on this server: restart it to replace its data, which discards the writes that the new data lacks, or run ${cancelCommand}`;
 }
 
-/** Returns the client ports in ZK_SERVERS or ZOO_SERVERS, by server ID. A generated zoo.cfg omits them. */
-function readPeerPorts(environment: NodeJS.ProcessEnv): ReadonlyMap<number, number> {
-  const members = readListedMembers(environment);
-  return new Map(
-    members.flatMap(({ id, clientPort }) => (clientPort === undefined ? [] : [[id, clientPort]])),
-  );
-}
-
-function readListedMembers(environment: NodeJS.ProcessEnv): readonly Member[] {
+/** Returns the lines in ZK_SERVERS or ZOO_SERVERS, by server ID. */
+function readListedLines(environment: NodeJS.ProcessEnv): ReadonlyMap<number, ServerLine> {
   const { ZK_SERVERS = '', ZK_SERVERS_FILE = '', ZOO_SERVERS = '' } = environment;
   const text = ZK_SERVERS.trim() || ignoreErrors(() => readText(ZK_SERVERS_FILE.trim()).trim());
-  const list = parseMembers(text || ZOO_SERVERS.trim());
-  return list.ok ? list.value : [];
+  const list = parseMemberLines(text || ZOO_SERVERS.trim());
+  return new Map(list.ok ? list.value : []);
 }
 
 function unreadableFileProblem(file: string, error: unknown): Problem {

@@ -2,9 +2,15 @@
 // The local server is the one on whose machine zk-ok runs. There is none if zk-ok reads a copy of zoo.cfg elsewhere.
 
 import { type Problem, quote } from '../../base/problem.ts';
-import { addressText } from '../../zookeeper/address.ts';
+import { addressText, isLoopback } from '../../zookeeper/address.ts';
 import type { QuorumAddress } from '../../zookeeper/peer-ports.ts';
-import { parseServerLine, type Role, type ServerLine, serverIdOf } from '../../zookeeper/server-line.ts';
+import {
+  findSeparateClientAddress,
+  parseServerLine,
+  type Role,
+  type ServerLine,
+  serverIdOf,
+} from '../../zookeeper/server-line.ts';
 import type { Target } from '../targets.ts';
 import { chooseEndpoint, type MemberEndpoint, readDefaultEndpoint } from './endpoint.ts';
 
@@ -24,7 +30,7 @@ export interface EnsembleMember {
   readonly target: Target;
   /** Undefined for a host from the command line, whose role follows from its reply. */
   readonly role: Role | undefined;
-  /** Set if the member's client port is unknown, so that `target` assumes the local server's port. */
+  /** Set if `target` may miss the member: its client port is unknown, or is bound to another address than its host. */
   readonly assumedPort?: AssumedPort;
   /** The member's group and voting weight in a hierarchical quorum. They default to 0 and 1. */
   readonly group: number;
@@ -36,12 +42,15 @@ interface AssumedPort {
   readonly quorum: QuorumAddress;
   /** True if another member has the same host, and may be the server that answers on the assumed port. */
   readonly isHostShared: boolean;
+  /** The client address in the member's line, if it differs from the member's host. */
+  readonly separateAddress?: string;
 }
 
 /** A `server.N` line of zoo.cfg, with the client endpoint on which to query that server. */
 interface ConfiguredServer extends ServerLine {
   readonly id: number;
   readonly endpoint: MemberEndpoint;
+  readonly separateAddress: string | undefined;
 }
 
 type Configuration = ReadonlyMap<string, string>;
@@ -66,20 +75,26 @@ export function membersFromTargets(targets: readonly Target[]): Topology {
  * Builds a member from each server line in zoo.cfg. Without server lines, the standalone server is the only member.
  *
  * @param localId the local server's ID; undefined if there is no local server
- * @param peerPorts client ports by server ID, for server lines that have none
+ * @param listedLines the lines in the settings by server ID, whose client ports and addresses a generated zoo.cfg omits
  */
 export function membersFromConfiguration(
   configuration: Configuration,
   isTlsRequested: boolean,
   localId: number | undefined,
-  peerPorts: ReadonlyMap<number, number> = new Map(),
+  listedLines: ReadonlyMap<number, ServerLine> = new Map(),
 ): Topology | readonly Problem[] {
   const settings = { configuration, isTlsRequested };
   const { lines, invalidLines } = parseServerLines(configuration);
   const servers = lines.map(({ id, line }): ConfiguredServer => {
-    // The local server's port is in zoo.cfg, which takes precedence over `peerPorts`.
-    const peerPort = id === localId ? undefined : peerPorts.get(id);
-    return { ...line, id, endpoint: chooseEndpoint(withClientPort(line, peerPort), settings) };
+    // The local server's port is in zoo.cfg, which takes precedence over `listedLines`.
+    const listed = id === localId ? undefined : listedLines.get(id);
+    const endpoint = chooseEndpoint(withClientPort(line, listed?.client?.port), settings);
+    return {
+      ...line,
+      id,
+      endpoint,
+      separateAddress: findSeparateClientAddress(line.client ? line : (listed ?? line)),
+    };
   });
   const problems = [...invalidLines, ...findSharedAddresses(servers, localId)];
   if (problems.length > 0) return problems;
@@ -144,9 +159,14 @@ function findAssumedPort(
   localId: number | undefined,
 ): AssumedPort | undefined {
   const isPeer = localId !== undefined && server.id !== localId;
-  if (!isPeer || !server.endpoint.usesDefaultPort) return undefined;
-  const isHostShared = servers.some((other) => other !== server && other.host === server.host);
-  return { quorum: server, isHostShared };
+  const { endpoint, separateAddress } = server;
+  if (!isPeer || (!endpoint.usesDefaultPort && separateAddress === undefined)) return undefined;
+  const mayAnswer = (other: ConfiguredServer): boolean =>
+    endpoint.usesDefaultPort
+      ? other.host === server.host
+      : clientAddressOf(other) === clientAddressOf(server);
+  const isHostShared = servers.some((other) => other !== server && mayAnswer(other));
+  return { quorum: server, isHostShared, ...(separateAddress && { separateAddress }) };
 }
 
 /** Reports servers with the same client address, because one of them would answer for both. */
@@ -155,8 +175,10 @@ function findSharedAddresses(
   localId: number | undefined,
 ): readonly Problem[] {
   return servers.flatMap((server, index) => {
-    // The local server and its peers may share the default port: `verifyAssumedPort` later checks it for each peer.
-    if (localId !== undefined && server.endpoint.usesDefaultPort) return [];
+    // The local server and its peers may share the default port, and each host has its own loopback address.
+    // `verifyAssumedPort` later checks which server has answered.
+    if (localId !== undefined && (server.endpoint.usesDefaultPort || isLoopback(server.separateAddress)))
+      return [];
     const address = clientAddressOf(server);
     const earlier = servers.slice(0, index).findLast((other) => clientAddressOf(other) === address);
     return earlier ? sharedAddressProblem(`server.${server.id}`, `server.${earlier.id}`, address) : [];
@@ -177,7 +199,9 @@ function chooseName(
   if (areUnique(hosts.map(shortHostname))) return shortHostname(host);
   if (areUnique(hosts)) return host;
   // An assumed port is the same for every server on the host, so only the ID is unique.
-  return assumedPort ? `server.${id}` : addressText({ host, port: endpoint.port });
+  return assumedPort && endpoint.usesDefaultPort
+    ? `server.${id}`
+    : addressText({ host, port: endpoint.port });
 }
 
 function shortHostname(host: string): string {

@@ -1,8 +1,10 @@
 // Verifies the replies of members whose client port is not in zoo.cfg. zk-ok queries such a member on the local server's
 // port, and that assumption can mislead in two ways. If the member uses another port, it appears to be down. If it shares
 // a host with another member, the wrong member may reply. In both cases the reply is discarded, and the member's election
-// and quorum ports, which are known, show whether it is running.
+// and quorum ports, which are known, show whether it is running. The same applies to a member whose client port is bound to
+// another address than its host.
 
+import { isLoopback } from '../../zookeeper/address.ts';
 import { sendCommand } from '../../zookeeper/four-letter.ts';
 import { inspectQuorumPorts, type QuorumAddress, type QuorumPresence } from '../../zookeeper/peer-ports.ts';
 import { type Reply, readServerId } from '../../zookeeper/status.ts';
@@ -27,7 +29,7 @@ export async function verifyAssumedPort(
   const presence = await inspectQuorumPorts(assumedPort.quorum, sendCommand);
   // The client port refused the connection and the election port is closed too, so the member really is down.
   if (isOwnPort && presence === undefined) return state;
-  const result = describePresence(assumedPort.quorum, presence);
+  const result = describePresence(assumedPort.quorum, presence, assumedPort.separateAddress);
   return {
     ...state,
     seenOnQuorumPorts: presence,
@@ -43,6 +45,7 @@ export async function verifyAssumedPort(
 export function describePresence(
   { host, electionPort }: QuorumAddress,
   presence: QuorumPresence | undefined,
+  separateAddress?: string,
 ): CheckResult {
   if (!presence)
     return toCheckResult(host, {
@@ -50,6 +53,11 @@ export function describePresence(
       explanation: `is not listening on election port ${electionPort}`,
     });
   const role = presence === 'leader' ? 'the leader' : 'running';
-  const explanation = `is ${role}, but its client port is unknown; pass it with --host`;
+  const explanation = `is ${role}, but its client port ${explainUnreachablePort(separateAddress)}`;
   return toCheckResult(host, { reason: 'port-unknown', explanation });
+}
+
+function explainUnreachablePort(address: string | undefined): string {
+  if (address === undefined) return 'is unknown; pass it with --host';
+  return `is bound to ${address}; ${isLoopback(address) ? 'run zk-ok on that server' : 'pass that address with --host'}`;
 }

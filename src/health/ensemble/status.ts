@@ -19,7 +19,7 @@ export interface MemberState {
   readonly ready: CheckResult;
   /** The result of the sync check (mntr). Equals `ready` if the server is not serving. */
   readonly synced: CheckResult;
-  /** Set only for a running server that cannot be queried, because its client port is unknown. */
+  /** Set only for a running server that cannot be queried on its client port. */
   readonly seenOnQuorumPorts?: QuorumPresence | undefined;
   /** The traffic counters from srvr, such as the number of packets received. */
   readonly counters: ServerCounters | undefined;

@@ -1,5 +1,5 @@
-// Estimates the health of an ensemble in which zk-ok cannot query some voters, because it does not know their client
-// ports. The quorum ports of such an "unqueried" voter show only that it is running, and whether it leads.
+// Estimates the health of an ensemble in which zk-ok cannot query some voters, because their client ports are unknown or
+// bound to other addresses. The quorum ports of such an "unqueried" voter show only that it is running, and whether it leads.
 //
 // For example, the leader and one follower reply, and the third voter is unqueried:
 //
@@ -33,9 +33,11 @@ export function estimateWithUnqueried(
   const hasNoQuorum = failuresUntilQuorumLoss(voters.map(toMember), running.map(toMember)) === 0;
   if (hasNoQuorum) return undefined;
 
+  const isBound = unqueried.every(({ member }) => member.assumedPort?.separateAddress !== undefined);
+  const obstacle = isBound ? 'bound to another address' : 'unknown';
   const summarize = (count: number, verb: 'are running' | 'serve'): Omit<Estimate, 'serving'> => ({
     condition: count === voters.length ? 'ok' : 'degraded',
-    text: `${count} of ${voters.length} ${verb}, ${nameOf(leader)} leads; not queried (client port unknown): ${formatNames(unqueried)}`,
+    text: `${count} of ${voters.length} ${verb}, ${nameOf(leader)} leads; not queried (client port ${obstacle}): ${formatNames(unqueried)}`,
     leader,
   });
   const syncedFollowers = readMetric(leader, 'zk_synced_followers');

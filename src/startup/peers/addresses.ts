@@ -1,7 +1,7 @@
 // Chooses the addresses and ports on which servers query each other.
 //
 // Queries normally go to the client port. ZooKeeper's members never use that port among themselves, so it may be missing
-// from the member list, or blocked by a firewall. The quorum and election ports are the fallback.
+// from the member list, bound to another address, or blocked by a firewall. The quorum and election ports are the fallback.
 
 import type { Member } from '../../zookeeper/member.ts';
 import type { Listener } from './listener.ts';
@@ -12,6 +12,8 @@ export interface QuorumPortFallback {
   readonly localEntry: Member;
   /** True to use the fallback for every member. Otherwise, it is used only for members without a listed client port. */
   readonly isForAllMembers?: boolean;
+  /** True if ZooKeeper will bind its quorum port to all addresses instead of this server's host. */
+  readonly listensOnAllAddresses?: boolean | undefined;
 }
 
 export interface PeerAddresses {
@@ -60,7 +62,7 @@ export async function listenOnQuorumPort(
   if (!quorumPortFallback || !usesFallback(quorumPortFallback.localEntry, quorumPortFallback))
     return undefined;
   const { host, serverPort } = quorumPortFallback.localEntry;
-  return listen(serverPort, host)
+  return listen(serverPort, quorumPortFallback.listensOnAllAddresses ? undefined : host)
     .catch(() => listen(serverPort, clientAddress))
     .catch(() => undefined);
 }

@@ -7,8 +7,8 @@
 // 4. Client port: ask again, now that ZooKeeper is known to be running.
 // 5. Quorum port: check whether the peer is the leader.
 //
-// Steps 2 and 5 apply only to a peer with a `fallback`: its client port may be blocked by a firewall, or is a guess. If the
-// member list omits a peer's client port, this server guesses that the port is the same as its own.
+// Steps 2 and 5 apply only to a peer with a `fallback`: its client port may be blocked by a firewall, bound to another
+// address, or a guess. If the member list omits a peer's client port, this server guesses that it is the same as its own.
 
 import type { LookupAddress } from 'node:dns';
 import type { LookupFunction } from 'node:net';

@@ -74,7 +74,7 @@ export const stepLimits = {
   },
   peersCannotBeQueried: {
     page: 'docs/compatibility.md',
-    quote: 'cannot compare ensemble IDs with a running peer',
+    quote: "A running peer's ensemble ID and member list go unchecked",
     appliesTo: ({ source, tls, shape }) => source === 'zoo-cfg' && tls === 'only' && shape !== 'one',
   },
 } as const satisfies Record<string, Limit>;

@@ -86,7 +86,11 @@ const evaluateAll = (...cases: readonly (readonly [CheckLevel, Reply])[]) =>
 export const healthReasons: readonly ReasonCase[] = [
   {
     id: 'port-unknown',
-    texts: () => [describePresence({ host: 'zk-1', serverPort: 2888, electionPort: 3888 }, 'leader').text],
+    texts: () =>
+      [undefined, '127.0.0.1', '10.0.2.12'].map(
+        (address) =>
+          describePresence({ host: 'zk-1', serverPort: 2888, electionPort: 3888 }, 'leader', address).text,
+      ),
   },
   {
     id: 'replicas-differ',

@@ -1,7 +1,7 @@
-import { describe, expect, it } from 'vitest';
+import { describe, expect, it, vi } from 'vitest';
 import type { DesiredMembers } from '../../../src/server/desired-members.ts';
 import { hasEnsemble, resolveServer } from '../../../src/server/server.ts';
-import { listAddresses } from '../../../src/startup/peers/addresses.ts';
+import { listAddresses, listenOnQuorumPort } from '../../../src/startup/peers/addresses.ts';
 import { buildSurveyInput } from '../../../src/startup/survey-input.ts';
 import { parseDynamicConfig } from '../../../src/volume/membership/format.ts';
 import { buildLostHistory } from '../../../src/volume/records/history.ts';
@@ -85,4 +85,52 @@ describe('buildSurveyInput for a volume with a stored member list', () => {
     const addresses = input.otherMembers.flatMap((member) => listAddresses(member, input));
     expect(addresses.map(({ host }) => host)).toEqual(expected);
   });
+});
+
+describe('buildSurveyInput with client addresses', () => {
+  const list = (first: string, second = first) => ({
+    ZK_SERVERS: `zk-0:2888:3888;${first} zk-1:2888:3888;${second}`,
+  });
+
+  it.each([
+    ['loopback addresses', list('127.0.0.1:2181'), true],
+    ["only the peer's address", list('2181', '10.0.2.12:2181'), true],
+    ["only this server's address", list('10.0.2.11:2181', '2181'), true],
+    ['an address for the TLS port', list('2181', '2181;10.0.2.12:2281'), true],
+    ['a bind address', { ...list('2181'), ZK_CLIENT_PORT_ADDRESS: '127.0.0.1' }, true],
+    ['a bind address and a replica count', { ZK_REPLICAS: '2', ZK_CLIENT_PORT_ADDRESS: '127.0.0.1' }, true],
+    ['ports only', list('2181'), false],
+    ['wildcards', list('0.0.0.0:2181', '[0:0:0:0:0:0:0:0]:2181'), false],
+    ["the members' hosts", list('zk-0:2181', 'ZK-1:2181'), false],
+    ['a replica count', { ZK_REPLICAS: '2' }, false],
+    ['dynamic membership', { ...list('10.0.2.11:2181', '10.0.2.12:2181'), ZK_MEMBERSHIP: 'dynamic' }, false],
+  ])('decides whether to fall back to the quorum ports with %s', (_title, environment, fallsBack) => {
+    const mode = 'ZK_MEMBERSHIP' in environment ? 'dynamic' : 'static';
+    const server = buildServer({ ZK_REPLICAS: undefined, ...environment }, buildHost('zk-0.zk'), { mode });
+    if (!hasEnsemble(server)) throw new Error('expected an ensemble');
+    const input = buildSurveyInput(server);
+    const addresses = input.otherMembers.flatMap((member) => listAddresses(member, input));
+    expect(addresses.map(({ host, fallback }) => [host.split('.')[0], fallback !== undefined])).toEqual([
+      ['zk-1', fallsBack],
+    ]);
+  });
+
+  it.each([
+    ['false', 'zk-0'],
+    ['true', undefined],
+  ])(
+    'answers where ZooKeeper will bind its quorum port, with ZK_QUORUM_LISTEN_ON_ALL_IPS=%s',
+    async (value, expected) => {
+      const environment = {
+        ...list('127.0.0.1:2181'),
+        ZK_REPLICAS: undefined,
+        ZK_QUORUM_LISTEN_ON_ALL_IPS: value,
+      };
+      const server = buildServer(environment, buildHost('zk-0'));
+      if (!hasEnsemble(server)) throw new Error('expected an ensemble');
+      const listen = vi.fn(async () => ({ close: async () => {} }));
+      await listenOnQuorumPort(buildSurveyInput(server), '127.0.0.1', listen);
+      expect(listen.mock.calls).toEqual([[2888, expected]]);
+    },
+  );
 });

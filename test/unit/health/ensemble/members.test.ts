@@ -5,7 +5,13 @@
 
 import { describe, expect, it } from 'vitest';
 import { membersFromConfiguration, membersFromTargets } from '../../../../src/health/ensemble/members.ts';
+import { parseMemberLines } from '../../../../src/zookeeper/member.ts';
 import { parseProperties } from '../../../../src/zookeeper/zoo-cfg.ts';
+
+function listedLines(text: string) {
+  const lines = parseMemberLines(text);
+  return new Map(lines.ok ? lines.value : []);
+}
 
 function membersOf(text: string, { isTls = false, localId = undefined as number | undefined } = {}) {
   const ensemble = membersFromConfiguration(new Map(parseProperties(text)), isTls, localId);
@@ -183,9 +189,46 @@ describe('membersFromConfiguration with members on one host without client ports
   });
 
   it('uses the client ports from the member list', () => {
-    expect(membersFromConfiguration(configuration, false, 1, new Map([[2, 2182]]))).toMatchObject({
+    expect(
+      membersFromConfiguration(configuration, false, 1, listedLines('10.0.0.1:1:2 10.0.0.1:3:4;2182')),
+    ).toMatchObject({
       members: [{ target: { port: 2181 } }, { target: { port: 2182 } }],
     });
+  });
+});
+
+describe('a peer with a client address', () => {
+  const peerOf = (zooCfg: string, listed = '') => {
+    const configuration = new Map(parseProperties(zooCfg.replaceAll(' ', '\n')));
+    const topology = membersFromConfiguration(configuration, false, 1, listedLines(listed));
+    return 'members' in topology ? topology.members[1] : topology;
+  };
+
+  it('is queried at its host if only the settings list the address, which may belong to a NAT', () => {
+    expect(peerOf('server.1=a:1:2 server.2=b:1:2', 'a:1:2;10.0.0.1:2181 b:1:2;10.0.0.2:2181')).toMatchObject({
+      target: { host: 'b' },
+      assumedPort: { separateAddress: '10.0.0.2', isHostShared: false },
+    });
+  });
+
+  it('is not confused with the local server if both list the same loopback address', () => {
+    expect(peerOf('server.1=a:1:2;127.0.0.1:2181 server.2=b:1:2;127.0.0.1:2181')).toMatchObject({
+      assumedPort: { separateAddress: '127.0.0.1', isHostShared: true },
+    });
+  });
+
+  it('keeps its name and loopback address if it has its own port on the same machine', () => {
+    expect(peerOf('server.1=a:1:2;127.0.0.1:2181 server.2=a:3:4;127.0.0.1:2182')).toMatchObject({
+      name: 'a:2182',
+      target: { host: '127.0.0.1' },
+      assumedPort: { isHostShared: false },
+    });
+  });
+
+  it('is rejected if it shares another address with the local server', () => {
+    expect(peerOf('server.1=a:1:2;10.0.0.1:2181 server.2=b:1:2;10.0.0.1:2181')).toMatchObject([
+      { id: 'member-address-shared' },
+    ]);
   });
 });
 
