@@ -57,6 +57,14 @@ describe('the rollingUpdate options that an earlier upgrade left in the values',
     },
   );
 
+  it.each([{ maxUnavailable: 1 }, { maxUnavailable: 1, partition: null }])(
+    'include a partition, so that a rollback resets the one that halted a rollout: %j',
+    async (rollingUpdate) => {
+      const { spec } = await statefulSetWith({ updateStrategy: { rollingUpdate } });
+      expect(spec.updateStrategy.rollingUpdate).toEqual({ maxUnavailable: 1, partition: 0 });
+    },
+  );
+
   const withPartition = (partition: number | null, type = 'RollingUpdate') => ({
     updateStrategy: { type, rollingUpdate: { partition } },
   });
