@@ -8,6 +8,7 @@ import { Traffic } from './traffic.ts';
 
 const guide = 'docs/kubernetes.md';
 export const dataDirectory = '/var/lib/zookeeper/data';
+export const smallServers = 'heap=128m,resources.requests.cpu=50m,resources.requests.memory=256Mi';
 const podNames = (count: number) => Array.from({ length: count }, (_, ordinal) => `zk-${ordinal}`);
 
 export class Release {

@@ -101,6 +101,13 @@ export const scenarios = {
   partition:
     'Try a broken change on the last pod, restart another server, roll back, then apply a good change',
   'partition-repair': 'Try a change on the last pod, repair zk-0, then restore rolling updates',
+  'running-rollback-3': 'Three servers: roll back while the rollout replaces zk-1',
+  'running-atomic-3': 'Three servers: `--atomic` times out during a healthy rollout',
+  'running-halt': 'Halt a rollout at zk-1 with a partition, then roll back: zk-0 keeps running',
+  'running-rollback-5': 'Five servers: roll back while the rollout replaces zk-3',
+  'running-atomic-5': 'Five servers: `--atomic` times out during a healthy rollout',
+  'running-rollback-takeover': 'With `migrateFrom`: roll back while the rollout replaces zk-1',
+  'running-atomic-takeover': 'With `migrateFrom`: `--atomic` times out during a healthy rollout',
   'passes-degraded': 'zk-0 is not ready: an unchanged template, `OnDelete` and `diagnosticMode` pass',
   'passes-no-quorum': 'No quorum: an upgrade and a rollback pass',
   'passes-single': 'One server: an upgrade and a rollback pass',

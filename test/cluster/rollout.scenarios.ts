@@ -4,12 +4,11 @@ import { describe, expect } from 'vitest';
 import { readSectionCode } from '../support/documents/blocks.ts';
 import { chart, parseAllManifests } from '../support/kubernetes/manifests.ts';
 import { until } from '../support/process/poll.ts';
-import { dataDirectory, Release } from './release.ts';
+import { dataDirectory, Release, smallServers } from './release.ts';
 import { scenario, shareDeployment } from './scenario.ts';
 
 const guide = 'docs/kubernetes.md';
 const voters = ['zk-0', 'zk-1', 'zk-2'];
-const smallServers = 'heap=128m,resources.requests.cpu=50m,resources.requests.memory=256Mi';
 const upgrade = `helm upgrade zk ${chart} --reset-then-reuse-values`;
 const changeTemplate = `${upgrade} --set podAnnotations.changed=once`;
 
@@ -190,7 +189,14 @@ async function runRenderedHook(values: string): Promise<string> {
   const rendered = parseAllManifests(
     await release.runShell(`helm template zk ${chart} -f values.yaml --set ${values}`),
   );
-  await namespace.kubectl('delete', 'job/zk-upgrade', '--ignore-not-found', '--cascade=foreground');
+  await namespace.kubectl(
+    'delete',
+    'job',
+    'zk-preflight',
+    'zk-upgrade',
+    '--ignore-not-found',
+    '--cascade=foreground',
+  );
   await namespace.apply(
     ...rendered.filter(({ metadata }) => metadata.annotations?.['helm.sh/hook']?.includes('pre-upgrade')),
   );

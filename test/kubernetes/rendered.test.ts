@@ -47,7 +47,7 @@ function goldenFileName(name: string): string {
 
 /** Omits the text of the rollout check's scripts, which the chart copies into a ConfigMap unchanged. */
 async function renderWithoutScripts(name: string): Promise<string> {
-  const scriptEntry = /^( {2}\w+\.ts:) \|\n(?: {4}.*\n| *\n)*/gm;
+  const scriptEntry = /^( {2}[\w-]+\.ts:) \|\n(?: {4}.*\n| *\n)*/gm;
   return (await renderOnce(name)).replace(scriptEntry, '$1 (omitted)\n');
 }
 

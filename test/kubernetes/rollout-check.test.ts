@@ -3,6 +3,7 @@ import { copyFileSync, cpSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
 import { afterAll, beforeAll, describe, expect, it } from 'vitest';
+import { settlingSeconds } from '../../src/zookeeper/settling.ts';
 import { httpsServer } from '../support/kubernetes/api-server.ts';
 import {
   chart,
@@ -16,6 +17,7 @@ import {
 } from '../support/kubernetes/manifests.ts';
 import { temporaryDirectory } from '../support/process/run.ts';
 import { type Certificate, createCertificate } from '../support/server/certificates.ts';
+import { type Answer, startNameServer } from '../support/server/name-server.ts';
 
 /** The state that an upgrade or rollback starts from. */
 interface State {
@@ -23,17 +25,28 @@ interface State {
   readonly values?: object;
   /** The values that the pods were created with, if they differ from the current revision. */
   readonly podValues?: object;
+  /** The pods that a rollout has already recreated from the current revision, despite `podValues`. */
+  readonly replaced?: readonly number[];
   readonly scaledTo?: number;
   readonly unready?: readonly number[];
   /** The unready pods whose container has just started, for the first time unless `restartCount` is set. */
   readonly starting?: readonly number[];
   readonly restartCount?: number;
-  /** The state from the second query of the pods onward. */
+  /** The time since the starting pods started, and since the replaced pods became ready. */
+  readonly ageSeconds?: number;
+  /** The pods from the next query onward. */
   readonly later?: State;
+  /** The terminating pods that are within their grace period. */
+  readonly stopping?: readonly number[];
+  /** The terminating pods whose grace period ended long ago. */
   readonly terminating?: readonly number[];
   readonly missing?: readonly number[];
   readonly isOrphaned?: boolean;
   readonly isForbidden?: boolean;
+  /** The DNS server's answer for the cluster domain. */
+  readonly dns?: Answer;
+  /** The time that passes whenever the check reads its monotonic clock. */
+  readonly clockStepMs?: number;
 }
 
 const changed = { tickTimeMs: 3000 };
@@ -68,67 +81,110 @@ async function render(values: object = {}, directory = chart): Promise<readonly 
 
 const renderStatefulSet = async (values?: object) => findManifest(await render(values), 'StatefulSet');
 
-async function buildPods(state: State): Promise<readonly Manifest[]> {
-  const { metadata, spec } = await renderStatefulSet(state.podValues ?? state.values);
-  const ordinals = Array.from({ length: spec.replicas }, (_, ordinal) => ordinal);
-  const unready = [...(state.unready ?? []), ...(state.starting ?? [])];
-  return ordinals
-    .filter((ordinal) => !state.missing?.includes(ordinal))
-    .map((ordinal) => ({
-      metadata: {
-        ...spec.template.metadata,
-        name: `${metadata.name}-${ordinal}`,
-        deletionTimestamp: state.terminating?.includes(ordinal) ? '2026-01-01T00:00:00Z' : undefined,
-      },
-      status: {
-        conditions: [{ type: 'Ready', status: unready.includes(ordinal) ? 'False' : 'True' }],
-        containerStatuses: [
-          {
-            name: 'zookeeper',
-            restartCount: state.restartCount ?? 0,
-            state: { running: { startedAt: state.starting?.includes(ordinal) ? new Date() : new Date(0) } },
-          },
-        ],
-      },
-    }));
+const secondsAgo = (seconds: number) => new Date(Date.now() - seconds * 1000);
+
+/** Stands in for the controller's name for a template. */
+const nameRevision = (values: object = {}) => JSON.stringify(values);
+
+async function buildPod(state: State, ordinal: number): Promise<Manifest> {
+  const has = (ordinals: readonly number[] | undefined) => ordinals?.includes(ordinal);
+  const values = has(state.replaced) ? state.values : (state.podValues ?? state.values);
+  const { metadata, spec } = await renderStatefulSet(values);
+  const changedAt =
+    has(state.starting) || has(state.replaced) ? secondsAgo(state.ageSeconds ?? 0) : new Date(0);
+  const isReady = !has(state.unready) && !has(state.starting);
+  return {
+    metadata: {
+      name: `${metadata.name}-${ordinal}`,
+      annotations: spec.template.metadata.annotations,
+      labels: { 'controller-revision-hash': nameRevision(values) },
+      ...(has(state.stopping) && { deletionTimestamp: secondsAgo(-60) }),
+      ...(has(state.terminating) && { deletionTimestamp: new Date(0) }),
+    },
+    status: {
+      conditions: [{ type: 'Ready', status: isReady ? 'True' : 'False', lastTransitionTime: changedAt }],
+      containerStatuses: [
+        {
+          name: 'zookeeper',
+          restartCount: state.restartCount ?? 0,
+          state: { running: { startedAt: has(state.starting) ? changedAt : new Date(0) } },
+        },
+      ],
+    },
+  };
 }
 
-async function startApiServer(state: State) {
+async function buildPods(state: State): Promise<readonly Manifest[]> {
+  const { spec } = await renderStatefulSet(state.podValues ?? state.values);
+  const ordinals = Array.from({ length: spec.replicas }, (_, ordinal) => ordinal);
+  const pods: Manifest[] = [];
+  for (const ordinal of ordinals)
+    if (!state.missing?.includes(ordinal)) pods.push(await buildPod(state, ordinal));
+  return pods;
+}
+
+async function startApiServer(state: State, onPodQuery: () => void) {
   const { spec } = await renderStatefulSet(state.values);
+  await renderStatefulSet(state.podValues ?? state.values);
   const selector = Object.entries(spec.selector.matchLabels).map((label) => label.join('='));
   const podsPath = `/api/v1/namespaces/default/pods?labelSelector=${encodeURIComponent(selector.sort().join(','))}`;
-  const objects = new Map<string | undefined, Manifest>([[podsPath, { items: await buildPods(state) }]]);
-  const laterPods = state.later && { items: await buildPods(state.later) };
-  if (!state.isOrphaned)
-    objects.set('/apis/apps/v1/namespaces/default/statefulsets/myzk-zookeeper', {
+  let podState = state;
+  async function readObject(url: string | undefined): Promise<Manifest | undefined> {
+    if (url === podsPath) {
+      onPodQuery();
+      const items = await buildPods(podState);
+      podState = podState.later ?? podState;
+      return { items };
+    }
+    if (state.isOrphaned || url !== '/apis/apps/v1/namespaces/default/statefulsets/myzk-zookeeper')
+      return undefined;
+    return {
       spec: { ...spec, replicas: state.scaledTo ?? spec.replicas },
-    });
-  return httpsServer(certificate, ({ url, headers }, response) => {
+      status: { updateRevision: nameRevision(state.values) },
+    };
+  }
+  return httpsServer(certificate, async ({ url, headers }, response) => {
     if (state.isForbidden || headers.authorization !== 'Bearer a-token')
-      response.writeHead(403).end('forbidden');
-    else response.writeHead(objects.has(url) ? 200 : 404).end(JSON.stringify(objects.get(url) ?? {}));
-    if (url === podsPath && laterPods) objects.set(podsPath, laterPods);
+      return void response.writeHead(403).end('forbidden');
+    const object = await readObject(url);
+    response.writeHead(object ? 200 : 404).end(JSON.stringify(object ?? {}));
   });
 }
 
 /** Runs the command of the target revision's Job, with its ConfigMap in a temporary directory. */
 async function runCheck(state: State, target: readonly Manifest[], action = 'rollback') {
-  await using api = await startApiServer(state);
+  let queries = 0;
+  await using api = await startApiServer(state, () => queries++);
+  await using dns = await startNameServer('127.0.0.1', 0);
+  dns.set('cluster.local', state.dns ?? { minimumTtl: 30 });
   using scripts = temporaryDirectory();
   for (const [name, text] of Object.entries<string>(findManifest(target, 'ConfigMap', '-rollout').data))
     writeFileSync(join(scripts.path, name), text);
+  const preload = join(scripts.path, 'preload.cjs');
+  writeFileSync(
+    preload,
+    `require('node:dns').setServers(['${dns.address}:${dns.port}']);
+    let nowMs = 0;
+    performance.now = () => (nowMs += ${state.clockStepMs ?? 1000});`,
+  );
   const [{ command, env, volumeMounts }] = findManifest(target, 'Job', action).spec.template.spec.containers;
   const [shell, flag, script] = command;
-  return await execa(shell, [flag, script.replace(volumeMounts[0].mountPath, scripts.path)], {
-    reject: false,
-    env: {
-      ...Object.fromEntries(env.map(({ name, value }: Manifest) => [name, value])),
-      PATH: `${deployDirectory}/../bin:${dirname(process.execPath)}:${process.env.PATH}`,
-      SERVICE_ACCOUNT_DIR: account.path,
-      KUBERNETES_SERVICE_HOST: '127.0.0.1',
-      KUBERNETES_SERVICE_PORT: String(api.port),
+  const { exitCode, stdout, stderr } = await execa(
+    shell,
+    [flag, script.replace(volumeMounts[0].mountPath, scripts.path)],
+    {
+      reject: false,
+      env: {
+        ...Object.fromEntries(env.map(({ name, value }: Manifest) => [name, value])),
+        PATH: `${deployDirectory}/../bin:${dirname(process.execPath)}:${process.env.PATH}`,
+        NODE_OPTIONS: `--require ${JSON.stringify(preload)}`,
+        SERVICE_ACCOUNT_DIR: account.path,
+        KUBERNETES_SERVICE_HOST: '127.0.0.1',
+        KUBERNETES_SERVICE_PORT: String(api.port),
+      },
     },
-  });
+  );
+  return { exitCode, stdout, stderr, queries };
 }
 
 it.each<[string, State, object]>([
@@ -261,6 +317,108 @@ it.each<[string, State, object, RegExp]>([
   expect(exitCode).toBe(1);
 });
 
+describe('a rollback during a rollout', () => {
+  /** The rollout from `good` to `unwanted`, with one step for each query of the pods. */
+  function rollout(steps: readonly State[], good: object = {}, unwanted: object = changed): State {
+    const [step, ...rest] = steps;
+    const state = { values: { ...good, ...unwanted }, podValues: good, ...step };
+    return rest.length === 0 ? state : { ...state, later: rollout(rest, good, unwanted) };
+  }
+
+  const firstSettles = { replaced: [2], starting: [2] };
+  const firstReady = { replaced: [2] };
+  const secondSettles = { replaced: [1, 2], starting: [1] };
+  const secondReady = { replaced: [1, 2] };
+  const finished = { replaced: [0, 1, 2] };
+  const takeover = { migrateFrom: 'bitnami', replicaCount: 3 };
+
+  it.each<[string, readonly State[], object?, object?]>([
+    ['at once before the first pod stops', [{}]],
+    ['at once while the first pod stops', [{ stopping: [2] }]],
+    ['at once while the first pod is missing', [{ missing: [2] }]],
+    [
+      'at once while the first pod begins to settle',
+      [{ ...firstSettles, ageSeconds: settlingSeconds() - 20 }],
+    ],
+    ['at once if the first pod has stalled', [{ ...firstReady, unready: [2] }]],
+    ['at once if the first pod keeps restarting', [{ ...firstSettles, ageSeconds: 30, restartCount: 1 }]],
+    [
+      'once the first pod has stalled',
+      [
+        { ...firstSettles, ageSeconds: 45 },
+        { ...firstSettles, ageSeconds: 51 },
+      ],
+    ],
+    [
+      'at the end if the first pod is nearly ready',
+      [{ ...firstSettles, ageSeconds: settlingSeconds() - 14 }, finished],
+    ],
+    ['at the end if pods settle quickly', [{ ...firstSettles, dns: { minimumTtl: 5 } }, finished]],
+    ['at the end if the DNS TTL is unknown', [{ ...firstSettles, dns: 'silence' }, finished]],
+    [
+      'at the end if a long DNS TTL does not prolong the settling',
+      [{ ...firstSettles, ageSeconds: 30, dns: { minimumTtl: 300 } }, finished],
+    ],
+    [
+      'at the end, and not when all pods are ready between two steps',
+      [
+        firstReady,
+        { ...firstReady, stopping: [1] },
+        { ...firstReady, missing: [1] },
+        secondSettles,
+        secondReady,
+        { ...secondReady, stopping: [0] },
+        { ...finished, starting: [0] },
+        finished,
+      ],
+    ],
+    ['at once with five servers', [{ replaced: [3, 4], starting: [3], ageSeconds: 37 }], { servers: 5 }],
+    ['at once while an observer is replaced', [{ replaced: [3] }], withObserver],
+    ['within minReadySeconds after a pod has settled', [secondSettles, secondReady], takeover],
+    [
+      'at the end if minReadySeconds is nearly over',
+      [{ ...secondReady, ageSeconds: 25 }, finished],
+      takeover,
+    ],
+    [
+      'once the pod has settled if a partition halts it',
+      [secondSettles, secondReady],
+      {},
+      { ...changed, ...partition(1) },
+    ],
+    ['at once if it has OnDelete', [firstReady], {}, { ...changed, ...onDelete }],
+  ])('passes %s', async (_title, steps, good = {}, unwanted = changed) => {
+    const result = await runCheck(rollout(steps, good, unwanted), await render(good));
+    expect(result).toMatchObject({ exitCode: 0, stderr: '', queries: steps.length });
+  });
+
+  it('waits for a rollout that kubectl started, which leaves the checksum unchanged', async () => {
+    const sameTemplate = { networkPolicy: { enabled: false } };
+    const result = await runCheck(rollout([firstReady, finished], {}, sameTemplate), await render(changed));
+    expect(result).toMatchObject({ exitCode: 0, queries: 2 });
+  });
+
+  it.each<[string, readonly State[], string]>([
+    ['as soon as the second pod has stalled', [secondSettles, { ...secondSettles, ageSeconds: 51 }], '1'],
+    ['at once if a pod cannot terminate', [{ ...firstReady, terminating: [1] }], '1'],
+    ['if a pod is not recreated', [{ ...firstReady, missing: [1], clockStepMs: 2000 }], '1'],
+    ['at once if a pod that it has not reached is down', [{ ...firstReady, unready: [0] }], '0'],
+  ])('is rejected %s', async (_title, steps, ordinal) => {
+    const result = await runCheck(rollout(steps), await render());
+    expect(result.stderr).toContain(`because myzk-zookeeper-${ordinal} is not ready`);
+    expect(result).toMatchObject({ exitCode: 1, queries: steps.length });
+  });
+
+  it("is rejected with a report before Helm's default timeout if the rollout does not end", async () => {
+    const state = rollout([{ ...firstReady, clockStepMs: 60_000 }]);
+    const { exitCode, stdout, stderr, queries } = await runCheck(state, await render());
+    expect(stdout).toContain('waiting up to 270 s');
+    expect(stderr).toContain('pods are still being replaced');
+    expect(stderr).toContain('kubectl -n default rollout status statefulset/myzk-zookeeper');
+    expect({ exitCode, queries }).toEqual({ exitCode: 1, queries: 2 });
+  });
+});
+
 it("prints repair steps with the parent chart's value names", async () => {
   using parent = temporaryDirectory();
   cpSync(chart, join(parent.path, 'charts/zk-bootstrap'), { recursive: true });
@@ -283,11 +441,28 @@ it('names the target revision in the command that repeats a rejected rollback', 
   expect(stderr).toMatch(/^ +helm -n default rollback myzk 1$/m);
 });
 
+const isCheckJob = ({ kind, metadata }: Manifest) => kind === 'Job' && !metadata.name.endsWith('-preflight');
+
 describe('the hook Jobs', () => {
   const listHooks = (manifests: readonly Manifest[]) =>
-    manifests
-      .filter(({ kind }) => kind === 'Job')
-      .map(({ metadata }) => metadata.annotations['helm.sh/hook']);
+    manifests.filter(isCheckJob).map(({ metadata }) => metadata.annotations['helm.sh/hook']);
+
+  it('follow a Job that fails after two minutes if their pod cannot start', async () => {
+    const manifests = await render();
+    const preflight = findManifest(manifests, 'Job', 'preflight');
+    const check = findManifest(manifests, 'Job', 'rollback');
+    const weightOf = ({ metadata }: Manifest) => Number(metadata.annotations['helm.sh/hook-weight']);
+    expect(preflight.metadata.annotations['helm.sh/hook']).toBe('pre-upgrade,pre-rollback');
+    expect(weightOf(preflight)).toBeGreaterThan(weightOf(findManifest(manifests, 'ConfigMap', '-rollout')));
+    expect(weightOf(preflight)).toBeLessThan(weightOf(check));
+    expect(preflight.spec.activeDeadlineSeconds).toBe(120);
+    expect(check.spec.activeDeadlineSeconds).toBeGreaterThan(120 + 270);
+    const { spec } = check.spec.template;
+    const [{ command }] = preflight.spec.template.spec.containers;
+    const containers = [{ ...spec.containers[0], command, env: undefined }];
+    expect(preflight.spec.template.spec).toEqual({ ...spec, containers });
+    await execa(command[0], command.slice(1));
+  });
 
   it.each([
     [{}, ['pre-upgrade', 'pre-rollback']],
@@ -313,7 +488,7 @@ describe("the Jobs' log policy", () => {
   async function readPolicies(helmCommit: string): Promise<readonly unknown[]> {
     const { stdout } = await helmTemplateWith({}, { helmCommit });
     return parseAllManifests(stdout)
-      .filter(({ kind }) => kind === 'Job')
+      .filter(isCheckJob)
       .map(({ metadata }) => metadata.annotations['helm.sh/hook-output-log-policy']);
   }
 

@@ -426,6 +426,8 @@ data:
   decide.ts: (omitted)
   main.ts: (omitted)
   report.ts: (omitted)
+  running-rollout.ts: (omitted)
+  settling.ts: (omitted)
 ---
 # Source: zk-bootstrap/templates/rollout-check.yaml
 apiVersion: rbac.authorization.k8s.io/v1
@@ -533,6 +535,65 @@ spec:
 apiVersion: batch/v1
 kind: Job
 metadata:
+  name: myzk-zookeeper-preflight
+  labels:
+    app: zookeeper
+    app.kubernetes.io/instance: myzk
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: zookeeper
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: zk-bootstrap-0.1.0
+    release: myzk
+  annotations:
+    helm.sh/hook: pre-upgrade,pre-rollback
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-weight: "0"
+spec:
+  backoffLimit: 0
+  activeDeadlineSeconds: 120
+  ttlSecondsAfterFinished: 3600
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/component: preflight
+        app.kubernetes.io/instance: myzk
+        sidecar.istio.io/inject: "false"
+      annotations:
+        linkerd.io/inject: disabled
+    spec:
+      restartPolicy: Never
+      enableServiceLinks: false
+      serviceAccountName: "myzk-zookeeper-rollout"
+      automountServiceAccountToken: true
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 1000
+        seccompProfile:
+          type: RuntimeDefault
+      containers:
+        - name: check
+          # The check runs the target revision's image, so a mistyped tag fails before any server stops.
+          image: zk-bootstrap:0.1.0
+          imagePullPolicy: IfNotPresent
+          terminationMessagePolicy: FallbackToLogsOnError
+          command: [bash, -c, exit]
+          resources:
+            requests: {"cpu":"10m","memory":"64Mi"}
+            limits: {"memory":"256Mi"}
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]
+          volumeMounts:
+            - { name: scripts, mountPath: /rollout-check, readOnly: true }
+      volumes:
+        - { name: scripts, configMap: { name: myzk-zookeeper-rollout } }
+---
+# Source: zk-bootstrap/templates/rollout-check.yaml
+apiVersion: batch/v1
+kind: Job
+metadata:
   name: myzk-zookeeper-upgrade
   labels:
     app: zookeeper
@@ -545,9 +606,10 @@ metadata:
   annotations:
     helm.sh/hook: pre-upgrade
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-weight: "1"
 spec:
   backoffLimit: 0
-  activeDeadlineSeconds: 120
+  activeDeadlineSeconds: 420
   ttlSecondsAfterFinished: 3600
   template:
     metadata:
@@ -617,9 +679,10 @@ metadata:
   annotations:
     helm.sh/hook: pre-rollback
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-weight: "1"
 spec:
   backoffLimit: 0
-  activeDeadlineSeconds: 120
+  activeDeadlineSeconds: 420
   ttlSecondsAfterFinished: 3600
   template:
     metadata:

@@ -3,17 +3,21 @@ import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { get } from 'node:https';
 import { text } from 'node:stream/consumers';
-import type { Pod, Revision } from './decide.ts';
+import type { LivePod, LiveRevision } from './running-rollout.ts';
 
 const checksumAnnotation = 'zk-bootstrap/template-checksum';
 const timeoutMs = 20_000;
 /** A healthy new pod is ready within this time: it waits up to 38 seconds for DNS caches, and then for its next probe. */
 const startingMs = 50_000;
+/** The kubelet removes a pod within this time after its grace period, unless the node is down. */
+const removalMs = 10_000;
 
 interface Metadata {
   readonly name: string;
+  readonly labels?: Readonly<Record<string, string>>;
   readonly annotations?: Readonly<Record<string, string>>;
   readonly creationTimestamp: string;
+  /** The end of a terminating pod's grace period. */
   readonly deletionTimestamp?: string;
 }
 
@@ -25,6 +29,7 @@ interface Container {
 interface StatefulSetObject {
   readonly spec: {
     readonly replicas: number;
+    readonly minReadySeconds?: number;
     readonly updateStrategy: {
       readonly type: string;
       readonly rollingUpdate?: { readonly partition?: number };
@@ -34,14 +39,21 @@ interface StatefulSetObject {
       readonly spec: { readonly containers: readonly Container[] };
     };
   };
+  readonly status: { readonly updateRevision?: string };
 }
 
 interface PodObject {
   readonly metadata: Metadata;
   readonly status: {
-    readonly conditions?: readonly { readonly type: string; readonly status: string }[];
+    readonly conditions?: readonly Condition[];
     readonly containerStatuses?: readonly ContainerStatus[];
   };
+}
+
+interface Condition {
+  readonly type: string;
+  readonly status: string;
+  readonly lastTransitionTime: string;
 }
 
 interface ContainerStatus {
@@ -51,12 +63,12 @@ interface ContainerStatus {
 }
 
 /** Returns undefined if the StatefulSet does not exist. */
-export async function readRevision(namespace: string, name: string): Promise<Revision | undefined> {
+export async function readRevision(namespace: string, name: string): Promise<LiveRevision | undefined> {
   const statefulSet = await query<StatefulSetObject>(
     `/apis/apps/v1/namespaces/${namespace}/statefulsets/${name}`,
   );
   if (!statefulSet) return undefined;
-  const { replicas, updateStrategy, template } = statefulSet.spec;
+  const { replicas, minReadySeconds = 0, updateStrategy, template } = statefulSet.spec;
   const server = template.spec.containers.find((container) => container.name === 'zookeeper');
   const variable = (key: string) => server?.env?.find((entry) => entry.name === key)?.value;
   const isStatic = (variable('ZK_MEMBERSHIP') ?? 'static') === 'static';
@@ -67,6 +79,8 @@ export async function readRevision(namespace: string, name: string): Promise<Rev
     checksum: template.metadata.annotations?.[checksumAnnotation],
     partition:
       updateStrategy.type === 'OnDelete' ? undefined : (updateStrategy.rollingUpdate?.partition ?? 0),
+    controllerRevision: statefulSet.status.updateRevision,
+    minReadyMs: minReadySeconds * 1000,
   };
 }
 
@@ -75,26 +89,42 @@ export async function readPods(
   namespace: string,
   statefulSet: string,
   selector: string,
-): Promise<readonly Pod[]> {
+  settlingMs: number,
+): Promise<readonly LivePod[]> {
   const path = `/api/v1/namespaces/${namespace}/pods?labelSelector=${encodeURIComponent(selector)}`;
   const list = await query<{ readonly items: readonly PodObject[] }>(path);
   if (!list) throw new Error(`${path} was not found`);
   return list.items.flatMap(({ metadata, status }) => {
     const [, owner, ordinal] = /^(.+)-(\d+)$/.exec(metadata.name) ?? [];
     if (owner !== statefulSet) return [];
-    const passesProbe = status.conditions?.find(({ type }) => type === 'Ready')?.status === 'True';
-    // A terminating pod can still pass its readiness probe.
-    const isReady = passesProbe && !metadata.deletionTimestamp;
-    const isStarting = !isReady && isNew({ metadata, status });
     const checksum = metadata.annotations?.[checksumAnnotation];
-    return [{ ordinal: Number(ordinal), isReady, isStarting, checksum }];
+    const controllerRevision = metadata.labels?.['controller-revision-hash'];
+    const readiness = describeReadiness({ metadata, status }, settlingMs);
+    return [{ ordinal: Number(ordinal), checksum, controllerRevision, ...readiness }];
   });
 }
 
-function isNew({ metadata, status }: PodObject): boolean {
+function describeReadiness(
+  { metadata, status }: PodObject,
+  settlingMs: number,
+): Pick<LivePod, 'state' | 'readyInMs'> {
+  // A terminating pod can still pass its readiness probe.
+  if (metadata.deletionTimestamp)
+    return {
+      state: msSince(metadata.deletionTimestamp) < removalMs ? 'stopping' : 'down',
+      readyInMs: Infinity,
+    };
+  const ready = status.conditions?.find(({ type }) => type === 'Ready');
+  if (ready?.status === 'True') return { state: 'ready', readyInMs: -msSince(ready.lastTransitionTime) };
   const server = status.containerStatuses?.find(({ name }) => name === 'zookeeper');
-  if (metadata.deletionTimestamp || server?.restartCount) return false;
-  return Date.now() - Date.parse(server?.state.running?.startedAt ?? metadata.creationTimestamp) < startingMs;
+  const startedAt = server?.state.running?.startedAt;
+  if (server?.restartCount || msSince(startedAt ?? metadata.creationTimestamp) >= startingMs)
+    return { state: 'down', readyInMs: Infinity };
+  return { state: 'starting', readyInMs: Math.max(0, settlingMs - (startedAt ? msSince(startedAt) : 0)) };
+}
+
+function msSince(timestamp: string): number {
+  return Date.now() - Date.parse(timestamp);
 }
 
 /** Returns the object at an API path, or undefined if it does not exist. */

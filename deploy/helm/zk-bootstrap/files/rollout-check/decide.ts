@@ -17,9 +17,11 @@ export interface Revision {
 
 export interface Pod {
   readonly ordinal: number;
-  readonly isReady: boolean;
-  /** The pod is not ready, but so new that it may be serving, and only waiting for DNS caches to expire. */
-  readonly isStarting: boolean;
+  /**
+   * A `starting` pod is not ready, but so new that it may be serving, and only waiting for DNS caches to expire. A pod that
+   * takes too long to start or stop is `down`.
+   */
+  readonly state: 'ready' | 'starting' | 'stopping' | 'down';
   /** The checksum of the template that the pod was created from. */
   readonly checksum?: string | undefined;
 }
@@ -62,18 +64,12 @@ export function findHazard(current: Revision, target: Revision, pods: readonly P
   return voters === 1 ? undefined : findUnsafeRestart(target, voters, pods);
 }
 
-/** True if the hazard may resolve within a minute. */
-export function dependsOnStartingPod(hazard: Hazard, pods: readonly Pod[]): boolean {
-  const unready = hazard.kind === 'quorum-loss' ? hazard.unready : [];
-  return pods.some(({ ordinal, isStarting }) => isStarting && unready.includes(ordinal));
-}
-
 /** A new pod waits only if another is ready, so without any ready pod, it is not serving either. */
 function mayHaveQuorum(voters: number, pods: readonly Pod[]): boolean {
   const mayServe = pods.filter(
-    ({ ordinal, isReady, isStarting }) => ordinal < voters && (isReady || isStarting),
+    ({ ordinal, state }) => ordinal < voters && (state === 'ready' || state === 'starting'),
   );
-  return pods.some(({ isReady }) => isReady) && hasQuorum(voters, voters - mayServe.length);
+  return pods.some(({ state }) => state === 'ready') && hasQuorum(voters, voters - mayServe.length);
 }
 
 /**
@@ -104,7 +100,7 @@ function stopsPods(current: Revision, target: Revision): boolean {
 function findUnsafeRestart(target: Revision, voters: number, pods: readonly Pod[]): Hazard | undefined {
   for (let ordinal = voters - 1; ordinal >= (target.partition ?? voters); ordinal--) {
     const pod = pods.find((candidate) => candidate.ordinal === ordinal);
-    if (!pod?.isReady || pod.checksum === target.checksum) continue;
+    if (pod?.state !== 'ready' || pod.checksum === target.checksum) continue;
     const unready = findUnready(ordinal, pods);
     if (!hasQuorum(voters, unready.length + 1))
       return { kind: 'quorum-loss', restarted: ordinal, voters, unready };
@@ -115,7 +111,7 @@ function findUnsafeRestart(target: Revision, voters: number, pods: readonly Pod[
 /** Returns the ordinals below `limit` whose pod is missing or not ready. */
 function findUnready(limit: number, pods: readonly Pod[]): readonly number[] {
   const ordinals = Array.from({ length: limit }, (_, ordinal) => ordinal);
-  return ordinals.filter((ordinal) => !pods.some((pod) => pod.ordinal === ordinal && pod.isReady));
+  return ordinals.filter((ordinal) => !pods.some((pod) => pod.ordinal === ordinal && pod.state === 'ready'));
 }
 
 function countVoters({ replicas, observers }: Revision): number {

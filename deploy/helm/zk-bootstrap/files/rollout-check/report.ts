@@ -26,6 +26,16 @@ export function reportHazard(operation: Operation, hazard: Hazard): string {
   ]);
 }
 
+export function reportUnfinishedRollout(operation: Operation): string {
+  const { action, namespace, statefulSet } = operation;
+  return format(operation, `the ${action} could lose the quorum, because pods are still being replaced`, [
+    `Wait for the rollout, then repeat the ${action}:`,
+    `  kubectl -n ${namespace} rollout status statefulset/${statefulSet}`,
+    'If the rollout is harmful, see docs/kubernetes.md#halt-a-rollout.',
+    `To accept the outage instead, ${describeOverride(operation)}.`,
+  ]);
+}
+
 export function reportApiFailure(operation: Operation, reason: string): string {
   const { action, statefulSet } = operation;
   return format(
