@@ -98,6 +98,57 @@ describe.runIf(isRoot)('startup', () => {
     ]);
   });
 
+  describe("with Bitnami's variables and the image's anonymous volume", () => {
+    function createBitnamiServer(): Deployment {
+      const server = createServer('container', { ALLOW_ANONYMOUS_LOGIN: 'yes' });
+      server.mountAnonymous('/bitnami');
+      return server;
+    }
+
+    it.each(['/opt/bitnami/zookeeper/data', '/tmp/bitnami/zookeeper', '/ZooKeeper-data'])(
+      'warns about an unused volume at %s',
+      async (path) => {
+        using server = createBitnamiServer();
+        server.mount(path);
+        expect(await previewStrictly(server)).toEqual([
+          `${id}: /bitnami/zookeeper/data is not on the volume mounted at ${path}`,
+        ]);
+      },
+    );
+
+    it.each<readonly [string, Arrange]>([
+      ['no mount', () => {}],
+      ['a volume at an unrelated path', (server) => server.mount('/cache')],
+      ['a tmpfs', (server) => server.mountTmpfs('/zookeeper')],
+      ['the configuration directory', (server) => server.mount('/opt/bitnami/zookeeper/conf')],
+      ['the directory for log files', (server) => server.mount('/opt/bitnami/zookeeper/logs')],
+      ['a second volume', (server) => server.mount('/bitnami/zookeeper', '/zookeeper')],
+      [
+        'a volume with other files',
+        (server) => {
+          server.mount('/zookeeper-certificates');
+          server.write('/zookeeper-certificates/ca.crt', '');
+        },
+      ],
+    ])('does not warn about %s', async (_title, arrange) => {
+      using server = createBitnamiServer();
+      arrange(server);
+      expect(await previewStrictly(server)).toEqual([]);
+    });
+
+    it('does not warn about a mounted file', async () => {
+      using server = createBitnamiServer();
+      server.mount('/host');
+      const { status, stderr } = await server.run(
+        'touch /host/file /zookeeper.jaas && mount --bind /host/file /zookeeper.jaas && zk-gen-config --print',
+      );
+      expect({ status, ids: printedIds(stderr) }, stderr).toEqual({
+        status: 0,
+        ids: expect.not.arrayContaining([id]),
+      });
+    });
+  });
+
   it.each([
     ['pod', '/old'],
     ['container', '/data'],

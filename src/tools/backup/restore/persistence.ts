@@ -15,7 +15,7 @@ export function checkRestorePersists({ settings, dirs }: LocalTarget, isDryRun: 
   // The settings can have the warning already, because startup has an additional check for an inferred directory.
   const problem =
     settings.problems.find(({ id, subject }) => id === 'data-not-on-volume' && subject === dirs.dataDir) ??
-    checkOnVolume(dirs, host)[0];
+    checkOnVolume({ ...settings.values, ...dirs }, host)[0];
   const forBoth = (fix: string): string =>
     `in a temporary container, ${repeatOnServerVolumes}; in the server's own container, ${fix}`;
   if (problem) return [{ ...problem, ...editAdvice(problem, forBoth) }];
