@@ -18,6 +18,8 @@ export interface JvmLaunch {
   readonly flags: readonly string[];
   /** Set if a script may change ZK_SERVER_HEAP. It is the variable's value before the scripts run, or an empty string. */
   readonly inheritedServerHeap?: string | undefined;
+  /** Set if ZK_SERVER_HEAP has this value before the scripts run, and zkEnv.sh would turn it into an invalid -Xmx flag. */
+  readonly invalidServerHeap?: string | undefined;
   /** The JVM flags for zkCli.sh, which also sources java.env. */
   readonly clientFlags: readonly string[];
   /**
@@ -73,11 +75,12 @@ export function renderCombinedJavaEnv(
 
 /** Returns the effect of `launchCommands` on the server as environment variables, for use when no java.env is generated. */
 export function javaEnvVariables(
-  { logDir, flags, classPathEntry, guardDirectory }: JvmLaunch,
+  { logDir, flags, classPathEntry, guardDirectory, invalidServerHeap }: JvmLaunch,
   inherited: JvmEnvironment,
 ): Readonly<Record<string, string>> {
   const variables: Record<string, string> = { ZOO_LOG_DIR: logDir };
   if (!inherited.JMXPORT && !inherited.JMXDISABLE) variables.JMXDISABLE = 'true';
+  if (invalidServerHeap !== undefined) variables.ZK_SERVER_HEAP = '';
   variables.SERVER_JVMFLAGS = [...flags, inherited.SERVER_JVMFLAGS].filter(Boolean).join(' ');
   if (guardDirectory !== undefined) {
     variables.JAVA_HOME = guardDirectory;
@@ -89,7 +92,8 @@ export function javaEnvVariables(
 }
 
 function launchCommands(launch: JvmLaunch): readonly string[] {
-  const { flags, clientFlags, classPathEntry, jmx, guardDirectory, inheritedServerHeap } = launch;
+  const { flags, clientFlags, classPathEntry, jmx, guardDirectory, inheritedServerHeap, invalidServerHeap } =
+    launch;
   return [
     // Clients such as zkCli.sh share the server's log configuration, so limit them to warnings.
     prepend('CLIENT_JVMFLAGS', [`-D${thresholdProperty}=WARN`, ...clientFlags].join(' '), ' '),
@@ -101,6 +105,7 @@ function launchCommands(launch: JvmLaunch): readonly string[] {
     ...(jmx.isTlsUnusable ? [assign('JMXSSL', 'false')] : []),
     // JMX is off by default, because it opens a random port on all addresses. jcmd can enable it at any time.
     `[ -n "\${JMXPORT:-}" ] || ${assignIfUnset('JMXDISABLE', 'true')}`,
+    ...(invalidServerHeap === undefined ? [] : [discardServerHeap(invalidServerHeap)]),
     ...(inheritedServerHeap === undefined ? [] : [applyServerHeap(inheritedServerHeap)]),
     // Unlike JVMFLAGS, this variable does not apply to clients. The user's flags stay last, and so take precedence.
     prepend('SERVER_JVMFLAGS', flags.join(' '), ' '),
@@ -110,6 +115,11 @@ function launchCommands(launch: JvmLaunch): readonly string[] {
     ...(classPathEntry === undefined ? [] : [prepend('CLASSPATH', classPathEntry, ':')]),
     ...(guardDirectory === undefined ? [] : guardCommands(guardDirectory)),
   ];
+}
+
+/** Runs after the user's scripts, which may read the variable or replace its value. */
+function discardServerHeap(inherited: string): string {
+  return `[ "\${ZK_SERVER_HEAP:-}" != "${escapeForShell(inherited)}" ] || unset ZK_SERVER_HEAP`;
 }
 
 /** zkEnv.sh puts the -Xmx for ZK_SERVER_HEAP before the generated one, so a script's value must be repeated after it. */

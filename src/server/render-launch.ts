@@ -11,6 +11,7 @@
 // - A zkServer.sh that is run directly, after zk-gen-config, reads it from a subdirectory of the configuration directory.
 //   A generated zookeeper-env.sh, the "redirect", points zkServer.sh there.
 
+import { parseMebibytes } from '../compat/images/dialects/treatments.ts';
 import type { ServerConfiguration } from '../config/build.ts';
 import { fallbackDirectory } from '../config/conf-files.ts';
 import { jaasFlags } from '../config/jaas-file.ts';
@@ -57,12 +58,14 @@ export function renderLaunch(
   const stateEntry = buildStateClassPathEntry(server, outcome);
   const isSingleServer = server.mode === 'static' && configuredQuorum(server.ensemble).voters.length < 2;
   const { JMXPORT, JMXHOSTNAME } = server.serverEnvironment;
+  const { ZK_SERVER_HEAP = '' } = server.jvmEnvironment;
   const launch: JvmLaunch = {
     logDir: server.settings.values.logDir,
     flags: [...recoveryFlags(server, outcome), ...listJvmFlags(server, configuration)],
-    inheritedServerHeap: configuration.heap.followsServerHeapVariable
-      ? (server.jvmEnvironment.ZK_SERVER_HEAP ?? '')
-      : undefined,
+    inheritedServerHeap: configuration.heap.followsServerHeapVariable ? ZK_SERVER_HEAP : undefined,
+    // The generated -Xmx overrides any valid size.
+    invalidServerHeap:
+      ZK_SERVER_HEAP === '' || parseMebibytes(ZK_SERVER_HEAP).ok ? undefined : ZK_SERVER_HEAP,
     clientFlags: clientMaxBufferFlags(server.settings, server.certainJvmFlags),
     classPathEntry: undefined,
     jmx: { JMXPORT, JMXHOSTNAME, ...server.jmx },

@@ -17,6 +17,7 @@ it.each<[string, string, Environment, number]>([
   ['zookeeper-env.sh', inDev('ZK_SERVER_HEAP=32; else ZK_SERVER_HEAP=512'), {}, 512],
   ['zookeeper-env.sh', `eval "ZK_SERVER""_HEAP=48"`, {}, 48],
   ['java.env', 'ZK_SERVER_HEAP=$((32 * 3))', {}, 96],
+  ['java.env', 'JVMFLAGS=$ZK_SERVER_HEAP', { ZK_SERVER_HEAP: '-Xmx64m' }, 64],
   ['java.env', 'ZK_SERVER_HEAP=128', { ZK_JVM_FLAGS: '-Xmx64m' }, 64],
 ])('runs with the heap of %s: %s, with %j', async (name, script, variables, mebibytes) => {
   await using pods = await Pods.create(1, { ZK_HEAP_SIZE: '256m' }, current);

@@ -8,20 +8,15 @@ import type { Finding } from './rule.ts';
 const asWarning = { severity: 'warning', isExemptFromStrict: true } as const;
 
 export function checkZkServerVariables(context: ConfigContext): readonly Finding[] {
-  const { jvmEnvironment: variables, settings, userScripts, startsServer, isPreview } = context;
+  const { jvmEnvironment: variables, userScripts, startsServer, isPreview } = context;
   // A sourced script, or a script that runs after zk-gen-config, can change the variable.
   const certainty = (startsServer || isPreview) && userScripts.length === 0 ? {} : asWarning;
   const portName = variables.KAFKA_JMX_PORT?.trim() === variables.JMXPORT ? 'KAFKA_JMX_PORT' : 'JMXPORT';
-  const heap = settings.invalid.has('heapSize') ? undefined : variables.ZK_SERVER_HEAP;
   return [
-    ...[
-      ...checkFlags('SERVER_JVMFLAGS', variables.SERVER_JVMFLAGS),
-      ...checkFlags('JVMFLAGS', variables.JVMFLAGS),
-      ...checkNumber(portName, jmxVariable(variables) && variables.JMXPORT),
-    ].map((finding) => ({ ...finding, ...certainty })),
-    // Not every zkEnv.sh reads the heap.
-    ...checkNumber('ZK_SERVER_HEAP', heap).map((finding) => ({ ...finding, ...asWarning })),
-  ];
+    ...checkFlags('SERVER_JVMFLAGS', variables.SERVER_JVMFLAGS),
+    ...checkFlags('JVMFLAGS', variables.JVMFLAGS),
+    ...checkNumber(portName, jmxVariable(variables) && variables.JMXPORT),
+  ].map((finding) => ({ ...finding, ...certainty }));
 }
 
 function checkNumber(subject: string, text = ''): readonly Finding[] {

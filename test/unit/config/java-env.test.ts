@@ -4,7 +4,10 @@ import { describe, expect, it } from 'vitest';
 import { type JvmLaunch, javaEnvVariables, renderJavaEnv } from '../../../src/config/java-env.ts';
 import { chooseHeap } from '../../../src/config/jvm/choose-heap.ts';
 import type { JvmEnvironment } from '../../../src/config/jvm/flags.ts';
+import type { Server } from '../../../src/server/server.ts';
+import { buildPlan } from '../../../src/server/validate.ts';
 import { publishedPath } from '../../../src/zookeeper/published-state.ts';
+import { buildCustomConfigServer, buildImageServer } from '../../support/fixtures/dialects.ts';
 import { buildHost, buildServer } from '../../support/fixtures/settings.ts';
 
 const launch: JvmLaunch = {
@@ -138,6 +141,27 @@ describe('the effective heap on the zkServer.sh command line', () => {
     ],
   ])('%s', (_title, environment, jvm, max, initial) => {
     expect([lastFlag('-Xmx', environment, jvm), lastFlag('-Xms', environment, jvm)]).toEqual([max, initial]);
+  });
+});
+
+describe('a ZK_SERVER_HEAP that is not a size', () => {
+  const heap = { ZK_SERVER_HEAP: '-Xmx256M "$HOME"' };
+
+  it.each<[string, Server]>([
+    ["Confluent's variables", buildImageServer({ ...heap, ZOOKEEPER_CLIENT_PORT: '2181' })],
+    ["Bitnami's variables", buildImageServer({ ...heap, ZOO_SERVER_ID: '1' })],
+    ['ZK_REPLICAS', buildImageServer({ ...heap, ZK_REPLICAS: '1' })],
+    ['ZK_HEAP_SIZE', buildImageServer({ ...heap, ZOO_MY_ID: '1', ZK_HEAP_SIZE: '256m' })],
+    [
+      'a user-supplied zoo.cfg',
+      buildCustomConfigServer({ ...heap, ZK_DIALECT: 'none' }, 'dataDir=/data\nclientPort=2181'),
+    ],
+  ])('does not reach zkEnv.sh with %s', (_, server) => {
+    const { plan } = buildPlan(server);
+    const javaEnv = plan?.files.find(({ path }) => path.endsWith('/java.env'))?.text ?? '';
+    const script = `${javaEnv}\nprintf %s "\${ZK_SERVER_HEAP:-default}"`;
+    const env = { ...heap, ...plan?.environment };
+    expect(spawnSync('/bin/sh', ['-euc', script], { env, encoding: 'utf8' }).stdout).toBe('default');
   });
 });
 

@@ -84,11 +84,9 @@ it.each<readonly [Variables, readonly string[]]>([
   expect(atStartup(variables).map(({ subject }) => subject)).toEqual(subjects);
 });
 
-it('warns about ZK_SERVER_HEAP, unless it is already rejected as a setting', () => {
+it('rejects a quoted ZK_SERVER_HEAP only where it is a setting', () => {
   const heap = { ZK_SERVER_HEAP: '"512"' };
-  expect(atStartup({ ...heap, ZK_REPLICAS: '1' })).toMatchObject([
-    { severity: 'warning', subject: 'ZK_SERVER_HEAP' },
-  ]);
+  expect(atStartup({ ...heap, ZK_REPLICAS: '1' })).toEqual([]);
   expect(atStartup({ ...heap, ...official })).toMatchObject([
     { severity: 'error', subject: 'ZK_SERVER_HEAP' },
   ]);
