@@ -7,6 +7,7 @@
 //   java.env, or supplies zoo.cfg together with either script;
 // - environment variables, if the user supplies only zoo.cfg, because its directory may be read-only.
 
+import { formatProblem, type Problem } from '../base/problem.ts';
 import { fallbackDirectory, generatedHeader } from './conf-files.ts';
 import type { JvmEnvironment } from './jvm/flags.ts';
 import { findScript, type Script } from './jvm/scripts.ts';
@@ -38,6 +39,8 @@ export interface JvmLaunch {
   };
   /** The directory of the server guard, the Java add-on against data loss (docs/guard.md), if it is enabled. */
   readonly guardDirectory: string | undefined;
+  /** Printed if the guard is enabled, but the server starts without it. Only java.env sees how the server is started. */
+  readonly unguardedWarning?: Problem | undefined;
 }
 
 /** @param earlierScripts the user's scripts that zkServer.sh sources before this one */
@@ -113,7 +116,7 @@ function launchCommands(launch: JvmLaunch): readonly string[] {
       ? [`SERVER_JVMFLAGS="$SERVER_JVMFLAGS ${escapeForShell(jmx.overrides.join(' '))}"`]
       : []),
     ...(classPathEntry === undefined ? [] : [prepend('CLASSPATH', classPathEntry, ':')]),
-    ...(guardDirectory === undefined ? [] : guardCommands(guardDirectory)),
+    ...(guardDirectory === undefined ? [] : guardCommands(guardDirectory, launch.unguardedWarning)),
   ];
 }
 
@@ -135,12 +138,22 @@ function applyServerHeap(inherited: string): string {
  * The test skips other commands, such as zkCli.sh, and a JAVA_HOME that already points at the wrapper. It also checks that
  * the wrapper exists, because an init container may have written this file.
  */
-function guardCommands(directory: string): readonly string[] {
+function guardCommands(directory: string, unguardedWarning: Problem | undefined): readonly string[] {
   const home = escapeForShell(directory);
   return [
     `if [ "\${1:-}" = start-foreground ] && [ -x "${home}/bin/java" ] && [ "\${JAVA_HOME:-}" != "${home}" ]; then`,
     `  export GUARDED_JAVA_HOME="\${JAVA_HOME:-}" JAVA_HOME="${home}"`,
     'fi',
+    ...(unguardedWarning ? warnUnlessGuarded(home, unguardedWarning) : []),
+  ];
+}
+
+function warnUnlessGuarded(home: string, warning: Problem): readonly string[] {
+  const text = escapeForShell(formatProblem('zk-bootstrap', warning).trimEnd());
+  return [
+    `case "\${1:-}" in start | start-foreground)`,
+    `  [ "\${JAVA_HOME:-}" = "${home}" ] || printf '%s\\n' "${text}" >&2 ;;`,
+    'esac',
   ];
 }
 

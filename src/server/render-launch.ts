@@ -27,6 +27,7 @@ import { outOfMemoryFlags, syncFlags } from '../config/jvm/default-flags.ts';
 import { commitWorkerFlags } from '../config/jvm/few-cpus.ts';
 import { clientMaxBufferFlags, serverMaxBufferFlags } from '../config/jvm/max-buffer.ts';
 import { snapshotTrustFlags } from '../config/jvm/snapshot-trust.ts';
+import { warnOfUnguardedStart } from '../config/rules/exposure.ts';
 import { identityAfter, type PlannedFile } from '../volume/changes/next-state.ts';
 import { pidPath } from '../volume/paths.ts';
 import { canReplayWithoutSnapshot, startedAs } from '../volume/state.ts';
@@ -71,6 +72,7 @@ export function renderLaunch(
     jmx: { JMXPORT, JMXHOSTNAME, ...server.jmx },
     // The guard is the Java add-on against data loss (docs/guard.md).
     guardDirectory: configuration.guard.directory,
+    unguardedWarning: warnOfUnguardedStart(server),
   };
   if (!isSingleServer) return chooseCarrier({ ...launch, classPathEntry: stateEntry }, server);
 

@@ -1,5 +1,6 @@
 // Warns about ports that expose more than the configuration suggests.
 
+import type { Problem } from '../../base/problem.ts';
 import { findListedLine } from '../../settings/members.ts';
 import { displayName, nativeName } from '../../settings/resolve.ts';
 import { canonicalHost, isLoopback, isWildcard } from '../../zookeeper/address.ts';
@@ -19,23 +20,8 @@ export const exposureRules = {
     reads: ['adminPort', 'extraConfig', 'guard'],
     withCustomConfig: 'unchanged',
     find(context) {
-      const [port, address] = [findAdminPort(context), findAdminAddress(context)];
-      const hasCommand = context.version === undefined || isAtLeast(context.version, '3.6.0');
-      if (port === undefined || !hasCommand) return undefined;
-      if (address && isLoopback(canonicalHost(address.replace(/^\[|\]$/g, '')))) return undefined;
-      const guard = chooseGuard(context, context.ensemble);
-      if (guard.directory !== undefined) return undefined;
-      const secrets = listSecretProperties(context);
-      if (secrets.length === 0) return undefined;
-      const restrict =
-        address === undefined
-          ? `add admin.serverAddress=127.0.0.1 to ${describeExtraConfig(context)}`
-          : `change the AdminServer's address from ${address} to 127.0.0.1`;
-      return {
-        subject: 'AdminServer',
-        message: `the AdminServer's system_properties command shows ${secrets.join(', ')} to anyone who can reach ${port === 0 ? 'its port' : `port ${port}`}, because the server guard is off (${guard.reason})`,
-        fix: `${restrict}; first replace any HTTP probe of that port with zk-ok`,
-      };
+      const { directory, reason } = chooseGuard(context, context.ensemble);
+      return directory === undefined ? findShownSecrets(context, reason) : undefined;
     },
   },
   'client-address-not-bound': {
@@ -53,6 +39,31 @@ export const exposureRules = {
     },
   },
 } as const satisfies Rules<EnsembleContext>;
+
+/** Returns the warning that java.env prints if the guard is enabled, but zkServer.sh is about to start a server without it. */
+export function warnOfUnguardedStart(context: ConfigContext): Problem | undefined {
+  const finding = findShownSecrets(context, "it needs zkServer.sh start-foreground and the toolkit's files");
+  return finding && { ...finding, id: 'admin-server-shows-secrets', severity: 'warning' };
+}
+
+/** @param reason why the guard, which would hide the secrets, is off */
+function findShownSecrets(context: ConfigContext, reason: string): Finding | undefined {
+  const [port, address] = [findAdminPort(context), findAdminAddress(context)];
+  const hasCommand = context.version === undefined || isAtLeast(context.version, '3.6.0');
+  if (port === undefined || !hasCommand) return undefined;
+  if (address && isLoopback(canonicalHost(address.replace(/^\[|\]$/g, '')))) return undefined;
+  const secrets = listSecretProperties(context);
+  if (secrets.length === 0) return undefined;
+  const restrict =
+    address === undefined
+      ? `add admin.serverAddress=127.0.0.1 to ${describeExtraConfig(context)}`
+      : `change the AdminServer's address from ${address} to 127.0.0.1`;
+  return {
+    subject: 'AdminServer',
+    message: `the AdminServer's system_properties command shows ${secrets.join(', ')} to anyone who can reach ${port === 0 ? 'its port' : `port ${port}`}, because the server guard is off (${reason})`,
+    fix: `${restrict}; first replace any HTTP probe of that port with zk-ok`,
+  };
+}
 
 /** Names each secret that becomes a system property, with its source. A metrics provider gets its keys directly. */
 function listSecretProperties({ settings, allJvmFlags, userScripts }: ConfigContext): readonly string[] {

@@ -1,3 +1,5 @@
+import { spawnSync } from 'node:child_process';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import type { Problem } from '../../../../src/base/problem.ts';
 import { strictModeError } from '../../../../src/server/report.ts';
@@ -5,6 +7,7 @@ import type { Server } from '../../../../src/server/server.ts';
 import { buildPlan } from '../../../../src/server/validate.ts';
 import { buildCustomConfigServer, buildImageServer } from '../../../support/fixtures/dialects.ts';
 import { buildSettings, errorIds } from '../../../support/fixtures/settings.ts';
+import { temporaryDirectory } from '../../../support/process/run.ts';
 
 type Case = [title: string, environment: Readonly<Record<string, string>>, count: number];
 
@@ -47,6 +50,34 @@ describe('admin-server-shows-secrets', () => {
     const installation = { ...server.installation, version: '3.9.5' };
     expect(find(id, { ...server, installation, guardDirectory: '/guard' })).toHaveLength(count);
   });
+
+  it.each([
+    { command: 'start', hasGuard: true, lines: secret, warns: true },
+    { command: 'start-foreground', hasGuard: false, lines: secret, warns: true },
+    { command: 'start-foreground', hasGuard: true, lines: secret, warns: false },
+    { command: 'status', hasGuard: true, lines: secret, warns: false },
+    { command: 'start', hasGuard: true, lines: 'snapCount=100', warns: false },
+  ])(
+    'is printed by java.env only if a server starts unguarded: %j',
+    ({ command, hasGuard, lines, warns }) => {
+      using guard = temporaryDirectory();
+      mkdirSync(`${guard.path}/bin`);
+      if (hasGuard) writeFileSync(`${guard.path}/bin/java`, '', { mode: 0o755 });
+      const server = generated({ ZOO_CFG_EXTRA: lines });
+      const installation = { ...server.installation, version: '3.9.5' };
+      const { plan } = buildPlan({ ...server, installation, guardDirectory: guard.path });
+      const javaEnv = plan?.files.find(({ path }) => path === '/conf/java.env')?.text ?? 'exit 1';
+      const { status, stdout, stderr } = spawnSync('/bin/sh', ['-euc', javaEnv, 'zkServer.sh', command], {
+        env: {},
+        encoding: 'utf8',
+      });
+      expect({ status, stdout }).toEqual({ status: 0, stdout: '' });
+      expect(stderr).toMatch(
+        warns ? /^zk-bootstrap: warning\[admin-server-shows-secrets\].*\n {2}fix: .*\n$/ : /^$/,
+      );
+      expect(javaEnv).not.toContain('made-up');
+    },
+  );
 
   it('points to a user-supplied zoo.cfg', () => {
     const server = buildCustomConfigServer({}, `dataDir=/data\nclientPort=2181\n${secret}`);
