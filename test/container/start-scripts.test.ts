@@ -35,6 +35,12 @@ it.each([
   expect(await runContainer(options)).toMatchObject({ status: 0, stdout });
 });
 
+it("gives the confluent target's user the name that Confluent's image has, too", async () => {
+  const script = 'chown appuser:appuser "$HOME" && stat -c "%u:%g %U:%G" "$HOME"';
+  const options = { image: images.confluent, user: 'appuser', entrypoint: 'sh', command: ['-c', script] };
+  expect(await runContainer(options)).toMatchObject({ status: 0, stdout: '1000:1000 zookeeper:zookeeper' });
+});
+
 it("configures the server that a replaced run.sh starts under Bitnami's chart", async () => {
   using script = createScript(
     '/opt/bitnami/scripts/zookeeper/run.sh',
