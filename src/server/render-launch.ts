@@ -12,6 +12,7 @@
 //   A generated zookeeper-env.sh, the "redirect", points zkServer.sh there.
 
 import { parseMebibytes } from '../compat/images/dialects/treatments.ts';
+import { adminCommandFlags } from '../config/admin-server.ts';
 import type { ServerConfiguration } from '../config/build.ts';
 import { fallbackDirectory } from '../config/conf-files.ts';
 import { jaasFlags } from '../config/jaas-file.ts';
@@ -144,6 +145,7 @@ function listJvmFlags(server: MemberServer, configuration: ValidConfiguration): 
     ...logging.flags,
     ...(isStandalone ? [] : [...syncFlags(version), ...commitWorkerFlags(server)]),
     ...guard.flags,
+    ...adminCommandFlags(server),
     ...dnsCache.flags,
     ...(archive.flag ? [archive.flag] : []),
     ...runtimeFlags,

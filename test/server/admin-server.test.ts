@@ -1,4 +1,4 @@
-// Tests that the server guard hides secrets from the AdminServer's commands, and changes nothing else.
+// Tests that the AdminServer neither hands out nor replaces the data, and that the server guard hides secrets from its commands.
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, it } from 'vitest';
@@ -55,12 +55,28 @@ async function startAdminServer(
     JDK_JAVA_OPTIONS: `@${flagsFile}`,
     ...variables,
   });
-  return async (command: string): Promise<Record<string, unknown>> => {
-    const request = () => fetch(`http://${loopback}:${port}/commands/${command}`).catch(() => undefined);
-    const response = await until(() => `the AdminServer to answer: ${pod.output}`, request);
-    return response.json() as Promise<Record<string, unknown>>;
+  const send = (command: string, options?: RequestInit): Promise<Response> => {
+    const url = `http://${loopback}:${port}/commands/${command}`;
+    const request = () => fetch(url, options).catch(() => undefined);
+    return until(() => `the AdminServer to answer: ${pod.output}`, request);
   };
+  const get = async (command: string) => (await send(command)).json() as Promise<Record<string, unknown>>;
+  return { send, get };
 }
+
+it.each([
+  ...releaseMatrix('3.10')
+    .filter((release) => isAtLeast(release, '3.9.0'))
+    .map((release) => ({ release, lines: [], status: 503 })),
+  { release: current, lines: ['admin.snapshot.enabled=true'], status: 200 },
+])('answers snapshot with $status on ZooKeeper $release, with $lines', async ({ release, lines, status }) => {
+  await using pods = await Pods.create(1, {}, release);
+  const { send } = await startAdminServer(pods.pod(1), release, lines);
+  const headers = { Authorization: 'digest nobody:made-up' };
+  const snapshot = await send('snapshot', { headers });
+  const restore = await send('restore', { headers, method: 'POST', body: await snapshot.arrayBuffer() });
+  expect([snapshot.status, restore.status, (await send('ruok')).status]).toEqual([status, 503, 200]);
+});
 
 it.each([
   ...releaseMatrix('3.6', '3.10')
@@ -71,7 +87,7 @@ it.each([
   await using pods = await Pods.create(1, {}, release);
   const pod = pods.pod(1);
   const members = kind === 'member' ? ['standaloneEnabled=false', `server.1=${pod.peerAddress}`] : [];
-  const get = await startAdminServer(pod, release, members);
+  const { get } = await startAdminServer(pod, release, members);
 
   for (const command of ['system_properties', 'sysp', 'initial_configuration', 'icfg']) {
     const response = await get(command);
@@ -93,7 +109,7 @@ it.each([
 
 it('shows the secrets without the guard', async () => {
   await using pods = await Pods.create(1, {}, current);
-  const get = await startAdminServer(pods.pod(1), current, [], { ZK_GUARD: 'off' });
+  const { get } = await startAdminServer(pods.pod(1), current, [], { ZK_GUARD: 'off' });
   expect(await get('system_properties')).toMatchObject({ 'api.key': canary });
 });
 

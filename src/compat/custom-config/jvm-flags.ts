@@ -22,7 +22,7 @@ export function flagsNotPassed(path: string): Problem {
     id: 'flags-not-given',
     severity: 'warning',
     subject: path,
-    message: `${path} is user-supplied, so zk-gen-config cannot pass -Dzookeeper.db.autocreate=false; a server that lost its volume could vote`,
+    message: `${path} is user-supplied, so zk-gen-config cannot pass JVM flags; a server that lost its volume could vote, and an AdminServer could hand out or replace the data`,
     fix: 'start the server with zk-entrypoint instead',
   };
 }

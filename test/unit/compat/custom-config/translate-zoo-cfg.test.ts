@@ -235,7 +235,7 @@ describe('startup plan with a user-supplied zoo.cfg', () => {
     expect(plan?.files.map(({ path }) => path)).toEqual(['/data/zk-logback.xml', '/data/myid']);
     expect(plan?.directories).toEqual(['/data', '/var/log/zookeeper']);
     expect(plan?.environment.SERVER_JVMFLAGS).toBe(
-      '-Xmx512m -Xms512m -XX:+ExitOnOutOfMemoryError -Dzookeeper.console.threshold=TRACE -Dlogback.configurationFile=file:/data/zk-logback.xml -Dsun.net.inetaddr.ttl=5 -Dzookeeper.db.autocreate=false -Dzookeeper.4lw.commands.whitelist=ruok,srvr,mntr,conf,envi,stat,isro',
+      '-Xmx512m -Xms512m -XX:+ExitOnOutOfMemoryError -Dzookeeper.console.threshold=TRACE -Dlogback.configurationFile=file:/data/zk-logback.xml -Dzookeeper.admin.snapshot.enabled=false -Dzookeeper.admin.restore.enabled=false -Dsun.net.inetaddr.ttl=5 -Dzookeeper.db.autocreate=false -Dzookeeper.4lw.commands.whitelist=ruok,srvr,mntr,conf,envi,stat,isro',
     );
   });
 
