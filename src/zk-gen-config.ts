@@ -12,6 +12,7 @@ import { flagsNotPassed } from './compat/custom-config/index.ts';
 import { formatAssignment } from './config/rules/rule.ts';
 import { checkDirectStart } from './config/user-files.ts';
 import { loadServer } from './server/load.ts';
+import { recordLogDirectory } from './server/log-directory.ts';
 import { needsEntrypoint } from './server/membership-problems.ts';
 import { findListMismatch, resolveAllMembers, resolveOrdinal } from './server/other-members.ts';
 import { reportDifferences, reportFiles, reportSettings } from './server/preview.ts';
@@ -180,6 +181,7 @@ async function generateWithoutWait(server: Server): Promise<void> {
   // If the data directory is at another image's path, a file tells the next startup that the data is this server's own.
   const ownershipFiles = planClaim(settings);
   writeFiles(name, [...markerFiles, ...ownershipFiles]);
+  recordLogDirectory(settings);
   logProblems(name, [
     ...customConfigProblems(server),
     ...checkNotBootstrapped(prerequisite, volume, settings),

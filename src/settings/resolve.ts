@@ -28,6 +28,8 @@ export interface Settings {
   readonly unusedLayout?: Pick<SettingValues, 'dataDir' | 'dataLogDir'> | undefined;
   /** True if another image's data directory replaces the default, because it has the only volume. */
   readonly isLayoutAdopted?: boolean;
+  /** The default log directory, if the logs are in the data directory instead. */
+  readonly unusedLogDir?: string;
 }
 
 /**

@@ -24,6 +24,7 @@ export const volumeContent: OwnedContent = {
     paths.legacyGuardRecordPath,
     paths.seenRecordPath,
     paths.adoptedLayoutPath,
+    paths.sharedLogsPath,
     paths.markerPath,
     paths.lockPath,
     paths.restoreLockPath,

@@ -13,6 +13,7 @@ export const guardRecordPath = (dataLogDir: string): string => `${dataLogDir}/gu
 export const legacyGuardRecordPath = (dataLogDir: string): string => `${dataLogDir}/zk-bootstrap.guard`;
 export const seenRecordPath = (dataDir: string): string => `${dataDir}/zk-seen-record`;
 export const adoptedLayoutPath = (dataDir: string): string => `${dataDir}/zk-bootstrap.adopted`;
+export const sharedLogsPath = (dataDir: string): string => `${dataDir}/zk-bootstrap.shared-logs`;
 /** ZooKeeper looks for the marker in the transaction log directory, not in the data directory. */
 export const markerPath = (dataLogDir: string): string => `${dataLogDir}/initialize`;
 export const epochFiles = ['acceptedEpoch', 'currentEpoch'] as const;

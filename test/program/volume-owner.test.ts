@@ -108,6 +108,7 @@ const files: readonly (readonly [string, string | undefined, string | undefined]
   [paths.legacyGuardRecordPath('log'), undefined, undefined],
   [paths.seenRecordPath('data'), undefined, undefined],
   [paths.adoptedLayoutPath('data'), undefined, undefined],
+  [paths.sharedLogsPath('data'), undefined, undefined],
   [paths.restoreLockPath('data'), undefined, undefined],
   [paths.pidPath('data'), undefined, undefined],
   [paths.undoCleanupPath('data'), undefined, unreadable],

@@ -110,7 +110,7 @@ it('never starts with an ID that differs from myid, for any mix of image variabl
       fc.constantFrom('zoo1', 'zoo2', 'zk-1'),
       (variables, dialect, id, hostName) => {
         const environment = { ...variables, ...(dialect ? { ZK_DIALECT: dialect } : {}) };
-        const volume = { path: '/data', myId: `${id}\n`, keepsLogsWithSnapshots: false };
+        const volume = { path: '/data', myId: `${id}\n` };
         const onDisk = { ...emptyVolume, myId: `${id}\n`, hasValidSnapshot: true, hasTransactionLogs: true };
         const server = buildImageServer(
           environment,
@@ -155,7 +155,7 @@ it('never starts with an ID that differs from myid, for any user-supplied zoo.cf
       fc.constantFrom('1', '2', '3', '7'),
       fc.constantFrom('zoo1', 'zoo2', 'zk-1'),
       (lines, variableId, id, hostName) => {
-        const volume = { path: '/data', myId: `${id}\n`, keepsLogsWithSnapshots: false };
+        const volume = { path: '/data', myId: `${id}\n` };
         const onDisk = { ...emptyVolume, myId: `${id}\n`, hasValidSnapshot: true, hasTransactionLogs: true };
         const environment: Record<string, string> = variableId ? { ZOO_MY_ID: variableId } : {};
         const server = buildCustomConfigServer(environment, [...requiredLines, ...lines].join('\n'), {

@@ -43,7 +43,7 @@ const files: Readonly<Record<string, string>> = {
 
 /** Returns the values that the toolkit reads from a file, under the field names that ZooKeeper's parser uses. */
 function parseWithToolkit(text: string, dataDir: string, version: string) {
-  const volume = { path: dataDir, myId: '2', keepsLogsWithSnapshots: false };
+  const volume = { path: dataDir, myId: '2' };
   const { settings, ...otherInputs } = buildCustomConfigServer({}, text, { version, volume });
   const { plan, problems } = buildPlan({ ...otherInputs, settings });
   if (!plan) throw new Error(`refused: ${JSON.stringify(problems)}`);

@@ -10,7 +10,7 @@ import { linesFromJvmFlags } from '../images/reconstruct-zoo-cfg.ts';
 import { type ConfigLine, disablesStandalone, toLines } from '../lines/line.ts';
 import { identifyServer } from '../lines/members.ts';
 import { linesToSettings } from '../lines/to-settings.ts';
-import { deriveDataLogDir, type Machine } from '../machine.ts';
+import type { Machine } from '../machine.ts';
 import { defaultOrigin, type Origins } from '../origins.ts';
 import { findOwningSetting } from '../setting-keys.ts';
 import { type EffectiveZooCfg, isMembershipEntry } from './file.ts';
@@ -41,7 +41,7 @@ export function readFileSettings(
     machine,
     image.sources,
   );
-  const settings = [...fromFile, ...deriveDataLogDir(machine, fromFile, imageTitle), ...identity.settings];
+  const settings = [...fromFile, ...identity.settings];
   return {
     settings: new Map(settings.map(([name, origin]) => [name, attributeToFile(name, origin, zooCfg.path)])),
     problems: identity.problems,

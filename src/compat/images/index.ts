@@ -11,6 +11,6 @@ export { withPodList } from './k8szk.ts';
 export { dialects, unknownVariables } from './known-variables.ts';
 export { type Directory, emptyStorage, type Layout, type Storage } from './layout.ts';
 export { checkLayout, checkPersistence } from './layout-checks.ts';
-export { findOtherLayout, type OtherLayout } from './other-layout.ts';
+export { findOtherLayout } from './other-layout.ts';
 export { type ImageVariables, readVariables } from './read-variables.ts';
 export { translateVariables } from './translate-variables.ts';

@@ -3,7 +3,7 @@
 
 import { type Directory, directoryWithData, type Layout, layouts, type Storage } from './layout.ts';
 
-export interface OtherLayout {
+interface OtherLayout {
   readonly layout: Layout;
   /** True if the server uses the layout. Otherwise the operator must choose it. */
   readonly isAdopted: boolean;

@@ -10,7 +10,7 @@ import { settingsTable } from '../../settings/table.ts';
 import { type ConfigLine, disablesStandalone } from '../lines/line.ts';
 import { identifyServer } from '../lines/members.ts';
 import { linesToSettings } from '../lines/to-settings.ts';
-import { deriveDataLogDir, type Machine } from '../machine.ts';
+import type { Machine } from '../machine.ts';
 import { defaultOrigin, isDefault, type Origins, variableOrigin } from '../origins.ts';
 import { mapSettingsToVariables } from '../setting-keys.ts';
 import type { Translation } from '../translation.ts';
@@ -88,8 +88,7 @@ function deriveSettings(image: DetectedImage, machine: Machine) {
     isStandaloneDisabled: disablesStandalone(zooCfg.lines),
   };
   const identity = identifyServer(list, configuredOrigins, machine, sources);
-  const dataLogDir = deriveDataLogDir(machine, configuredOrigins, dialect.title);
-  const origins = new Map([...configuredOrigins, ...dataLogDir, ...identity.settings]);
+  const origins = new Map([...configuredOrigins, ...identity.settings]);
   const problems = [...identity.problems, ...checkPlaintextPort(origins, dialect), ...launcher.problems];
   return { origins, errorBySetting, problems, ignoredVariables: findIgnored(origins) };
 }

@@ -13,7 +13,8 @@ export const directorySettings = {
   },
   dataLogDir: {
     env: 'ZK_DATA_LOG_DIR',
-    description: 'Directory for transaction logs',
+    description:
+      'Directory for transaction logs; if unset, a new server whose only volume has the data directory keeps them there',
     parser: directory,
     default: '/var/lib/zookeeper/log',
     writtenTo: zooCfg('dataLogDir'),

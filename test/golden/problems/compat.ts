@@ -152,7 +152,7 @@ export const compatProblems: readonly ProblemCase[] = [
     id: 'id-not-in-list',
     problems: fromVariables(
       { ZOO_STANDALONE_ENABLED: 'false', ZOO_SERVERS: 'server.1=zoo1:2888:3888;2181' },
-      { volume: { path: '/data', myId: '2\n', hasServed: true, keepsLogsWithSnapshots: false } },
+      { volume: { path: '/data', myId: '2\n', hasServed: true } },
     ),
   },
   { id: 'foreign-variables-not-read', problems: fromVariables({ ZOO_TICK_TIME: '3000' }) },
@@ -172,10 +172,7 @@ export const compatProblems: readonly ProblemCase[] = [
   { id: 'variable-misleads-server', problems: fromVariables({ ZOO_MY_ID: '1', ZOOCFG: 'other.cfg' }) },
   {
     id: 'id-differs-from-volume',
-    problems: fromVariables(
-      { ZOO_MY_ID: '2' },
-      { volume: { path: '/data', myId: '3\n', keepsLogsWithSnapshots: false } },
-    ),
+    problems: fromVariables({ ZOO_MY_ID: '2' }, { volume: { path: '/data', myId: '3\n' } }),
   },
   {
     id: 'wildcard-of-other-member',

@@ -219,7 +219,7 @@ export const directoryCases: readonly FixCase[] = [
       id: 'files-in-wrong-folder',
       title: `that is all in ${path}`,
       arrange(server) {
-        server.environment = { ZK_REPLICAS: '1' };
+        server.environment = { ZK_REPLICAS: '1', ZK_DATA_LOG_DIR: defaultDirs.dataLogDir };
         server.mount('/var/lib/zookeeper');
         server.addForeignData(inOneDirectory(path));
       },

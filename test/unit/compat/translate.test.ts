@@ -15,7 +15,7 @@ const confluent = (environment: Variables) =>
   translateEnvironment({ ZOOKEEPER_CLIENT_PORT: '2181', ...environment });
 const problemIds = ({ settings, translation }: ReturnType<typeof translateEnvironment>) =>
   [...translation.problems, ...settings.problems].map(({ id }) => id);
-const volume = { path: '/data', myId: '3\n', keepsLogsWithSnapshots: false };
+const volume = { path: '/data', myId: '3\n' };
 
 describe('official image: ZOO_SERVERS', () => {
   /** Returns the parsed members as ID=HOST. */
@@ -550,20 +550,6 @@ describe('server user', () => {
     ['Confluent', confluent({}), { name: 'zookeeper' }],
   ])('defaults to the user of the %s image', (_title, { settings }, user) => {
     expect(settings.values.user).toEqual(user);
-  });
-});
-
-describe('transaction log directory', () => {
-  it('uses the data directory if the logs are already there', () => {
-    const mixed = { volume: { ...volume, keepsLogsWithSnapshots: true } };
-    const { values } = translateEnvironment({ ZOO_CFG_EXTRA: 'snapCount=9' }, mixed).settings;
-    expect(values).toMatchObject({ dataDir: '/data', dataLogDir: '/data' });
-  });
-
-  it('prefers an explicit ZOO_DATA_LOG_DIR', () => {
-    const mixed = { volume: { ...volume, keepsLogsWithSnapshots: true } };
-    const { values } = translateEnvironment({ ZOO_MY_ID: '3', ZOO_DATA_LOG_DIR: '/logs' }, mixed).settings;
-    expect(values.dataLogDir).toBe('/logs');
   });
 });
 

@@ -13,7 +13,7 @@ const threeMembers = [
   'syncLimit=2',
   ...[1, 2, 3].map((id) => `server.${id}=zoo${id}:2888:3888;2181`),
 ].join('\n');
-const volumeOfServer2 = { path: '/data', myId: '2\n', keepsLogsWithSnapshots: false };
+const volumeOfServer2 = { path: '/data', myId: '2\n' };
 
 type Options = Parameters<typeof buildCustomConfigServer>[2];
 

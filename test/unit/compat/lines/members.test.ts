@@ -11,7 +11,7 @@ import {
 } from '../../../support/fixtures/dialects.ts';
 import { errorIds } from '../../../support/fixtures/settings.ts';
 
-const volumeWithId = (myId: string) => ({ volume: { path: '/data', myId, keepsLogsWithSnapshots: false } });
+const volumeWithId = (myId: string) => ({ volume: { path: '/data', myId } });
 
 // An invalid myid falls back to 1.
 it.each([
