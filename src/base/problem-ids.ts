@@ -369,6 +369,7 @@ export type ProblemId =
   | 'volume-changed-while-waiting'
   | 'volume-file-not-writable'
   | 'volume-full'
+  | 'volume-hidden'
   | 'volume-in-use'
   | 'volume-loss-unprotected'
   | 'volume-not-bootstrapped'

@@ -89,6 +89,13 @@ export const compatProblems: readonly ProblemCase[] = [
         buildStorage({ managed: ['/var/lib/zookeeper/data'] }),
       ),
   },
+  {
+    id: 'volume-hidden',
+    problems: fromStorage(
+      { ZOOKEEPER_CLIENT_PORT: '2181' },
+      { explicit: ['/var/lib/zookeeper'], anonymous: ['/var/lib/zookeeper/data'] },
+    ),
+  },
   { id: 'data-not-on-volume', problems: fromStorage({ ZK_REPLICAS: '1' }, { explicit: ['/data'] }) },
   {
     id: 'confluent-volumes-not-attached',

@@ -43,6 +43,11 @@ function addDistantLogs(server: Deployment): void {
   server.addForeignData({ ...defaultDirs, dataLogDir: awkwardPath });
 }
 
+/** Adds the anonymous volumes of the confluent target. */
+function hideDirectories(server: Deployment): void {
+  for (const path of Object.values(defaultDirs)) server.mountAnonymous(path);
+}
+
 export const directoryCases: readonly FixCase[] = [
   ...[['/data', '/datalog'], ['/data'], ['/bitnami/zookeeper'], ['/data', '/bitnami']].map(
     (claims): FixCase => ({
@@ -179,6 +184,33 @@ export const directoryCases: readonly FixCase[] = [
       const [dataDir = '', dataLogDir = ''] = extract(fix, /mount them at (.*?);/).split(' and ');
       server.mount(dataDir, dataLogDir);
       server.addForeignData({ dataDir, dataLogDir });
+    },
+  },
+  {
+    id: 'volume-hidden',
+    title: 'with the compat target',
+    arrange(server) {
+      server.environment = { ZOOKEEPER_CLIENT_PORT: '2181' };
+      server.mount('/var/lib/zookeeper');
+      server.addVolume('start-failed');
+      hideDirectories(server);
+    },
+    follow(fix, server) {
+      extract(fix, /^use the build target (compat)/);
+      for (const path of Object.values(defaultDirs)) server.remount(path);
+    },
+  },
+  {
+    id: 'volume-hidden',
+    title: 'of a new server with two mounts',
+    arrange(server) {
+      server.environment = { ZOOKEEPER_CLIENT_PORT: '2181' };
+      server.mount('/var/lib/zookeeper');
+      hideDirectories(server);
+    },
+    async follow(fix, server) {
+      server.mount(...extract(fix, /mount separate volumes, .* at ([^;]*)/).split(' and '));
+      await server.startAndWrite();
     },
   },
   ...[bitnamiDirs, officialDirs].map(

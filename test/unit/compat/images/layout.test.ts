@@ -8,7 +8,8 @@ import { buildHost } from '../../../support/fixtures/settings.ts';
 type Environment = Readonly<Record<string, string>>;
 /**
  * Describes the container's storage: volumes that the operator mounted (`explicit`) or that Docker created (`anonymous`),
- * and directories with another image's data (`data`), data that the toolkit already uses (`managed`) or `otherFiles`.
+ * and directories with another image's data (`data`), data that the toolkit already uses (`managed`), a history without
+ * data (`emptied`) or `otherFiles`.
  */
 type Paths = Parameters<typeof buildStorage>[0];
 
@@ -179,14 +180,39 @@ it.each<readonly [string, Environment, Paths, Partial<ReturnType<typeof resolveI
     {},
     { ids: ['confluent-volumes-not-attached'] },
   ],
-  [
-    'warns if an anonymous volume hides the mounted volume',
-    confluent,
-    { anonymous: [defaultDataDir], explicit: ['/var/lib/zookeeper'] },
-    { ids: ['data-not-on-volume'] },
-  ],
 ])('%s', (_title, environment, paths, expected) => {
   expect(resolveInCompatImage(environment, paths)).toMatchObject(expected);
+});
+
+describe("a volume under the confluent target's anonymous volumes", () => {
+  const logDir = '/var/lib/zookeeper/log';
+  const hidden = { anonymous: [defaultDataDir, logDir, '/data'], explicit: ['/var/lib/zookeeper'] };
+  it.each<readonly [string, Environment, Paths, readonly string[]]>([
+    ['stops a new server', confluent, {}, ['volume-hidden']],
+    ["stops a new server with another image's directory", { ZOO_MY_ID: '1' }, {}, ['volume-hidden']],
+    ['lets a server with snapshots start', confluent, { data: [defaultDataDir] }, ['data-not-on-volume']],
+    ['lets a server with only logs start', confluent, { data: [logDir] }, ['data-not-on-volume']],
+    [
+      'lets a server start that has run in this container',
+      confluent,
+      { emptied: [defaultDataDir] },
+      ['data-not-on-volume'],
+    ],
+    [
+      'lets a server on another volume start',
+      { ZOO_MY_ID: '1' },
+      { explicit: ['/var/lib/zookeeper', '/data'] },
+      [],
+    ],
+    [
+      'lets a temporary server start',
+      confluent,
+      { explicit: [], tmpfs: ['/var/lib/zookeeper'] },
+      ['data-not-on-volume'],
+    ],
+  ])('%s', (_title, environment, paths, ids) => {
+    expect(resolveInCompatImage(environment, { ...hidden, ...paths }).ids).toEqual(ids);
+  });
 });
 
 it.each<readonly [Environment, number, number]>([
