@@ -365,6 +365,7 @@ export type ProblemId =
   | 'user-files-found'
   | 'value-ignored'
   | 'variable-misleads-server'
+  | 'variable-requirements-lost'
   | 'version-not-listed'
   | 'volume-changed-while-waiting'
   | 'volume-file-not-writable'

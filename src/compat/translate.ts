@@ -5,6 +5,7 @@
 import { isProblem, type Problem } from '../base/problem.ts';
 import { type ParsedZooCfg, translateZooCfg } from './custom-config/index.ts';
 import { type ClientAuth, clientAuthWithZooCfg } from './images/bitnami-auth.ts';
+import { findDroppedVariables } from './images/dropped-variables.ts';
 import type { ImageVariables } from './images/index.ts';
 import { translateVariables } from './images/index.ts';
 import { findVariablesWithoutDialect } from './images/ineffective-variables.ts';
@@ -18,7 +19,8 @@ export function translate(
   zooCfg: ParsedZooCfg | undefined,
   machine: Machine,
 ): Translation {
-  const translation = translateImage(image, zooCfg, machine);
+  const droppedVariables = findDroppedVariables(image, zooCfg !== undefined);
+  const translation = { ...translateImage(image, zooCfg, machine), droppedVariables };
   const { clientAuth } = image;
   if (clientAuth === undefined) return translation;
   return zooCfg ? rejectClientAuth(translation, clientAuth, zooCfg) : addClientAuth(translation, clientAuth);

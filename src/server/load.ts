@@ -35,6 +35,7 @@ import { readSettings } from './load-settings.ts';
 import { readVolumeInputs, sharesDevice } from './load-volume.ts';
 import { isSearchable } from './local-ensemble.ts';
 import { readConfFiles } from './read-conf-files.ts';
+import { readDroppedFiles } from './read-dropped-files.ts';
 import { resolveLayout } from './read-storage.ts';
 import { mustRegenerate, readRetainedVersion } from './rewritten-config.ts';
 import { generateSuperUser, noSuperUser } from './runtime-files.ts';
@@ -143,6 +144,8 @@ function readInputs(
       ...unknownVariables(environment, translation.dialectName),
       ...checkConfluentTemplate(existsSync, describeExtraConfig({ settings, customConfig })),
     ],
+    droppedVariables: translation.droppedVariables,
+    droppedFiles: readDroppedFiles(values, customConfig !== undefined),
     rootAclVariable: translation.rootAclVariable,
     serverEnvironment: translation.serverEnvironment,
     jvmEnvironment: { ...environment, ...translation.serverEnvironment },

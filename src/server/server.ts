@@ -6,6 +6,7 @@
 import type { Host } from '../base/host.ts';
 import type { Mount } from '../base/mounts.ts';
 import type { Problem } from '../base/problem.ts';
+import type { DroppedVariable } from '../compat/images/dropped-variables.ts';
 import { type ConfigContext, collectJvmFlags, type MachineInputs } from '../config/context.ts';
 import { findDynamicConflicts } from '../config/rules/index.ts';
 import { resolveNameCheck } from '../config/security.ts';
@@ -19,6 +20,7 @@ import type { MembershipMode } from '../zookeeper/membership-mode.ts';
 import type { NameCheck } from '../zookeeper/version.ts';
 import { withListedAddress, withoutListedAddress } from './listed-client-address.ts';
 import { findModeChoices, type ModeChoices } from './mode.ts';
+import type { DroppedFile } from './read-dropped-files.ts';
 import type { SuperUser } from './runtime-files.ts';
 import type { SettlingRecord } from './settling-record.ts';
 
@@ -27,6 +29,9 @@ export interface ServerInputs extends MachineInputs {
   readonly host: Host;
   /** Problems with unknown variables and with another image's variables. */
   readonly variableProblems: readonly Problem[];
+  /** The inputs that startup does not apply, and that may require a restriction (lost-requirements.ts). */
+  readonly droppedVariables?: readonly DroppedVariable[] | undefined;
+  readonly droppedFiles?: readonly DroppedFile[];
   /** Set to ZOO_ENABLE_AUTH if Bitnami's image would restrict the root znode of a new ensemble (startup/root-acl.ts). */
   readonly rootAclVariable?: string | undefined;
   /** Extra variables for zkServer.sh. A variable whose value is undefined is removed. */

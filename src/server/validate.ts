@@ -15,6 +15,7 @@ import type { VolumeProblem } from '../volume/problems.ts';
 import type { StartupOutcome } from '../zookeeper/startup-outcome.ts';
 import { type DerivedSettings, deriveSettings } from './derived-settings.ts';
 import { checkListedLoopback } from './listed-client-address.ts';
+import { checkLostRequirements } from './lost-requirements.ts';
 import { checkOverriddenFlags } from './overridden-flags.ts';
 import { listZooCfgEntries, type Plan, type RenderOptions, renderPlan } from './render.ts';
 import { hasEnsemble, type MemberServer, type Server } from './server.ts';
@@ -37,9 +38,12 @@ export function buildPlan(server: Server, outcome?: StartupOutcome, options?: Re
   const canRender = hasEnsemble(server) && heap !== undefined && !problems.some(isError);
   if (canRender)
     problems.push(...checkOverriddenFlags(server, listZooCfgEntries(server, configuration, options)));
+  const plan = canRender ? renderPlan(server, { ...configuration, heap }, outcome, options) : undefined;
+  if (canRender && plan) problems.push(...checkLostRequirements(server, plan));
+  const hasErrors = problems.some(isError);
   return {
-    plan: canRender ? renderPlan(server, { ...configuration, heap }, outcome, options) : undefined,
-    problems: problems.some(isError) ? problems.map(deferMovingData) : problems,
+    plan: hasErrors ? undefined : plan,
+    problems: hasErrors ? problems.map(deferMovingData) : problems,
     derived: deriveSettings(server, configuration),
   };
 }

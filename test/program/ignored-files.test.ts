@@ -1,9 +1,10 @@
-// Tests that zk-entrypoint does not start without the authentication, TLS or members in an edited file or in Confluent's
-// template. Mounting requires root.
+// Tests that zk-entrypoint does not start without a restriction, the members or the data volume in an edited file or in
+// Confluent's template. Mounting requires root.
 import { existsSync, rmSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { confluentTemplatePath } from '../../src/compat/images/confluent-template.ts';
-import { Deployment } from '../support/fixes/deployment.ts';
+import { Deployment, defaultDirs } from '../support/fixes/deployment.ts';
+import { alternative, findFix } from '../support/fixes/printed-fix.ts';
 import { printedIds } from '../support/process/run.ts';
 
 const id = 'file-requirements-lost';
@@ -31,6 +32,7 @@ describe.skipIf(process.getuid?.() !== 0)('an edited generated file', () => {
   it.each([
     ['authentication', 'zoo.cfg', [sasl]],
     ['a TLS port', 'zoo.cfg', ['secureClientPort=2281']],
+    ['a loopback address', 'zoo.cfg', ['clientPortAddress=127.0.0.1']],
     ['members', 'zoo.cfg', members],
     ['members in another file', 'zoo.cfg', [`dynamicConfigFile=${confDir}/members`]],
     ['an authentication flag', 'java.env', [`export JVMFLAGS="-Dzookeeper.${sasl}"`]],
@@ -61,6 +63,13 @@ describe.skipIf(process.getuid?.() !== 0)('an edited generated file', () => {
       { ZK_JVM_FLAGS: `-Dzookeeper.${sasl}` },
     ],
     ['the flag is in a comment', 'java.env', `# JVMFLAGS=-Dzookeeper.${sasl}`, {}],
+    [
+      'ZK_CLIENT_PORT_ADDRESS is set',
+      'zoo.cfg',
+      'clientPortAddress=::1',
+      { ZK_CLIENT_PORT_ADDRESS: '0.0.0.0' },
+    ],
+    ['ZK_ADMIN_PORT is set', 'zoo.cfg', 'admin.enableServer=false', { ZK_ADMIN_PORT: '8080' }],
     ['it lists only one member', 'zoo.cfg', 'server.1=box:2888:3888', {}],
   ])('is replaced with a warning if %s', async (_, name, line, environment) => {
     using server = await createServer();
@@ -69,6 +78,19 @@ describe.skipIf(process.getuid?.() !== 0)('an edited generated file', () => {
     expect(status, stderr).toBe(0);
     expect(printedIds(stderr)).toContain('zoo-cfg-edits-discarded');
   });
+
+  it.each(['clientPortAddress=127.0.0.1', 'admin.enableServer=false'])(
+    'with %s fails the preview, and starts after the printed fix',
+    async (line) => {
+      using server = await createServer({ ZK_REPLICAS: undefined, ZOOKEEPER_CLIENT_PORT: '2181' });
+      append(server, 'zoo.cfg', line);
+      const { status, stderr } = await server.run('zk-gen-config --print');
+      expect(status).toBe(78);
+      await server.follow(alternative(findFix(stderr, id), /^set /));
+      await server.succeed('zk-entrypoint');
+      expect(server.read(`${confDir}/zoo.cfg`)).toContain(line);
+    },
+  );
 
   it('is replaced if it adds a member to an ensemble', async () => {
     using server = new Deployment();
@@ -94,6 +116,47 @@ describe.skipIf(process.getuid?.() !== 0)('an edited generated file', () => {
   });
 });
 
+describe.skipIf(process.getuid?.() !== 0)('a dataDir in an edited file', () => {
+  const dirs = { dataDir: '/srv/zookeeper/data', dataLogDir: '/srv/zookeeper/log' };
+  const [named, anonymous] = ['mount', 'mountAnonymous'] as const;
+
+  /** Returns a server that has not started, and whose edited zoo.cfg names directories under /srv. */
+  async function createEdited(own: typeof named | typeof anonymous, edited: typeof own): Promise<Deployment> {
+    const server = new Deployment();
+    server.environment = { ZK_REPLICAS: '1' };
+    server.mount(confDir);
+    await server.succeed('zk-gen-config');
+    append(server, 'zoo.cfg', `dataDir=${dirs.dataDir}`, `dataLogDir=${dirs.dataLogDir}`);
+    server[own]('/var/lib/zookeeper');
+    server[edited]('/srv');
+    return server;
+  }
+
+  it.each([
+    ['would start without its data', named, true],
+    ['would keep its data off the volume', anonymous, false],
+  ])('stops a server that %s, and is used after the printed fix', async (_, own, hasData) => {
+    using server = await createEdited(own, named);
+    if (hasData) server.addForeignData(dirs);
+    const { status, stderr } = await server.start();
+    expect(status, stderr).toBe(78);
+    await server.follow(alternative(findFix(stderr, id), /^set /));
+    await (hasData ? server.succeed('zk-entrypoint') : server.startAndWrite());
+    expect(server.read(`${confDir}/zoo.cfg`)).toContain(`dataDir=${dirs.dataDir}\n`);
+  });
+
+  it.each([
+    ['the server has data', anonymous, named, true],
+    ['it is on no persistent volume', anonymous, anonymous, false],
+    ["it is empty, and the server's directory is persistent too", named, named, false],
+  ])('is dropped with a warning if %s', async (_, own, edited, hasData) => {
+    using server = await createEdited(own, edited);
+    if (hasData) server.addForeignData(defaultDirs);
+    await (hasData ? server.succeed('zk-entrypoint') : server.startAndWrite());
+    expect(server.read(`${confDir}/zoo.cfg.edited`)).toContain(dirs.dataDir);
+  });
+});
+
 describe.skipIf(process.getuid?.() !== 0)('an unedited generated file', () => {
   it.each([
     ['authentication', { ZK_EXTRA_CONFIG: sasl }],
@@ -111,6 +174,7 @@ describe.skipIf(process.getuid?.() !== 0)("Confluent's template", () => {
   it.each([
     ['stops startup with literal authentication', sasl, {}, 78],
     ['stops startup with literal members', members.join('\n'), {}, 78],
+    ['stops startup with a literal loopback address', 'clientPortAddress=127.0.0.1', {}, 78],
     ['is ignored if its line has been moved', sasl, { ZK_EXTRA_CONFIG: sasl }, 0],
     ['is ignored with conditional lines', `{% if a %}\n${sasl}\n${members.join('\n')}\n{% endif %}`, {}, 0],
   ])('%s', async (_, template, environment, expectedStatus) => {

@@ -23,7 +23,7 @@ startup     decision next-step peers/hello select-peers survey-input
 
 health      check client-port ensemble/conclusion ensemble/desired ensemble/endpoint ensemble/health ensemble/identities ensemble/members ensemble/replicas ensemble/status ensemble/unqueried ensemble/view
 
-server      derived-settings explain listed-client-address membership-problems mode other-members overridden-flags recovery-flags render render-dynamic render-launch server validate
+server      derived-settings dropped-inputs explain listed-client-address lost-requirements membership-problems mode other-members overridden-flags recovery-flags render render-dynamic render-launch server validate
 
 volume      changes/next-state changes/without-wait checks/damage/load-failures checks/identity-mismatch checks/redundancy checks/replaced-data checks/rules membership/check membership/client-addresses membership/directory membership/format membership/membership-entries membership/plan membership/start-list paths problems records/expiry records/history records/history-json records/last-served records/marker records/recorded-logs state volume
 

@@ -5,7 +5,7 @@ import { distance } from 'fastest-levenshtein';
 import { isServiceLink } from '../../base/parsers.ts';
 import type { Problem } from '../../base/problem.ts';
 import { closestMatch } from '../../base/suggest.ts';
-import { variableNames } from '../../settings/definition.ts';
+import { type SettingDefinition, variableNames } from '../../settings/definition.ts';
 import type { Environment } from '../../settings/sources.ts';
 import { type SettingName, settingEntries, settingsTable } from '../../settings/table.ts';
 import { findTargetSetting, mapSettingsToVariables } from '../setting-keys.ts';
@@ -60,6 +60,14 @@ export function unknownVariables(environment: Environment, activeDialect?: Diale
     .map((name) => unknownVariable(name, environment[name] ?? '', activeDialect));
 }
 
+/** Lists the unknown variables for which the warning suggests this setting's variable, and whose value suits it. */
+export function findMisspelledVariables(environment: Environment, setting: SettingName): readonly string[] {
+  const { env, parser }: SettingDefinition = settingsTable[setting];
+  return Object.keys(environment)
+    .filter((name) => name.startsWith('ZK_') && !isKnown(name))
+    .filter((name) => parser.parse(environment[name]?.trim() ?? '').ok && findClosestSetting(name) === env);
+}
+
 function isKnown(name: string): boolean {
   return (
     settingAndFileVariables.includes(name) ||
@@ -91,8 +99,11 @@ function suggestForSettingVariable(
 ): string | undefined {
   const imageVariable = imageVariables.find((other) => other.replace(/^ZOO(?:KEEPER)?_/, 'ZK_') === name);
   const fix = imageVariable && suggestForImageVariable(imageVariable, text, activeDialect);
-  const closest = closestMatch(name, settingAndFileVariables);
-  return fix ?? suggestSettingVariable(preferAllWords(name, closest, settingVariables), text);
+  return fix ?? suggestSettingVariable(findClosestSetting(name), text);
+}
+
+function findClosestSetting(name: string): string | undefined {
+  return preferAllWords(name, closestMatch(name, settingAndFileVariables), settingVariables);
 }
 
 /** Suggests a ZK_ variable, and describes its expected value if it would reject `text`. */

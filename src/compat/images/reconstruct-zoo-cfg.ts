@@ -67,7 +67,7 @@ function linesIfUnset(definition: VariableDefinition | undefined): readonly Conf
 }
 
 /** Returns undefined for a variable that the image does not write to zoo.cfg. */
-function parseEntries({
+export function parseEntries({
   definition,
   text,
 }: ConfiguredVariable): ParseResult<readonly ConfigEntry[]> | undefined {

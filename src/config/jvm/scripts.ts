@@ -91,6 +91,29 @@ export function findOverwritingScript(scripts: readonly Script[], name: string):
   return scripts.find(overwrites)?.path;
 }
 
+/** Like `findOverwritingScript`, but only if the value is certainly lost: the script has no branches, and no script reads it. */
+export function findDiscardingScript(scripts: readonly Script[], name: string): string | undefined {
+  if (readsVariable(scripts, name)) return undefined;
+  return findOverwritingScript(
+    scripts.filter((script) => !branching.test(readCode(script))),
+    name,
+  );
+}
+
+export function readsVariable(scripts: readonly Script[], name: string): boolean {
+  return findScript(scripts, new RegExp(String.raw`\$\{?${name}\b`)) !== undefined;
+}
+
+/**
+ * True if Windows line endings break a flag in a script or a variable. The shell keeps a carriage return in the last word of a
+ * line. After a keyword, that is a syntax error, at which the script ends.
+ */
+export function isBrokenByCarriageReturn(text: string, flag: string): boolean {
+  const code = readCode({ path: '', text });
+  const [before = '', after = ''] = [code.slice(0, code.lastIndexOf(flag)), code.split(flag).at(-1)];
+  return code.includes(flag) && (/^["']*\r/.test(after) || /\b(?:then|do|in)\r/.test(before));
+}
+
 /** Removes the script's comments, joins its continued lines, and expands $ZOOCFGDIR and $ZOO_CONF_DIR. */
 function readCode({ path, text }: Script): string {
   const confDir = path.slice(0, path.lastIndexOf('/'));

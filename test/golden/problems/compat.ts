@@ -7,8 +7,8 @@ import {
 } from '../../../src/compat/images/confluent-template.ts';
 import { checkDirectStart } from '../../../src/config/user-files.ts';
 import { checkServedData } from '../../../src/server/overwritten-config.ts';
+import type { Server } from '../../../src/server/server.ts';
 import { buildPlan } from '../../../src/server/validate.ts';
-import { checkIgnoredFile } from '../../../src/startup/ignored-files.ts';
 import { rejectUnprotectedBootstrap } from '../../../src/startup/root-acl.ts';
 import { checkOtherDirectories } from '../../../src/volume/checks/rules/other-directories.ts';
 import { emptyVolume } from '../../../src/volume/volume.ts';
@@ -20,6 +20,10 @@ import {
 } from '../../support/fixtures/dialects.ts';
 import { buildHost, buildServer, buildSettings, userFiles } from '../../support/fixtures/settings.ts';
 import { type ProblemCase, problemsThrown } from './case.ts';
+
+const sasl = 'sessionRequireClientSASLAuth';
+const errorsOf = (...servers: readonly Server[]) =>
+  servers.flatMap((server) => buildPlan(server).problems.filter(({ severity }) => severity === 'error'));
 
 const threeServers = 'zk1:2888:3888,zk2:2888:3888,zk3:2888:3888';
 
@@ -64,18 +68,38 @@ export const compatProblems: readonly ProblemCase[] = [
   {
     id: 'file-requirements-lost',
     problems() {
-      const server = buildImageServer({ ZOO_MY_ID: '1' });
-      const { plan } = buildPlan(server);
-      if (!plan) throw new Error('the configuration is invalid');
-      const sasl = ['sessionRequireClientSASLAuth', 'true'] as const;
-      const members = [1, 2, 3].map((id) => [`server.${id}`, `zk${id}:2888:3888`] as const);
-      const files = [
-        { path: '/conf/zoo.cfg', kind: 'zoo.cfg', entries: [sasl, ...members] },
-        { path: '/conf/java.env', kind: 'script', entries: [sasl] },
-        { path: confluentTemplatePath, kind: 'template', entries: [sasl] },
+      const entries = [[sasl, 'true']] as const;
+      const closed = [
+        ['clientPortAddress', '127.0.0.1'],
+        ['admin.enableServer', 'false'],
       ] as const;
-      const validated = { server: { ...server, ensemble: plan.ensemble }, plan };
-      return files.flatMap((file) => checkIgnoredFile(file, validated) ?? []);
+      const volumeDirs = { dataDir: '/srv/data', dataLogDir: '/srv/log' };
+      const droppedFiles = [
+        { path: '/conf/zoo.cfg', kind: 'zoo.cfg', entries, memberCount: 3 },
+        { path: '/conf/zoo.cfg', kind: 'zoo.cfg', entries: closed },
+        { path: '/conf/java.env', kind: 'script', entries },
+        { path: confluentTemplatePath, kind: 'template', entries, volumeDirs },
+      ] as const;
+      const zooCfg = 'dataDir=/data\nclientPort=2181\n';
+      return errorsOf(
+        { ...buildImageServer({ ZOO_MY_ID: '1' }), droppedFiles },
+        buildCustomConfigServer({}, `${zooCfg}${sasl}=true # on`),
+        buildCustomConfigServer({}, zooCfg, { javaEnv: `JVMFLAGS=-Dzookeeper.${sasl}=true\r\n` }),
+      );
+    },
+  },
+  {
+    id: 'variable-requirements-lost',
+    problems() {
+      const flag = `-Dzookeeper.${sasl}=true`;
+      const files = { ZOO_SERVERS_FILE: { path: '/run/servers', code: 'ENOENT' } };
+      const confFiles = userFiles({ 'java.env': 'JVMFLAGS=-Da=b' });
+      return errorsOf(
+        buildImageServer({ ZK_REPLICAS: '1', ZOO_CFG_EXTRA: `${sasl}=true clientPortAddress=127.0.0.1` }),
+        buildImageServer({ ZK_REPLICAS: '1', KAFKA_OPTS: flag, ZK_REQUIRED_AUTH: 'sasl' }),
+        buildImageServer({ ZK_REPLICAS: '1', JVMFLAGS: flag }, {}, { confFiles }),
+        buildImageServer({ ZOO_SERVER_ID: '2', ZOO_SERVERS_FILE: '/run/servers' }, { files }),
+      );
     },
   },
   { id: 'template-ignored', problems: () => checkConfluentTemplate(() => true, 'ZK_EXTRA_CONFIG') },

@@ -31,6 +31,7 @@ const changesNoData: readonly ProblemId[] = [
   'only-copy-in-memory',
   'undelete-memory-insufficient',
   'unknown-variable',
+  'variable-requirements-lost',
   'volume-not-diagnosed',
 ];
 
