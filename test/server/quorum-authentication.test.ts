@@ -1,7 +1,5 @@
 // Tests that a server with any ID can join a dynamic ensemble that has a quorum password (docs/guard.md#quorum-authentication).
-import { globSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { execa } from 'execa';
 import { expect, it } from 'vitest';
 import { supportsGuard } from '../../src/zookeeper/guard.ts';
 import { create, untilRead } from '../support/client/clients.ts';
@@ -9,8 +7,9 @@ import { until } from '../support/process/poll.ts';
 import { run } from '../support/process/run.ts';
 import { untilPersisted } from '../support/server/persistence.ts';
 import { expectNotServing, type Pod, Pods } from '../support/server/pods.ts';
+import { renameInQuorumClasses } from '../support/server/renamed-classes.ts';
 import { shortTicks } from '../support/server/ticks.ts';
-import { current, releaseMatrix, zookeeperJars } from '../support/server/zookeeper-jars.ts';
+import { current, releaseMatrix } from '../support/server/zookeeper-jars.ts';
 
 const settings = { ZK_MEMBERSHIP: 'dynamic', ZK_QUORUM_PASSWORD: 'secret', ...shortTicks };
 
@@ -87,14 +86,7 @@ it.each(['getVotingView', 'initiateConnection', 'authLearner', 'hostname'])(
   async (name) => {
     await using pods = await Pods.create(1, settings, current);
     const server = pods.pod(1);
-    const jar = join(await zookeeperJars(current), `zookeeper-${current}.jar`);
-    await execa('jar', ['xf', jar, 'org/apache/zookeeper/server/quorum'], { cwd: server.directory });
-    // A name of the same length keeps the class files valid.
-    for (const path of globSync(join(server.directory, '**/*.class')))
-      writeFileSync(path, readFileSync(path, 'latin1').replaceAll(name, name.toUpperCase()), 'latin1');
-    server.start({
-      JVMFLAGS: `-cp ${server.directory}:${server.directory}/conf:${server.environment().ZK_HOME}/lib/*`,
-    });
+    server.start(await renameInQuorumClasses(server, current, name));
     await server.untilServing();
     await create(server.address, '/guarded');
     expect(server.output).toMatch(new RegExp(`Starting without the quorum authentication hook.*${name}`));

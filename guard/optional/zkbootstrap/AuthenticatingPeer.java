@@ -1,6 +1,6 @@
 package zkbootstrap;
 
-import static zkbootstrap.QuorumAuthenticationHook.readField;
+import static zkbootstrap.Fields.readField;
 
 import java.io.File;
 import java.net.InetSocketAddress;

@@ -1,6 +1,5 @@
 package zkbootstrap;
 
-import java.lang.reflect.Field;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -46,10 +45,8 @@ final class AdminServerHook {
 
   /** Changes the table of commands directly, because Commands.registerCommand logs a warning for each name that it replaces. */
   private static void replace(String name, BiFunction<String, String, String> filter) throws ReflectiveOperationException {
-    Field field = Commands.class.getDeclaredField("commands");
-    field.setAccessible(true);
     @SuppressWarnings("unchecked")
-    Map<String, Command> commands = (Map<String, Command>) field.get(null);
+    Map<String, Command> commands = (Map<String, Command>) Fields.find(Commands.class, "commands").get(null);
     Command original = commands.get(name);
     Command filtered = withFilter(original, filter);
     original.getNames().forEach(alias -> commands.put(alias, filtered));

@@ -1,7 +1,8 @@
 package zkbootstrap;
 
+import static zkbootstrap.Fields.readField;
+
 import java.io.File;
-import java.lang.reflect.Field;
 import java.util.Optional;
 import javax.security.sasl.SaslException;
 import org.apache.zookeeper.server.quorum.QuorumPeerConfig;
@@ -34,13 +35,6 @@ final class QuorumAuthenticationHook {
     if (missing.isPresent()) {
       throw new NoSuchMethodException(missing.get());
     }
-  }
-
-  /** A class in ZooKeeper's package could read some of these fields directly, but would not load with a sealed JAR. */
-  static Object readField(Object owner, String name) throws ReflectiveOperationException {
-    Field field = owner.getClass().getDeclaredField(name);
-    field.setAccessible(true);
-    return field.get(owner);
   }
 
   static void warnDisabled(Throwable cause) {
