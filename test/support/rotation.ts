@@ -13,7 +13,7 @@ export const rotation: readonly (readonly string[])[] = [
   [...files('server', 'zk-local-start log-format'), ...files('container', 'compose')],
   [...files('server', 'zk-local-faults log-level'), ...files('applications', 'solr')],
   [...files('server', 'zk-local-command probe-real-servers'), ...files('container', 'kubernetes')],
-  [...files('server', 'zk-local-scale'), ...files('applications', 'kafka')],
+  [...files('server', 'zk-local-scale elections'), ...files('applications', 'kafka')],
   [...files('server', 'zk-local-cleanup tls user-files'), ...files('container', 'compat')],
   [
     ...files('server', 'zk-local-access reverse-dns'),

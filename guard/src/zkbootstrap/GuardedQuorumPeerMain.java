@@ -100,6 +100,8 @@ public final class GuardedQuorumPeerMain extends QuorumPeerMain {
 
   @Override
   protected QuorumPeer getQuorumPeer() throws SaslException {
-    return QuorumAuthenticationHook.createPeer(config);
+    QuorumPeer peer = QuorumAuthenticationHook.createPeer(config);
+    ElectionHook.install(peer);
+    return peer;
   }
 }

@@ -37,7 +37,7 @@ export const serverSettings = {
   // points JAVA_HOME at a wrapper script for `java`.
   guard: {
     env: 'ZK_GUARD',
-    description: `Server guard, which exits after a failed transaction log write and syncs lagging servers from gapless logs; auto enables it on ZooKeeper 3.6 to ${newestTestedLine}`,
+    description: `Server guard, which exits after a failed transaction log write, syncs lagging servers from gapless logs and keeps election connections alive; auto enables it on ZooKeeper 3.6 to ${newestTestedLine}`,
     parser: oneOf('auto', 'off'),
     default: 'auto',
     writtenTo: { file: 'java.env', location: 'JAVA_HOME' },

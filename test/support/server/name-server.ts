@@ -12,6 +12,7 @@ export type Answer =
   | 'silence';
 
 export interface Query {
+  readonly client: string;
   readonly name: string;
   readonly answer: Answer;
 }
@@ -23,6 +24,8 @@ export interface NameServer extends AsyncDisposable {
   readonly queries: readonly Query[];
   /** Sets the answer for a name. The default is 'unknown'. */
   set(name: string, answer: Answer): void;
+  /** Gives a client these answers for a name first, one for each A query, as an outdated cache on its node would. */
+  setCached(client: string, name: string, answers: readonly Answer[]): void;
   /** Sets the answer for the reverse lookup of an address. */
   setReverse(address: string, answer: Answer): void;
 }
@@ -37,13 +40,15 @@ const flags = { answer: 0x8180, unknown: 0x8183 };
 export async function startNameServer(address: string, port = 53): Promise<NameServer> {
   const socket = createSocket('udp4');
   const answers = new Map<string, Answer>();
+  const cached = new Map<string, Answer[]>();
   const queries: Query[] = [];
   socket.on('message', (message, from: RemoteInfo) => {
     const { name, type, end } = readQuestion(message);
-    const known = answers.get(name) ?? 'unknown';
+    const outdated = type === typeA ? cached.get(`${from.address} ${name}`)?.shift() : undefined;
+    const known = outdated ?? answers.get(name) ?? 'unknown';
     const hasCachedFailures = typeof known === 'object' && 'address' in known && known.hasCachedFailures;
     const answer = hasCachedFailures && type !== typeA && type !== typeAaaa ? 'unknown' : known;
-    if (type === typeA) queries.push({ name, answer });
+    if (type === typeA) queries.push({ client: from.address, name, answer });
     if (answer === 'silence') return;
     const send = () =>
       socket.send(buildResponse(message.subarray(0, end), type, answer), from.port, from.address);
@@ -65,6 +70,7 @@ export async function startNameServer(address: string, port = 53): Promise<NameS
     port: socket.address().port,
     queries,
     set: (name, answer) => void answers.set(name, answer),
+    setCached: (client, name, outdated) => void cached.set(`${client} ${name}`, [...outdated]),
     setReverse: (address, answer) =>
       void answers.set(`${address.split('.').reverse().join('.')}.in-addr.arpa`, answer),
     async [Symbol.asyncDispose]() {
