@@ -1,16 +1,17 @@
 // Tests server 1 of five among fake peers whose client ports are unreachable, as with a zoo.cfg that admits only TLS clients.
 // A waiting peer answers hellos on its quorum port. A running peer only keeps its election port open.
+
 import { readFileSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { expect, it, onTestFinished } from 'vitest';
 import { writeFile } from '../../src/base/files.ts';
-import type { Hello } from '../../src/startup/peers/hello.ts';
 import { historyPath, markerPath } from '../../src/volume/paths.ts';
 import { parseRequest, renderRequest } from '../../src/volume/records/marker.ts';
 import { readResyncRequest } from '../../src/volume/records/resync-request.ts';
 import type { DataDirs } from '../../src/volume/volume.ts';
 import { writeData } from '../support/data-files/data-directories.ts';
 import { type FakeServer, fakeServer } from '../support/fakes/fake-server.ts';
+import { helloFrom } from '../support/fixtures/hello.ts';
 import { freePorts } from '../support/process/free-port.ts';
 import { until } from '../support/process/poll.ts';
 import { printedIds, run, temporaryDirectory } from '../support/process/run.ts';
@@ -57,7 +58,7 @@ async function createEnsemble() {
         socket.once('data', () => {
           const request = parseRequest(readFileSync(markerPath(dirs.dataLogDir), 'utf8'));
           const isStarting = request?.authorizedVoters?.includes(id);
-          const hello: Hello = { id, volume: 'empty', stage: 'waiting', members, isStarting };
+          const hello = helloFrom(id, { members, isStarting });
           socket.end(`${JSON.stringify(hello)}\n`);
           if (isStarting) announcements += 1;
         }),

@@ -1,11 +1,13 @@
 // Tests the bootstrap of real ensembles in different startup orders, and with pods killed at each step. Each pod writes
 // a bootstrap marker file once it has seen that all voters are empty, and later logs "launching zkServer.sh" as it
 // starts ZooKeeper.
+
 import { describe, expect, it } from 'vitest';
 import { listen } from '../../src/startup/peers/listener.ts';
 import { loopback } from '../../src/tools/local/servers/ports.ts';
 import { lockPath } from '../../src/volume/paths.ts';
 import { create, untilRead } from '../support/client/clients.ts';
+import { helloFrom } from '../support/fixtures/hello.ts';
 import { untilUnlocked } from '../support/process/lock.ts';
 import { until } from '../support/process/poll.ts';
 import { run } from '../support/process/run.ts';
@@ -35,7 +37,7 @@ async function untilTwoHaveMarkers(pods: Pods): Promise<readonly [Pod, Pod, Pod]
   const [first, second, third] = pods.all as [Pod, Pod, Pod];
   const members = pods.all.map((pod) => `server.${pod.id}=${pod.peerAddress}`);
   // The status message with which server 3 reports an empty volume to its peers.
-  const hello = { id: 3, volume: 'empty', stage: 'waiting', members, seen: [] };
+  const hello = helloFrom(3, { members });
   const fake = await listen(third.ports.client, loopback, () => JSON.stringify(hello));
   for (const pod of [first, second]) pod.start();
   await until(

@@ -20,6 +20,7 @@ import type { Member } from '../../../src/zookeeper/member.ts';
 import { parseMemberList } from '../../../src/zookeeper/member-list.ts';
 import { toQuorumConfig } from '../../../src/zookeeper/quorum.ts';
 import type { Reply } from '../../../src/zookeeper/status.ts';
+import { helloFrom } from '../../support/fixtures/hello.ts';
 import { dataVolume, originalIdentity, recoveredIdentity } from '../../support/fixtures/peer-states.ts';
 import { buildHost, buildServer } from '../../support/fixtures/settings.ts';
 import type { ProblemCase } from './case.ts';
@@ -37,7 +38,7 @@ const closed: Reply = { kind: 'closed' };
 const staysOpen: Reply = { kind: 'timeout', isConnected: true, text: '' };
 
 function buildHello(id: number, list = members, overrides: object = {}): Reply {
-  const text = JSON.stringify({ id, volume: 'empty', stage: 'waiting', members: list, ...overrides });
+  const text = JSON.stringify(helloFrom(id, { members: list, ...overrides }));
   return { kind: 'answer', text };
 }
 
@@ -60,7 +61,7 @@ async function decideWith(
     lookup: async () => lookup,
     sendCommand: async () => remaining.shift() ?? { kind: 'closed' as const },
   };
-  const hello = { id: 1, volume: content, stage: 'waiting', members } as const;
+  const hello = helloFrom(1, { volume: content, members });
   const third = await queryPeer(
     { id: 3, host: 'zk-2.zk-headless', port: 2181, electionPort: 3888 },
     hello,

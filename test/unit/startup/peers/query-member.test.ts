@@ -8,11 +8,12 @@ import { queryMember } from '../../../../src/startup/peers/query-member.ts';
 import type { Member } from '../../../../src/zookeeper/member.ts';
 import { parseMemberList } from '../../../../src/zookeeper/member-list.ts';
 import type { Reply } from '../../../../src/zookeeper/status.ts';
+import { helloFrom } from '../../../support/fixtures/hello.ts';
 import { intactMember, localState } from '../../../support/fixtures/peer-states.ts';
 
 const stored: Member = { id: 2, host: 'stored', serverPort: 2888, electionPort: 3888, role: 'participant' };
 const configured: Member = { ...stored, host: 'configured', clientPort: 2182 };
-const hello = { id: 1, volume: 'data', stage: 'waiting', members: [] } as const;
+const hello = helloFrom(1, { volume: 'data' });
 
 type Host = (word: string) => Promise<Reply>;
 

@@ -11,8 +11,9 @@ import { loopback } from '../../../../src/tools/local/servers/ports.ts';
 import { incompleteMessage } from '../../../../src/zookeeper/peer-ports.ts';
 import type { Reply } from '../../../../src/zookeeper/status.ts';
 import { answering, closedPort, fakeServer } from '../../../support/fakes/fake-server.ts';
+import { helloFrom } from '../../../support/fixtures/hello.ts';
 
-const hello = { id: 1, volume: 'empty', stage: 'waiting', members: ['server.1=a'] } as const;
+const hello = helloFrom(1, { members: ['server.1=a'] });
 
 const notServing = 'This ZooKeeper instance is not currently serving requests\n';
 const notAllowed = 'the command is not executed because it is not in the whitelist.\n';
@@ -202,9 +203,7 @@ describe('queryPeer', () => {
   it('sends the hello in the format of earlier releases', async () => {
     await using peer = await fakeServer(answering(''));
     await queryPeer({ id: 2, host: loopback, port: peer.port, electionPort: await closedPort() }, hello);
-    expect(peer.received()).toContain(
-      'zkbf{"id":1,"volume":"empty","stage":"waiting","members":["server.1=a"]}\n',
-    );
+    expect(peer.received()).toContain(`zkbf${JSON.stringify(hello)}\n`);
   });
 });
 

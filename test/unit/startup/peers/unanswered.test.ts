@@ -10,8 +10,9 @@ import { loopback } from '../../../../src/tools/local/servers/ports.ts';
 import { clientHello, incompleteMessage } from '../../../../src/zookeeper/peer-ports.ts';
 import { notServing, type Reply } from '../../../../src/zookeeper/status.ts';
 import { fakeServer } from '../../../support/fakes/fake-server.ts';
+import { helloFrom } from '../../../support/fixtures/hello.ts';
 
-const hello = { id: 1, volume: 'data', stage: 'waiting', members: [] } as const;
+const hello = helloFrom(1, { volume: 'data' });
 const closed: Reply = { kind: 'closed' };
 const refused: Reply = { kind: 'refused' };
 const open: Reply = { kind: 'timeout', isConnected: true, text: '' };

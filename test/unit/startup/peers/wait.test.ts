@@ -23,6 +23,7 @@ import { parseMemberList } from '../../../../src/zookeeper/member-list.ts';
 import { toQuorumConfig } from '../../../../src/zookeeper/quorum.ts';
 import type { Reply } from '../../../../src/zookeeper/status.ts';
 import { closedPort, fakeServer } from '../../../support/fakes/fake-server.ts';
+import { helloFrom } from '../../../support/fixtures/hello.ts';
 import {
   intactMember,
   leader,
@@ -44,8 +45,8 @@ const otherMembers: readonly Member[] = [2, 3].map((id) => ({
 }));
 
 function hello(id: number, stage: Hello['stage'] = 'waiting', overrides: Partial<Hello> = {}): string {
-  const defaults: Hello = { id, volume: 'empty', stage, members, last: null, isChosen: false, seen: [] };
-  return JSON.stringify({ ...defaults, ...overrides });
+  const fields = { stage, members, last: null, isChosen: false };
+  return JSON.stringify(helloFrom(id, { ...fields, ...overrides }));
 }
 
 const refused: Reply = { kind: 'refused' };
@@ -258,7 +259,7 @@ describe('waitToStart during a bootstrap', () => {
     await run.requestTo(3).answer(refused);
     // No request to server 3 is pending until its hello arrives.
     expect(() => run.requestTo(3)).toThrow();
-    expect(run.send(hello(3))).toBe(`${hello(1, 'waiting', { membershipMode: 'static' })}\n`);
+    expect(JSON.parse(run.send(hello(3)) ?? '')).toEqual(JSON.parse(hello(1)));
     await flushPromises();
     expect([run.markers, run.requestTo(3).stage]).toEqual([[], 'waiting']);
     await run.requestTo(3).answer(refused);

@@ -14,6 +14,7 @@ import { createLocalMember } from '../../../../src/tools/member/local-member.ts'
 import { recover } from '../../../../src/tools/member/recover.ts';
 import type { Reply } from '../../../../src/zookeeper/status.ts';
 import { settingsOf, writeData } from '../../../support/data-files/data-directories.ts';
+import { helloFrom } from '../../../support/fixtures/hello.ts';
 import { buildHost, buildServer } from '../../../support/fixtures/settings.ts';
 import { temporaryDirectory } from '../../../support/process/run.ts';
 
@@ -22,8 +23,7 @@ const refused: Reply = { kind: 'refused' };
 
 /** Returns the hello of server 2 while it waits in startup. */
 function waitingHello(overrides: object): Reply {
-  const hello = { id: 2, volume: 'data', stage: 'waiting', members: [], ...overrides };
-  return { kind: 'answer', text: JSON.stringify(hello) };
+  return { kind: 'answer', text: JSON.stringify(helloFrom(2, { volume: 'data', ...overrides })) };
 }
 
 /**
