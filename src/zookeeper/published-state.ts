@@ -20,11 +20,6 @@ export interface PublishedState {
   readonly startedAs: StartedAs | undefined;
   readonly membershipMode?: MembershipMode | undefined;
   readonly identity?: EnsembleIdentity | undefined;
-  /**
-   * Set if the server's toolkit keeps the members of another deployment in the list, as a move between two deployments
-   * requires. Earlier toolkit releases remove them. Only the parser sets this field: `publishedPath` derives it from the mode.
-   */
-  readonly keepsForeignMembers?: true;
   /** The version of the member list in `kept` mode, where it cannot change while the server runs. */
   readonly keptVersion?: bigint | undefined;
   /** The Unix time at which the server's pod has settled (settling.ts), if it had to wait. */
@@ -32,12 +27,12 @@ export interface PublishedState {
 }
 
 const pathPrefix = '/zk-bootstrap/voters/';
-/** Encodes `keepsForeignMembers`. In this release, every server with dynamic membership publishes it. */
+/** This release does not read the segment, but the last release refuses a cut-over unless every dynamic member publishes it. */
 const movableSegment = 'movable';
 
 /**
  * Returns the class path entry, `/zk-bootstrap/voters/IDS/STARTED_AS[/MODE[/IDENTITY]][/ready=TIME][/movable|/version=HEX]`.
- * A single static server without an identity has nothing to publish. Earlier toolkit releases read only the leading segments.
+ * A single static server without an identity has nothing to publish.
  */
 export function publishedPath(state: PublishedState): string | undefined {
   const { voters, startedAs, membershipMode = 'static', identity, keptVersion, readyAtSeconds } = state;
@@ -72,7 +67,6 @@ export function parsePublishedState(text: string): PublishedState | undefined {
     startedAs: startedAsValues.find((value) => value === startedAs),
     membershipMode: membershipModes.find((value) => value === mode),
     identity: parseIdentity(identity),
-    ...(path.endsWith(`/${movableSegment}`) && { keepsForeignMembers: true }),
     ...(keptVersion && { keptVersion: zxidFromHex(keptVersion) }),
     ...(readyAtSeconds && { readyAtSeconds: Number(readyAtSeconds) }),
   };

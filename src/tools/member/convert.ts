@@ -33,13 +33,16 @@ type Action = 'publish' | 'remove';
 export const convert = defineSubcommand({
   about: 'Remove or publish client addresses in /zookeeper/config',
   details:
-    'Removes the client addresses from /zookeeper/config, or publishes them. Curator replaces its connection string with published addresses, which breaks clients that use TLS, a load balancer or a forwarded port. Earlier toolkit releases need the addresses, so publish them again before a downgrade. Run this once, on any member, while all members are running. No server restarts. With ZooKeeper 3.10 and later, the addresses cannot be removed, because the servers would close their client ports.',
+    'Removes the client addresses from /zookeeper/config, or publishes them. Curator replaces its connection string with published addresses, which breaks clients that use TLS, a load balancer or a forwarded port. Run this once, on any member, while all members are running. No server restarts. With ZooKeeper 3.10 and later, the addresses cannot be removed, because the servers would close their client ports.',
   examples: [
     {
       about: 'Let Curator clients keep their connection string',
       command: 'zk-member convert --client-addresses=remove',
     },
-    { about: 'Prepare a downgrade', command: 'zk-member convert --client-addresses=publish' },
+    {
+      about: 'Let Curator clients follow membership changes',
+      command: 'zk-member convert --client-addresses=publish',
+    },
   ],
   options: {
     'client-addresses': {
@@ -120,9 +123,9 @@ async function convertLine(local: LocalMember, line: ListedServer, action: Actio
   if (envi?.kind !== 'answer') throw rejection('down');
   if (action === 'publish')
     return withClientAddress(line, clientAddressOf(member, local.instance.settings.values));
-  // Earlier toolkit releases report no membership mode. They take the client port only from the line, so they need the address.
+  // A static member ignores the change, and another image's server may take its client port only from the line.
   const reportsDynamicMode = parsePublishedState(envi.text)?.membershipMode === 'dynamic';
-  if (!reportsDynamicMode) throw rejection('outdated');
+  if (!reportsDynamicMode) throw rejection('not-dynamic');
   if (closesPortOnRemoval(readEnviVersion(envi.text))) throw rejection('closes-port');
   return withoutClientAddress(line);
 }

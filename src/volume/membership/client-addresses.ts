@@ -1,7 +1,6 @@
 // Decides whether server lines publish a client address (`...:participant;0.0.0.0:2181`). Curator, a Java client library,
 // replaces its connect string with published addresses. That breaks clients behind TLS or a proxy, so by default a new
-// ensemble omits them. An existing ensemble keeps its format, because earlier toolkit releases open no client port unless
-// the line has one.
+// ensemble omits them. An existing ensemble keeps its format, because its Curator clients may rely on the addresses.
 
 import type { Problem } from '../../base/problem.ts';
 import type { SettingValues } from '../../settings/table.ts';
@@ -94,7 +93,7 @@ export function loopbackWarnings(
       message: `${subject} publishes loopback client addresses; Curator clients switch to them and cannot reconnect`,
       fix: closesPortOnRemoval(version)
         ? keepAddressesFix
-        : 'once every member has this toolkit version, and before you upgrade to ZooKeeper 3.10, run zk-member convert --client-addresses=remove',
+        : 'before you upgrade to ZooKeeper 3.10, run zk-member convert --client-addresses=remove',
     },
   ];
 }
@@ -106,9 +105,9 @@ const conversionFailures = {
     "is not in this server's member list",
     'run the command on a server whose list has every member',
   ],
-  outdated: [
-    'runs an earlier toolkit release or static membership',
-    'upgrade every member, with dynamic membership, and try again',
+  'not-dynamic': [
+    'uses static membership, or was not started by this toolkit',
+    'run every member with this toolkit and dynamic membership, and try again',
   ],
   'closes-port': ['runs ZooKeeper 3.10 or later, and would close its client port', keepAddressesFix],
 } as const;

@@ -60,7 +60,7 @@ export const membershipProblems: readonly ProblemCase[] = [
   {
     id: 'members-not-convertible',
     problems: () =>
-      (['outdated', 'closes-port'] as const).map((failure) =>
+      (['not-dynamic', 'closes-port'] as const).map((failure) =>
         conversionRejected(parseListedServer(2, 'zk-1.zk:2888:3888'), failure),
       ),
   },

@@ -13,7 +13,6 @@ const withIdentity = {
   ...withoutIdentity,
   membershipMode: 'dynamic',
   identity: recoveredIdentity,
-  keepsForeignMembers: true,
 } as const;
 const votersOnly = { voters: [1, 2, 3], startedAs: undefined };
 
@@ -40,9 +39,8 @@ it.each([
   expect(parsePublishedState(`${publishedPath(settling)}:/conf\n`)).toEqual(settling);
 });
 
-it('publishes the voters in a form that the previous release can read', () => {
-  expect(/\/zk-bootstrap\/voters\/([\d,]+)/.exec(publishedPath(withIdentity) ?? '')?.[1]).toBe('1,2,3');
-  expect(publishedPath({ voters: [1, 2, 3], startedAs: undefined })).toBe('/zk-bootstrap/voters/1,2,3');
+it('publishes the segment that the last release requires for a cut-over', () => {
+  expect(publishedPath(withIdentity)).toMatch(/\/movable$/);
 });
 
 it('shortens an entry whose data was restored from a volume ID, which has hyphens', () => {

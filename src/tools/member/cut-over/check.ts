@@ -40,7 +40,7 @@ export function checkCutOver(cutOver: CutOver): readonly Problem[] {
   return listServers(cutOver).flatMap((server) => {
     const report = reports.get(server.id) ?? silent;
     const obstacle =
-      checkToolkit(report) ??
+      checkUnpublishedMode(report) ??
       (isVoterIn(current.servers, server) ? checkVoter(report, current) : undefined) ??
       (isVoterIn(target, server) && canReconfigure ? checkFutureVoter(report, cutOver) : undefined);
     return obstacle ? [cutOverRefused(nameOf(server), ...obstacle)] : [];
@@ -80,17 +80,10 @@ function isFromToolkit(startup: ServerReport['startup']): startup is PublishedSt
   return startup !== undefined && startup !== 'plain';
 }
 
-/** Rejects a toolkit release that removes foreign members, because that would undo the cut-over. */
-function checkToolkit({ startup }: ServerReport): Obstacle | undefined {
-  if (!isFromToolkit(startup) || startup.keepsForeignMembers) return undefined;
-  const publishesStaticMode = startup.membershipMode === 'static' || startup.membershipMode === 'kept';
-  // `checkVoter` reports this case.
-  if (publishesStaticMode) return undefined;
-  // The server runs an earlier release, or it is static and publishes no mode.
-  return [
-    'runs an earlier toolkit release, which would take the membership back, or uses static membership',
-    'upgrade the source to this release, with dynamic membership',
-  ];
+/** A static server without an identity publishes no mode, so `findStaticEvidence` does not recognize it. */
+function checkUnpublishedMode({ startup }: ServerReport): Obstacle | undefined {
+  if (!isFromToolkit(startup) || startup.membershipMode !== undefined) return undefined;
+  return ['uses static membership', enableReconfigurationFix];
 }
 
 function checkVoter(report: ServerReport, current: MemberList): Obstacle | undefined {

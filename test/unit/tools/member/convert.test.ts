@@ -14,11 +14,11 @@ import { fakeMember } from '../../../support/fakes/fake-member.ts';
 import { buildHost, buildSettings } from '../../../support/fixtures/settings.ts';
 import { temporaryDirectory } from '../../../support/process/run.ts';
 
-// A server publishes its startup state in the class path that envi reports. Earlier releases omit the membership mode.
+// A server publishes its startup state in the class path that envi reports. A static server may omit its mode.
 const path = publishedPath({ voters: [1, 2], startedAs: 'same', membershipMode: 'dynamic' });
 const upgraded: Reply = { kind: 'answer', text: `zookeeper.version=3.9.5-0\njava.class.path=${path}\n` };
 const zooKeeper310: Reply = { kind: 'answer', text: `zookeeper.version=3.10.0-0\njava.class.path=${path}\n` };
-const earlier: Reply = { kind: 'answer', text: 'java.class.path=/zk-bootstrap/voters/1,2/same\n' };
+const withoutMode: Reply = { kind: 'answer', text: 'java.class.path=/zk-bootstrap/voters/1,2/same\n' };
 // The server lines of two members, without and with their client ports.
 const bare = ['a:1:2', 'b:1:2'];
 const published = ['a:1:2;2181', 'b:1:2;2182'];
@@ -61,7 +61,7 @@ it.each([
 });
 
 it.each<[string, readonly string[], Reply]>([
-  ['runs an earlier release', published, earlier],
+  ['uses static membership', published, withoutMode],
   ['would close its client port', published, zooKeeper310],
   ['is down', published, { kind: 'refused' }],
   ['is not in the member list', [...published, 'c:1:2;2183'], upgraded],

@@ -29,8 +29,7 @@ it.each<[number, string, Partial<ServerReport>]>([
   [1, 'does not report its members', { list: undefined }],
   [1, 'reports version=0', { list: { ...current, version: 0n } }],
   [1, 'uses static membership', published('/kept')],
-  [1, 'runs an earlier toolkit', published('/dynamic')],
-  [2, 'runs an earlier toolkit', published('')],
+  [2, 'uses static membership', published('')],
   [11, 'is not serving', silent],
   [11, 'is an observer', { mode: 'observer' }],
   [11, 'serves with a different member list', { list: next }],
@@ -40,7 +39,7 @@ it.each<[number, string, Partial<ServerReport>]>([
   ]);
 });
 
-it('accepts a source that runs this release', () => {
+it('accepts a source with dynamic membership', () => {
   const startup = parsePublishedState(
     publishedPath({ voters: [1], startedAs: 'same', membershipMode: 'dynamic' }) ?? '',
   );
@@ -56,7 +55,7 @@ it.each([
   const reportWith = (identity: EnsembleIdentity | undefined): ServerReport => ({
     mode: 'follower',
     list: current,
-    startup: { voters: [1], startedAs: 'same', keepsForeignMembers: true, identity },
+    startup: { voters: [1], startedAs: 'same', membershipMode: 'dynamic', identity },
   });
   const reports = new Map([
     [1, reportWith(sourceIdentity)],
