@@ -26,7 +26,7 @@ import { configuredPeerIds, otherVoterIds, type WaitingPeer } from './state.ts';
 export function decideBootstrap(self: WaitingPeer, peers: PeerStates): Decision {
   if (!self.isPrepared) return prepareIfAllAreEmpty(self, peers);
   const preparedVoters = findPreparedVoters(self, peers);
-  const hasMoreToRecord = preparedVoters.length > (self.preparedVoters?.length ?? 0);
+  const hasMoreToRecord = preparedVoters.length > self.preparedVoters.length;
   return hasMoreToRecord ? { kind: 'prepare-bootstrap', preparedVoters } : startIfAllAreReady(self, peers);
 }
 
@@ -43,7 +43,7 @@ function prepareIfAllAreEmpty(self: WaitingPeer, peers: PeerStates): Decision {
 
 /** Returns the other voters that this server has already recorded, or that are prepared now. */
 function findPreparedVoters(self: WaitingPeer, peers: PeerStates): readonly number[] {
-  return otherVoterIds(self).filter((id) => self.preparedVoters?.includes(id) || isPrepared(peers.get(id)));
+  return otherVoterIds(self).filter((id) => self.preparedVoters.includes(id) || isPrepared(peers.get(id)));
 }
 
 function startIfAllAreReady(self: WaitingPeer, peers: PeerStates): Decision {
@@ -68,13 +68,12 @@ function mayHaveDataFromBeforeBootstrap(state: PeerState | undefined): boolean {
  * @param state is always defined here, because configured-list.ts first waits for every peer's first query
  */
 function isReady(self: WaitingPeer, id: number, state: PeerState | undefined): boolean {
-  if (!self.preparedVoters?.includes(id)) return false;
+  if (!self.preparedVoters.includes(id)) return false;
   // An absent voter may be restarting, and may still have to record this server.
   if (state?.kind === 'absent') return false;
   // A recorded voter that is no longer prepared has left the bootstrap, normally by starting ZooKeeper.
   if (state?.kind !== 'waiting' || !state.peer.isPrepared) return true;
-  // The earliest toolkit releases do not report `preparedVoters`.
-  return state.peer.preparedVoters?.includes(self.id) ?? true;
+  return state.peer.preparedVoters.includes(self.id);
 }
 
 /**

@@ -65,7 +65,7 @@ function mayJoin(self: WaitingPeer, peers: PeerStates): boolean {
   return hasQuorum(self.configuredList, servingIds);
 }
 
-/** A peer from another image or an earlier release may report no list. It is assumed to have this server's list. */
+/** A peer from another image, or with a blocked client port, may report no list. It is assumed to have this server's list. */
 function runsWithOtherList(self: WaitingPeer, state: PeerState | undefined): boolean {
   if (!runsZooKeeper(state) || state.reportedVoters === undefined) return false;
   // While a change of one voter rolls out, some peers still have the previous list, so that much difference is tolerated.

@@ -43,7 +43,7 @@ export interface ReportedData {
   readonly isUnused?: boolean | undefined;
 }
 
-/** These fields may be unknown if an earlier release or another image started the peer. */
+/** These fields may be unknown if another image started the peer, or if its volume has no identity. */
 interface StartedPeer {
   readonly reportedVoters: ReportedVoters | undefined;
   /** The identity that the peer had when it started. */
@@ -64,6 +64,8 @@ export type AbsenceCause =
   | 'dns-failure'
   | 'tls-failed'
   | 'unexpected-process'
+  /** The peer's hello lacks a required field. */
+  | 'unsupported-peer'
   /** The peer is waiting for an operator to fix a volume error. */
   | 'on-hold'
   /** The peer is ignored, because it belongs to the old deployment of a completed move (docs/moving.md). */

@@ -29,8 +29,8 @@ export function decideRecovery(self: LocalState, peers: PeerStates): Decision {
 /**
  * Invariant: the source never joins the new ensemble if the peers have elected its leader without the source.
  *
- * Suppose that server 1 has accepted its request, and the empty servers 2 and 3 run an earlier toolkit release. Both may
- * start in order to vote, and elect each other. Their leader has no data, and would overwrite the only copy on server 1.
+ * Their leader would have no data, and would overwrite the only copy. The source never authorizes a quorum of empty servers, so
+ * this is a second defense, for a marker that startup did not write.
  */
 function waitIfElectedWithoutSource(self: LocalState, peers: PeerStates): Decision | undefined {
   const newEnsemble = self.proposedIdentity;

@@ -84,9 +84,7 @@ export function rememberRestore(self: LocalState, previous: PeerStates, current:
 
 /** True if `source` has accepted its restore, and the member has not taken part in an election since. */
 export function isCoveredByAcceptance({ epoch = 0 }: WaitingPeer, source: WaitingPeer): boolean {
-  // A source from an earlier toolkit release reports no epoch and accepts only once, so its acceptance covers every member.
-  const { replacedEpoch = Number.POSITIVE_INFINITY } = source;
-  return hasAcceptedRecovery(source) && epoch <= replacedEpoch;
+  return hasAcceptedRecovery(source) && epoch <= (source.replacedEpoch ?? 0);
 }
 
 /** True if `source` holds a restored backup that names the member's ensemble in `--replace-ensemble`. */

@@ -1,5 +1,5 @@
 // Describes a server that has not started ZooKeeper yet. `WaitingPeer` is what such a server reports to the other members,
-// and `LocalState` is what the deciding server knows about itself. Peers of earlier releases omit most optional fields.
+// and `LocalState` is what the deciding server knows about itself.
 
 import type { ModeChoices } from '../../server/mode.ts';
 import type { DataProvenance, EnsembleIdentity } from '../../zookeeper/ensemble-id.ts';
@@ -26,7 +26,7 @@ interface VolumeReport extends DataProvenance {
 }
 
 interface MemberLists {
-  readonly membershipMode?: MembershipMode | undefined;
+  readonly membershipMode: MembershipMode;
   /** The member list in the settings, as opposed to a list that ZooKeeper has stored on the volume. */
   readonly configuredList: QuorumConfig;
   /** The member list that the server last served with, if that is known. */
@@ -42,7 +42,7 @@ interface BootstrapProgress {
   /** True if the server has durably agreed to bootstrap a new ensemble with `configuredList`. */
   readonly isPrepared: boolean;
   /** The other voters that the server knows to have agreed too. */
-  readonly preparedVoters: readonly number[] | undefined;
+  readonly preparedVoters: readonly number[];
   /** True while the served record may forbid a bootstrap: the record is unread, or suggests that an ensemble has served. */
   readonly mayHaveServed?: boolean | undefined;
 }
@@ -55,7 +55,7 @@ interface RecoveryProgress {
   readonly discardsNewer?: boolean | undefined;
   /** `--lost`: the members that the recovery does not wait for. */
   readonly declaredLostIds?: readonly number[] | undefined;
-  /** The empty servers that may vote in a static recovery. Earlier toolkit releases do not report them. */
+  /** The empty servers that may vote in a static recovery. */
   readonly authorizedVoters?: readonly number[] | undefined;
   /** True if the data is a restored backup that has not been served yet. */
   readonly holdsRestoredBackup?: boolean | undefined;
@@ -67,7 +67,6 @@ interface RecoveryProgress {
 
 /** This server is a waiting peer to the other members, so it knows everything that it reports to them, and more. */
 export interface LocalState extends WaitingPeer, KnownPeers {
-  readonly membershipMode: MembershipMode;
   /** The modes that the server may switch to, depending on its peers. */
   readonly modes: ModeChoices;
   /**

@@ -62,7 +62,7 @@ function countsTowardOldQuorum(self: WaitingPeer, state: PeerState | undefined):
   }
   if (!runsZooKeeper(state)) return false;
   const voters = reportedVoterIds(state);
-  // The voters are unknown if the peer comes from another image or an earlier release, or if its client port is blocked.
+  // The voters are unknown if the peer comes from another image, or if its client port is blocked.
   // Such a peer is assumed to use the old list if it is serving.
   return voters ? isOldOrNew(voters) : state.kind === 'serving';
 }

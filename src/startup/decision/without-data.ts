@@ -10,7 +10,7 @@
 // - A static ensemble has grown, and its servers with data are too few for a quorum of the new list.
 
 import { emptyVotersAllowed } from '../../zookeeper/list-change.ts';
-import { hasQuorum, isSameList, isSameQuorum, type QuorumConfig } from '../../zookeeper/quorum.ts';
+import { hasQuorum, isSameList, isSameQuorum } from '../../zookeeper/quorum.ts';
 import { decideBootstrap } from './bootstrap.ts';
 import { type Decision, waitFor } from './decision.ts';
 import { isWaitingWithData, type PeerStates } from './peer-state.ts';
@@ -36,15 +36,13 @@ function findPeersThatNeedVotes(self: WaitingPeer, peers: PeerStates): readonly 
 /** True if the peer will start with its configured list, and so may need empty voters. */
 function willUseConfiguredList(peer: WaitingPeer): boolean {
   if (!peer.isRecoverySource) return !peer.hasStoredList;
-  // A recovery discards any stored list, so the source's mode decides. The earliest toolkit releases report no mode, and have
-  // no step that accepts a recovery request.
-  if (peer.membershipMode === undefined) return true;
+  // A recovery discards any stored list, so the source's mode decides.
   return peer.membershipMode === 'static' && hasAcceptedRecovery(peer);
 }
 
 function mayVoteFor(self: WaitingPeer, peer: WaitingPeer, peers: PeerStates): boolean {
-  const { authorizedVoters } = peer;
-  if (!authorizedVoters) return mayVoteAsAddedServer(self, peer, peers);
+  if (!peer.isRecoverySource) return mayVoteAsAddedServer(self, peer, peers);
+  const { authorizedVoters = [] } = peer;
   // The authorized servers must not be a quorum. The source checked that too, but `weight.N` may have been changed since.
   return authorizedVoters.includes(self.id) && !hasQuorum(self.configuredList, authorizedVoters);
 }
@@ -59,14 +57,14 @@ function mayVoteFor(self: WaitingPeer, peer: WaitingPeer, peers: PeerStates): bo
  * could elect a leader without server 1.
  */
 function mayVoteAsAddedServer(self: WaitingPeer, peer: WaitingPeer, peers: PeerStates): boolean {
-  const oldList = oldListOf(peer);
+  const oldList = peer.lastServedList;
   // If the old list includes this server, it has lost its data, and may have acknowledged writes that the peer lacks.
   if (oldList === undefined || oldList.voters.includes(self.id)) return false;
 
-  const presentIds = findPeersThatNeedVotes(self, peers).flatMap((member) => {
-    const list = oldListOf(member);
-    return list && isSameQuorum(list, oldList) ? [member.id] : [];
-  });
+  const presentIds = findPeersThatNeedVotes(self, peers).flatMap(
+    ({ id, isRecoverySource, lastServedList }) =>
+      !isRecoverySource && lastServedList && isSameQuorum(lastServedList, oldList) ? [id] : [],
+  );
   if (!hasQuorum(oldList, presentIds)) return false;
 
   // A peer that is not known to be empty, such as an unreachable peer, is assumed to vote. `emptyVotersAllowed` then admits the
@@ -75,12 +73,4 @@ function mayVoteAsAddedServer(self: WaitingPeer, peer: WaitingPeer, peers: PeerS
     peers.get(id)?.kind === 'waiting' && !isWaitingWithData(peers.get(id));
   const possibleVoterIds = configuredPeerIds(self).filter((id) => !isKnownToBeEmpty(id));
   return emptyVotersAllowed(oldList, self.configuredList, possibleVoterIds).includes(self.id);
-}
-
-/**
- * A recovery source of an earlier toolkit release authorizes no voters. Only its own writes must be kept, so it is treated
- * as an ensemble of one that has grown.
- */
-function oldListOf({ id, isRecoverySource, lastServedList }: WaitingPeer): QuorumConfig | undefined {
-  return isRecoverySource ? { voters: [id], observers: [], quorumLines: [] } : lastServedList;
 }

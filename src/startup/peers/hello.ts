@@ -1,7 +1,7 @@
 // Defines the hello: the line of JSON in which a waiting server describes its volume to a peer.
 //
 // Servers of different releases exchange hellos during an upgrade or a rollback, so field names and values must never
-// change. A new field must be optional, because earlier releases neither send nor read it.
+// change. A new field must be optional, because the last release neither sends nor reads it.
 
 import { zxidFromHex, zxidToHex } from '../../zookeeper/data/zxid.ts';
 import { parseIdentity, renderIdentity } from '../../zookeeper/ensemble-id.ts';
@@ -13,10 +13,7 @@ import type { WaitingPeer } from '../decision/state.ts';
 /** The wire format. `WaitingPeer` explains the fields, and `toWaitingPeer` maps their names. */
 export interface Hello {
   readonly id: number;
-  /**
-   * `lost` means that the volume has no data, although the ensemble is known to exist. Early releases of zk-bootstrap know
-   * only `empty`, and treat a peer that sends another value as a running server.
-   */
+  /** `lost` means that the volume has no data, although the ensemble is known to exist. */
   readonly volume: 'empty' | 'lost' | 'data';
   /** `decided` once the server has agreed to bootstrap a new ensemble and has recorded that on its volume. */
   readonly stage: 'waiting' | 'decided';
@@ -27,13 +24,12 @@ export interface Hello {
   /** True if an operator chose this volume as the data from which to recover the ensemble. */
   readonly isChosen?: boolean | undefined;
   /** The voters that the server knows to have agreed to the bootstrap. */
-  readonly seen?: readonly number[] | undefined;
+  readonly seen: readonly number[];
   readonly isStarting?: boolean | undefined;
   readonly lastWrite?: { readonly zxid: string; readonly time: string | null } | undefined;
   /** The ID of a peer that has run without this server, which makes the data on this volume stale. */
   readonly leftBy?: number | undefined;
-  // The remaining fields are optional additions. `toWaitingPeer` shows which `WaitingPeer` field each one carries.
-  readonly membershipMode?: MembershipMode | undefined;
+  readonly membershipMode: MembershipMode;
   readonly epoch?: number | undefined;
   readonly hasStoredList?: boolean | undefined;
   /** The version of the stored list in `kept` mode, in hexadecimal. */
@@ -71,7 +67,7 @@ export function buildHello(lists: MemberLists, self: WaitingPeer): EveryField<He
     members: formatMemberList(lists.members),
     last: lists.lastMembers ? formatMemberList(lists.lastMembers) : null,
     isChosen: self.isRecoverySource,
-    seen: self.preparedVoters ?? [],
+    seen: self.preparedVoters,
     isStarting: optionalFlag(self.isStarting),
     // Zxids are read from the log as signed numbers. `optionalLastWrite` omits a negative one, which no peer would accept.
     lastWrite:
@@ -125,42 +121,54 @@ export function encodeHello(hello: Hello): string {
   return `${JSON.stringify(hello)}\n`;
 }
 
-/** Returns undefined if the line is not a hello. Unknown fields and invalid optional fields are ignored. */
+/** Returns the sender's ID, even if the hello lacks a required field. Returns undefined if the line is not a hello. */
+export function readSenderId(line: string): number | undefined {
+  return optionalNumber(parseFields(line).id);
+}
+
+/** Returns undefined if a required field is missing or invalid. Unknown fields and invalid optional fields are ignored. */
 export function decodeHello(line: string): EveryField<Hello> | undefined {
-  try {
-    const json: Partial<Record<string, unknown>> = JSON.parse(line);
-    const { id, volume, stage } = json;
-    const members = optionalLines(json.members);
-    const isVolume = volume === 'empty' || volume === 'lost' || volume === 'data';
-    const isStage = stage === 'waiting' || stage === 'decided';
-    if (typeof id !== 'number' || !isVolume || !isStage || !members) return undefined;
-    return {
-      id,
-      volume,
-      stage,
-      members,
-      last: json.last === null ? null : optionalLines(json.last),
-      isChosen: optionalFlag(json.isChosen),
-      seen: optionalIds(json.seen),
-      isStarting: optionalFlag(json.isStarting),
-      lastWrite: optionalLastWrite(json.lastWrite),
-      leftBy: optionalNumber(json.leftBy),
-      membershipMode: membershipModes.find((mode) => mode === json.membershipMode),
-      epoch: optionalNumber(json.epoch),
-      hasStoredList: optionalFlag(json.hasStoredList),
-      keptVersion: isHexZxid(json.keptVersion) ? json.keptVersion : undefined,
-      mayHaveServed: optionalFlag(json.mayHaveServed),
-      isRestored: optionalFlag(json.isRestored),
-      discardsNewer: optionalFlag(json.discardsNewer),
-      lost: optionalIds(json.lost),
-      authorizedVoters: optionalIds(json.authorizedVoters),
-      replaces: optionalString(json.replaces),
-      replacedEpoch: optionalNumber(json.replacedEpoch),
-      identity: optionalString(json.identity),
-      proposal: optionalString(json.proposal),
-    };
-  } catch {
+  const json = parseFields(line);
+  const { id, volume, stage } = json;
+  const members = optionalLines(json.members);
+  const seen = optionalIds(json.seen);
+  const membershipMode = membershipModes.find((mode) => mode === json.membershipMode);
+  const isVolume = volume === 'empty' || volume === 'lost' || volume === 'data';
+  const isStage = stage === 'waiting' || stage === 'decided';
+  if (typeof id !== 'number' || !isVolume || !isStage || !members || !seen || !membershipMode)
     return undefined;
+  return {
+    id,
+    volume,
+    stage,
+    members,
+    last: json.last === null ? null : optionalLines(json.last),
+    isChosen: optionalFlag(json.isChosen),
+    seen,
+    isStarting: optionalFlag(json.isStarting),
+    lastWrite: optionalLastWrite(json.lastWrite),
+    leftBy: optionalNumber(json.leftBy),
+    membershipMode,
+    epoch: optionalNumber(json.epoch),
+    hasStoredList: optionalFlag(json.hasStoredList),
+    keptVersion: isHexZxid(json.keptVersion) ? json.keptVersion : undefined,
+    mayHaveServed: optionalFlag(json.mayHaveServed),
+    isRestored: optionalFlag(json.isRestored),
+    discardsNewer: optionalFlag(json.discardsNewer),
+    lost: optionalIds(json.lost),
+    authorizedVoters: optionalIds(json.authorizedVoters),
+    replaces: optionalString(json.replaces),
+    replacedEpoch: optionalNumber(json.replacedEpoch),
+    identity: optionalString(json.identity),
+    proposal: optionalString(json.proposal),
+  };
+}
+
+function parseFields(line: string): Partial<Record<string, unknown>> {
+  try {
+    return { ...JSON.parse(line) };
+  } catch {
+    return {};
   }
 }
 

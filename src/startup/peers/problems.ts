@@ -46,6 +46,7 @@ const causesByPriority = [
   'has-newer-data',
   // Precedes the advice to restart or recover, because the unresolved peers may be serving.
   'dns-failure',
+  'unsupported-peer',
   'unidentified',
   'running-quorum',
   'running-with-stored-list',
@@ -103,6 +104,7 @@ const buildFixes = (servers: string, mayLackPods: boolean): Record<RankedCause, 
   'has-newer-data':
     'run zk-member recover on that server instead; or, to discard the writes that only it has, run zk-member recover --discard-newer here',
   'dns-failure': dnsFix,
+  'unsupported-peer': `restart ${servers} with this server's image`,
   unidentified: `check that ${servers} are below ZK_MAX_CLIENT_CNXNS, list this server as a member, and accept its certificate; or restart them, so that they report their data`,
   'running-quorum': `wait for an election; if there is none, restart ${servers}, so that they report their data`,
   'running-with-stored-list': `restart ${servers} together, because a recovery with static membership replaces that list`,

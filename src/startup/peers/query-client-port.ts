@@ -22,13 +22,15 @@ import {
   type ServerStatus,
 } from '../../zookeeper/status.ts';
 import type { AbsenceCause, PeerState, ReportedVoters, ServingPeer } from '../decision/peer-state.ts';
-import { decodeHello, toWaitingPeer } from './hello.ts';
+import { decodeHello, readSenderId, toWaitingPeer } from './hello.ts';
 
 export type PortResult =
   | PeerState
   | { readonly kind: 'other-server'; readonly id: number; readonly electionPort?: number | undefined }
   /** A process accepted the connection, but did not answer. `cause` is reported if the peer turns out to be absent. */
   | { readonly kind: 'unanswered'; readonly cause: AbsenceCause; readonly reason: string };
+
+type HelloResult = Exclude<PortResult, { kind: 'unanswered' }>;
 
 /** A process answered `srvr`, but a later command got no reply. */
 const incomplete = { kind: 'incomplete' } as const;
@@ -53,12 +55,15 @@ export async function queryClientPort(send: Send, id: number, helloCommand: stri
 }
 
 /** Returns undefined if the reply is not a hello. */
-export function parseHelloReply(reply: Reply, expectedId: number): PortResult | undefined {
-  const hello = reply.kind === 'answer' ? decodeHello(reply.text) : undefined;
-  if (!hello) return undefined;
-  return hello.id === expectedId
+export function parseHelloReply(reply: Reply, expectedId: number): HelloResult | undefined {
+  const line = reply.kind === 'answer' ? reply.text : '';
+  const id = readSenderId(line);
+  if (id === undefined) return undefined;
+  if (id !== expectedId) return { kind: 'other-server', id };
+  const hello = decodeHello(line);
+  return hello
     ? { kind: 'waiting', peer: toWaitingPeer(hello) }
-    : { kind: 'other-server', id: hello.id };
+    : absent('unsupported-peer', 'is waiting, but its reply lacks a field that this release requires');
 }
 
 /** An unrecognized reply counts as a running server, because such a server may have data. */

@@ -130,9 +130,7 @@ async function findOnPeerPorts(
 ): Promise<PeerState | undefined> {
   const reply = await query.sendTo(serverPort)(query.helloCommand);
   const helloResult = parseHelloReply(reply, query.id);
-  if (helloResult?.kind === 'waiting') return helloResult;
-  const isOtherServer = helloResult !== undefined;
-  if (isOtherServer) return undefined;
+  if (helloResult) return helloResult.kind === 'other-server' ? undefined : helloResult;
   const isQuorumPortUnreachable = reply.kind === 'timeout' || reply.kind === 'unreachable';
   // An `unanswered` client port has accepted a connection, so the host may be up even if its quorum port is unreachable.
   const isHostDown = isQuorumPortUnreachable && clientPortResult.kind !== 'unanswered';

@@ -3,7 +3,7 @@
 // Any process can send a hello, so its content never affects the startup decision. A hello with new content only prompts
 // this server to query the sender at its configured address.
 
-import { decodeHello, encodeHello, type Hello } from './hello.ts';
+import { encodeHello, type Hello, readSenderId } from './hello.ts';
 import { Signal } from './signal.ts';
 
 const maxUnknownSendersLogged = 20;
@@ -57,7 +57,7 @@ export class Responder {
   /** Returns the reply to a line, or undefined to close the connection without a reply. */
   answer(line: string): string | undefined {
     const { localId, peerIds, answersUnknownSenders } = this.#options;
-    const senderId = decodeHello(line)?.id;
+    const senderId = readSenderId(line);
     if (senderId === undefined) return undefined;
     if (peerIds.includes(senderId)) return this.#answerPeer(senderId, line);
     // If the member list omits a peer's client port, this server tries its own port number. On a shared host, it then

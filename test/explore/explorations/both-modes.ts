@@ -296,21 +296,10 @@ export function commonExplorations(membership: 'static' | 'dynamic'): Readonly<R
       remedy: resyncIfRejected(1),
       maxRemedies: 0,
     },
-    'procedure: upgrade and rollback': {
+    'procedure: restart volumes without an identity': {
       setup: [...three, dropIdentity(1, 2, 3)],
-      budgets: [
-        [0, crash],
-        [1, dropIdentity()],
-      ],
+      budgets: [[0, crash]],
       procedure: [...rollingRestart(3), lose()],
-    },
-    'procedure: rollback after a recovery': {
-      setup: [...three, lose(2, 3), startAll, recoverFirst, startAll, settled],
-      budgets: [
-        [1, crash],
-        [2, dropIdentity()],
-      ],
-      procedure: [],
     },
     'procedure: resync a volume without an identity after a recovery': {
       setup: [

@@ -122,7 +122,7 @@ export const continueStartup = onServers(
   (state, server, product) => runStartup(state, product, server)[0]?.state,
 );
 
-/** Starts a server while it cannot reach any peer. That requires ZK_WAIT_FOR_QUORUM=false, or an earlier release. */
+/** Starts a server while it cannot reach any peer. That requires ZK_WAIT_FOR_QUORUM=false. */
 export const startIsolated = onServers('start isolated', (before, { id }, product) => {
   const pod = nextTemplate(before, id);
   const state = update(before, id, { pod: { ...pod, startsWithoutQuorum: true } });
@@ -315,8 +315,9 @@ export const clone = together(
   rename,
 );
 
+/** Another image's volume has no identity, and neither has a volume in one of the first stored formats. */
 export const dropIdentity = onServers(
-  'run a release without identities on',
+  'remove the identity of',
   (state, server, product) => server.jvm && update(state, server.id, product.withoutIdentity(server)),
 );
 

@@ -77,6 +77,7 @@ async function decideWith(
     configuredList,
     lastServedList: content === 'data' ? toQuorumConfig(parseMemberList(lastMembers), 1) : undefined,
     preparedVoters: [],
+    membershipMode: 'static',
   };
   const second: PeerState = { kind: 'waiting', peer: { ...self, id: 2, content: 'empty' } };
   const peers = new Map([

@@ -8,15 +8,12 @@
 // chose for the ensemble to continue from. A volume is superseded if another server has continued without it.
 
 import { describe, expect, it } from 'vitest';
-import { decideWithConfiguredList } from '../../../../src/startup/decision/configured-list.ts';
-import type { PeerState } from '../../../../src/startup/decision/peer-state.ts';
 import type { WaitingPeer } from '../../../../src/startup/decision/state.ts';
 import {
   absent,
   type DecisionCase,
   dataVolume,
   decideWithPeers,
-  emptyVolume,
   fiveVoters,
   fourVoters,
   leader,
@@ -122,24 +119,6 @@ describe('decideWithConfiguredList for a recovery source or a standalone volume'
     ],
   ])('%s', (_title, self, peers, expected) => {
     expect(decideWithPeers(self, ...peers)).toMatchObject(expected);
-  });
-
-  it("lets an empty voter vote for an earlier release's recovery source only if every quorum then includes the source", () => {
-    const sourceState = waitingWithData({ id: 1, isRecoverySource: true });
-    const decideAs = (
-      overrides: Partial<WaitingPeer>,
-      ...otherPeers: readonly (readonly [number, PeerState])[]
-    ) =>
-      decideWithConfiguredList({ ...emptyVolume, ...overrides }, new Map([[1, sourceState], ...otherPeers]));
-    expect(decideAs({ id: 2 }, [3, waiting()])).toEqual({ kind: 'vote-for-peer', id: 1 });
-    expect(decideAs({ id: 2, content: 'lost' }, [3, waiting()])).toEqual({ kind: 'vote-for-peer', id: 1 });
-    expect(decideAs({ id: 2 }, [3, absent]), 'the absent peer may have older data').toMatchObject(wait);
-    expect(decideAs({ id: 3 }, [2, waiting()])).toMatchObject(wait);
-    const emptyPeer = waiting({ configuredList: fourVoters });
-    expect(
-      decideAs({ id: 2, configuredList: fourVoters }, [3, emptyPeer], [4, emptyPeer]),
-      'the source has a different member list',
-    ).toMatchObject(wait);
   });
 });
 

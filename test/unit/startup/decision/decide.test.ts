@@ -108,7 +108,7 @@ describe.each([
         waitsFor('too-few-members', 2, 3),
       ],
       ['joins its ensemble', {}, [leader(originalIdentity), absent], join],
-      ['joins peers of an earlier release', {}, [leader(), absent], join],
+      ['joins peers without an identity', {}, [leader(), absent], join],
       ['is rejected by a newer ensemble', {}, [leader(unrelatedIdentity), absent], rejectedByNewerEnsemble],
       [
         'does not start alongside a running server of another ensemble',
@@ -232,6 +232,7 @@ describe.each([
             ...backup,
             replacedEnsembleId: originalIdentity.id,
             proposedIdentity: unrelatedIdentity,
+            replacedEpoch: 2,
           }),
           absent,
         ],

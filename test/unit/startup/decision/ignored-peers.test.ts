@@ -110,7 +110,7 @@ describe('a waiting peer', () => {
     [
       'is hidden from a recovered static ensemble if it has a stored list',
       recovered,
-      [oldMember({ hasStoredList: true })],
+      [oldMember({ hasStoredList: true, membershipMode: 'dynamic' })],
       'conflicting-data',
     ],
     ['is visible if it is a later standalone server', {}, [laterStandalone, absent], 'waiting'],

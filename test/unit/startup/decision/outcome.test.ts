@@ -47,12 +47,7 @@ describe('buildOutcome', () => {
       [leader(recoveredIdentity, { identity: originalIdentity }), follower(recoveredIdentity)],
       recoveredIdentity,
     ],
-    [
-      'keeps its identity alongside peers of an earlier release',
-      intactMember,
-      [leader(), absent],
-      originalIdentity,
-    ],
+    ['keeps its identity alongside peers that have none', intactMember, [leader(), absent], originalIdentity],
   ])('%s', (_title, self, peers, expected) => {
     expect(buildOutcome({ kind: 'start' }, localState(self), toPeerStates(peers)).identity).toEqual(expected);
   });

@@ -143,11 +143,7 @@ describe('an empty server 2 that cannot reach server 3', () => {
       { authorizedVoters: [2, 3] },
       'wait',
     ],
-    [
-      'waits if the source runs an older toolkit, which reports no authorized voters',
-      { authorizedVoters: undefined },
-      'wait',
-    ],
+    ['waits if the source reports no authorized voters', { authorizedVoters: undefined }, 'wait'],
   ])('%s', (_title, changes, kind) => {
     const sourcePeer = waiting({
       ...recoverySource,

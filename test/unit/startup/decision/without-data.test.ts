@@ -200,12 +200,6 @@ describe('a volume that is prepared for a bootstrap', () => {
       [running(), running(), waiting({ configuredList: oneHeavyVoter })],
       wait,
     ],
-    [
-      'starts alongside a peer of an earlier release, which records no voters',
-      { ...preparedVolume, preparedVoters: [2, 3] },
-      [waiting({ isPrepared: true, preparedVoters: undefined }), prepared(1)],
-      start,
-    ],
     ['joins a serving ensemble', preparedVolume, [serving(1, 2, 3), waiting()], { kind: 'join' }],
     [
       'waits while a peer is running with data from another list and a voter is absent',

@@ -47,6 +47,17 @@ describe('queryPeer', () => {
     expect(state).toMatchObject({ kind: 'absent', cause: 'down' });
   });
 
+  it.each(['seen', 'membershipMode'])(
+    'treats a waiting peer that omits %s as absent, not as running',
+    async (field) => {
+      const answers = {
+        [helloPrefix]: JSON.stringify({ ...hello, id: 2, [field]: undefined }),
+        srvr: notServing,
+      };
+      expect(await queryFakePeer(answers)).toMatchObject({ kind: 'absent', cause: 'unsupported-peer' });
+    },
+  );
+
   const srvr = (mode: string) => `Zookeeper version: 3.8.0\nMode: ${mode}\nNode count: 5\n`;
 
   it.each([
@@ -129,7 +140,7 @@ describe('queryPeer', () => {
           isRecoverySource: false,
           configuredList: { voters: [1], observers: [], quorumLines: [] },
           lastServedList: undefined,
-          preparedVoters: undefined,
+          preparedVoters: [],
         },
       },
     ],
@@ -200,7 +211,7 @@ describe('queryPeer', () => {
     expect(state).toMatchObject({ kind: 'waiting' });
   });
 
-  it('sends the hello in the format of earlier releases', async () => {
+  it('sends the hello as one line after its prefix', async () => {
     await using peer = await fakeServer(answering(''));
     await queryPeer({ id: 2, host: loopback, port: peer.port, electionPort: await closedPort() }, hello);
     expect(peer.received()).toContain(`zkbf${JSON.stringify(hello)}\n`);
