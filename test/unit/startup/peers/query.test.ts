@@ -9,6 +9,7 @@ import { helloPrefix } from '../../../../src/startup/peers/listener.ts';
 import { queryPeer, systemNetwork } from '../../../../src/startup/peers/query.ts';
 import { loopback } from '../../../../src/tools/local/servers/ports.ts';
 import { incompleteMessage } from '../../../../src/zookeeper/peer-ports.ts';
+import { publishedPath } from '../../../../src/zookeeper/published-state.ts';
 import type { Reply } from '../../../../src/zookeeper/status.ts';
 import { answering, closedPort, fakeServer } from '../../../support/fakes/fake-server.ts';
 import { helloFrom } from '../../../support/fixtures/hello.ts';
@@ -57,6 +58,25 @@ describe('queryPeer', () => {
       expect(await queryFakePeer(answers)).toMatchObject({ kind: 'absent', cause: 'unsupported-peer' });
     },
   );
+
+  it.each([
+    ['serves', { srvr: 'Mode: follower\n', conf: 'server.2=b:2:3\n' }, 'serving'],
+    ['has no quorum', { srvr: notServing }, 'running-without-quorum'],
+    [
+      'loses its quorum before conf',
+      { srvr: 'Mode: follower\n', conf: notServing },
+      'running-without-quorum',
+    ],
+  ])('reports when the pod of a peer that %s has settled', async (_title, answers, kind) => {
+    const path = publishedPath({
+      voters: [1, 2],
+      startedAs: 'same',
+      membershipMode: 'dynamic',
+      readyAtSeconds: 1_800_000_038,
+    });
+    const state = await queryFakePeer({ ...answers, envi: `java.class.path=${path}\n` });
+    expect(state).toMatchObject({ kind, readyAtSeconds: 1_800_000_038 });
+  });
 
   const srvr = (mode: string) => `Zookeeper version: 3.8.0\nMode: ${mode}\nNode count: 5\n`;
 
