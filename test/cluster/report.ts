@@ -108,6 +108,7 @@ export const scenarios = {
   'running-atomic-5': 'Five servers: `--atomic` times out during a healthy rollout',
   'running-rollback-takeover': 'With `migrateFrom`: roll back while the rollout replaces zk-1',
   'running-atomic-takeover': 'With `migrateFrom`: `--atomic` times out during a healthy rollout',
+  'node-upgrade': 'Drain and uncordon the node of each server in turn',
   'passes-degraded': 'zk-0 is not ready: an unchanged template, `OnDelete` and `diagnosticMode` pass',
   'passes-no-quorum': 'No quorum: an upgrade and a rollback pass',
   'passes-single': 'One server: an upgrade and a rollback pass',

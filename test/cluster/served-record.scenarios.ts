@@ -1,6 +1,6 @@
 // Deletes every PVC of a release, and follows each way out that the waiting servers print.
 import { describe, expect } from 'vitest';
-import { readSectionLines } from '../support/documents/blocks.ts';
+import { readSectionCode } from '../support/documents/blocks.ts';
 import { chart } from '../support/kubernetes/manifests.ts';
 import { holdsThroughout, until } from '../support/process/poll.ts';
 import { Release } from './release.ts';
@@ -135,11 +135,12 @@ describe.each([1, 3] as const)('a release of size %i', (servers) => {
     async () => {
       const { clear } = await loseAllVolumes();
       const { nodeName } = (await release.namespace.pod('zk-0')).spec;
-      const [drain = ''] = readSectionLines('docs/kubernetes.md', 'Drain a node', 'kubectl');
+      const [loop = ''] = readSectionCode('docs/kubernetes.md', 'Drain a node');
+      const [drain = ''] = /kubectl drain [^&]+/.exec(loop) ?? [];
       const label = `drained=${release.namespace.name}`;
       await kubectl('label', 'pod/zk-0', label);
       const { status, text } = await release.namespace.tryShell(
-        `${drain.replace('NODE', nodeName)} --pod-selector=${label} --dry-run=server --timeout=5s`,
+        `${drain.replace('$node', nodeName)} --pod-selector=${label} --dry-run=server --timeout=5s`,
       );
       expect(status === 0, text).toBe(servers === 1);
 

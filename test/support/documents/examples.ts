@@ -88,7 +88,7 @@ export const exampleTests: Readonly<Record<string, Readonly<Record<string, reado
     'Roll back': [restricted, plain, plain],
     'Halt a rollout': ['test/cluster/running-rollout.scenarios.ts'],
     'Expand the volumes': [clientSide, clientSide],
-    'Drain a node': ['test/cluster/served-record.scenarios.ts'],
+    'Drain a node': ['test/cluster/node-upgrade.scenarios.ts'],
     'Inspect a volume': [clientSide],
     Uninstall: [clientSide, plain, clientSide],
   },
