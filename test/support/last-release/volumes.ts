@@ -32,6 +32,7 @@ export const dynamicCommits = [
   '826e7303',
   '7f9e93b8',
   'a652d043',
+  '58d1f931',
 ] as const;
 
 /** One commit for each stored format, oldest first. */
