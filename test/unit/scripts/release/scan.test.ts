@@ -15,7 +15,7 @@ const tools = {
   git: 'if [ "$1" = describe ]; then echo v1.2.3; else echo 0123456789abcdef0123456789abcdef01234567; fi',
   docker: 'if [ "$1" = login ]; then cat >/dev/null; fi',
   syft: `for word; do :; done
-    echo '{"source":"'$2'","components":[{"name":"node"},{"name":"yargs"}]}' >"\${word#--output=*=}"`,
+    echo '{"source":"'$2'","components":[{"name":"node"},{"name":"libatomic1"},{"name":"yargs"}]}' >"\${word#--output=*=}"`,
   grype: `if grep -q rebuilt "\${1#sbom:}"; then echo "$REBUILT"; else echo "$PUBLISHED"; fi`,
 };
 
