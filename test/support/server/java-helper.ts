@@ -2,7 +2,7 @@
 import { readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { current, zookeeperJars } from './zookeeper-jars.ts';
+import { current, snappyJar, zookeeperJars } from './zookeeper-jars.ts';
 
 export interface JavaHelper<Answer> extends Disposable {
   query(line: string): Promise<Answer>;
@@ -18,12 +18,9 @@ export async function startJavaHelper<Answer>(
   const releaseJars = readdirSync(directory)
     .filter((jar) => !/logback|log4j|reload4j/.test(jar))
     .map((jar) => join(directory, jar));
-  const classPath = [
-    ...releaseJars,
-    '/usr/share/java/metrics-core.jar',
-    '/usr/share/java/snappy-java.jar',
-    ...jars,
-  ].join(':');
+  const classPath = [...releaseJars, '/usr/share/java/metrics-core.jar', await snappyJar(), ...jars].join(
+    ':',
+  );
   const flags = ['-Xmx256m', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC', ...properties, '-cp', classPath];
   const jvm = execa('java', [...flags, join(import.meta.dirname, '../../server/java', `${name}.java`)], {
     buffer: { stdout: false },

@@ -7,7 +7,7 @@ import type { Ports } from '../../../src/tools/local/document.ts';
 import { freePorts } from '../process/free-port.ts';
 import { run } from '../process/run.ts';
 import { ServerProcess } from './server-process.ts';
-import { zookeeperJars } from './zookeeper-jars.ts';
+import { snappyJar, zookeeperJars } from './zookeeper-jars.ts';
 
 class JvmServer extends ServerProcess {
   readonly port: number;
@@ -34,7 +34,7 @@ export interface JvmServers extends AsyncDisposable {
 const jetty = ['http', 'io', 'security', 'server', 'servlet', 'util', 'util-ajax'].map(
   (name) => `jetty9-${name}`,
 );
-const undeclaredJars = ['metrics-core', 'snappy-java', 'servlet-api', ...jetty]
+const undeclaredJars = ['metrics-core', 'servlet-api', ...jetty]
   .map((name) => `/usr/share/java/${name}.jar`)
   .join(':');
 
@@ -51,7 +51,7 @@ export async function startServers(
   configurations: readonly Configuration[],
   { observers = [] as readonly number[], jvmFlags = [] as readonly string[], distinctAddresses = false } = {},
 ): Promise<JvmServers> {
-  const jars = await zookeeperJars(release);
+  const classPath = `${await zookeeperJars(release)}/*:${await snappyJar()}:${undeclaredJars}`;
   const directory = mkdtempSync(join(tmpdir(), 'zk-bootstrap-test-'));
   const allPorts = await freePorts(Math.max(configurations.length, 2));
   const endpoints = allPorts.map((ports, index) =>
@@ -85,7 +85,7 @@ export async function startServers(
     const server = new JvmServer(
       `server ${index + 1}`,
       endpoints[index]?.client ?? 0,
-      javaArgs(jars, file, jvmFlags),
+      javaArgs(classPath, file, jvmFlags),
     );
     server.start();
     return server;
@@ -109,10 +109,10 @@ function memberLines(endpoints: readonly Endpoint[], observers: readonly number[
   });
 }
 
-function javaArgs(jars: string, configFile: string, jvmFlags: readonly string[]): readonly string[] {
+function javaArgs(classPath: string, configFile: string, jvmFlags: readonly string[]): readonly string[] {
   const flags = ['-Xmx128m', '-XX:TieredStopAtLevel=1', '-Dzookeeper.jmx.log4j.disable=true', ...jvmFlags];
   const main = 'org.apache.zookeeper.server.quorum.QuorumPeerMain';
-  return [...flags, '-cp', `${jars}/*:${undeclaredJars}`, main, configFile];
+  return [...flags, '-cp', classPath, main, configFile];
 }
 
 /** Waits until the output of zk-ok with these arguments matches the pattern. */

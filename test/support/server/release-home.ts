@@ -3,15 +3,13 @@ import { cpSync, mkdirSync, readdirSync, symlinkSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { isAtLeast } from '../../../src/zookeeper/version.ts';
 import { findLocalZooKeeper } from './installed-zookeeper.ts';
-import { releases, zookeeperJars } from './zookeeper-jars.ts';
+import { releases, snappyJar, zookeeperJars } from './zookeeper-jars.ts';
 
 /** Supplies logback to 3.9 and later, which use it without declaring the dependency. */
 const logbackRelease = releases.find((release) => release.startsWith('3.8.')) ?? '';
 
 // ZooKeeper 3.6 and later need these jars without declaring them. Debian's zookeeper package installs them.
-const undeclaredJars = ['metrics-core', 'snappy-java', 'commons-cli'].map(
-  (name) => `/usr/share/java/${name}.jar`,
-);
+const undeclaredJars = ['metrics-core', 'commons-cli'].map((name) => `/usr/share/java/${name}.jar`);
 
 /** Creates the installation in a subdirectory of `directory`, and returns its path. */
 export async function releaseHome(release: string, directory: string): Promise<string> {
@@ -21,7 +19,7 @@ export async function releaseHome(release: string, directory: string): Promise<s
   const home = join(directory, release);
   mkdirSync(join(home, 'lib'), { recursive: true });
   cpSync(join(scripts, 'bin'), join(home, 'bin'), { recursive: true, verbatimSymlinks: true });
-  for (const path of [...jars, ...logging, ...undeclaredJars])
+  for (const path of [...jars, ...logging, await snappyJar(), ...undeclaredJars])
     symlinkSync(path, join(home, 'lib', basename(path)));
   return home;
 }

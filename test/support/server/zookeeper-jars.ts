@@ -38,6 +38,14 @@ export function zookeeperJars(release: string): Promise<string> {
   return mavenJars(`zookeeper/${release}`, artifacts);
 }
 
+const snappyVersion = '1.1.10.13';
+
+/** Debian's snappy-java has a separate native library, which only Debian's own Java finds. Maven's contains the library. */
+export async function snappyJar(): Promise<string> {
+  const name = `snappy-java-${snappyVersion}`;
+  return join(await mavenJars(name, [`org.xerial.snappy:snappy-java:${snappyVersion}`]), `${name}.jar`);
+}
+
 /** Returns a cache directory with the artifacts and their dependencies, and downloads it atomically if it is missing. */
 export async function mavenJars(name: string, artifacts: readonly string[]): Promise<string> {
   const directory = join(cacheDirectory, name);
