@@ -1,4 +1,4 @@
-// Usage: npm run chaos -- --rounds 200 [--release 3.8.6] [--seed N] [--only CLASS] [--keep DIRECTORY]
+// Usage: npm run chaos -- --rounds 200 [--release 3.8.8] [--seed N] [--only CLASS] [--keep DIRECTORY]
 //
 // Injects failures and operator mistakes into ensembles of three voters, five voters, and three voters with an observer,
 // while a client writes. After each round it compares all replicas and looks up every acknowledged write. It prints totals

@@ -1,4 +1,4 @@
-// Usage: node test/chaos/membership.ts [--release 3.8.6] [--rounds 200] [--seed 1] [--keep DIRECTORY]
+// Usage: node test/chaos/membership.ts [--release 3.8.8] [--rounds 200] [--seed 1] [--keep DIRECTORY]
 //
 // Scales an ensemble at random under a write load. Meanwhile, servers crash, freeze, drop packets, suffer one-way partitions
 // and lose their volumes; helpers and leaving servers are killed; and the API server sometimes replies incorrectly.

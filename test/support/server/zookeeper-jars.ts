@@ -8,8 +8,8 @@ import { releases as listed } from '../../../src/tools/local/release/jars.ts';
 import { isAtLeast } from '../../../src/zookeeper/version.ts';
 import { installPackages } from './debian-packages.ts';
 
-/** The newest release of each line that zk-local supports. 3.8.6 replaces 3.8.7, whose parent POM is not on Maven Central. */
-export const releases = Object.keys(listed).map((release) => (release === '3.8.7' ? '3.8.6' : release));
+/** The newest release of each line that zk-local supports. */
+export const releases = Object.keys(listed);
 
 /** The release from the same line as the container image. */
 export const current = releases.find((release) => release.startsWith('3.9.')) ?? '';

@@ -106,7 +106,7 @@ export const releases: Readonly<Record<string, Readonly<Record<string, string>>>
     'org/xerial/snappy/snappy-java/1.1.10.5/snappy-java-1.1.10.5.jar':
       '0f3f1857ed33116583f480b4df5c0218836c47bfbc9c6221c0d73f356decf37b',
   },
-  '3.8.7': {
+  '3.8.8': {
     'ch/qos/logback/logback-classic/1.3.15/logback-classic-1.3.15.jar':
       '06c68fb7468143c3c6512d13bb8eb6676724b019330de3a5ab493e267dde2084',
     'ch/qos/logback/logback-core/1.3.15/logback-core-1.3.15.jar':
@@ -115,26 +115,26 @@ export const releases: Readonly<Record<string, Readonly<Record<string, string>>>
       '4aa4ca48f3dfd30b78220b7881d8cb93eac4093ec94361b6befa9487998a550b',
     'io/dropwizard/metrics/metrics-core/4.1.12.1/metrics-core-4.1.12.1.jar':
       'cec34936faa625039f4e46123eccaa10a9eb9d9a40c6075830cd81330e259cf9',
-    'io/netty/netty-buffer/4.1.130.Final/netty-buffer-4.1.130.Final.jar':
-      '00a522b67ea35cb7b4dd9cf27f85c6c58f5e306785aa045302e5f6b2d4944a87',
-    'io/netty/netty-codec/4.1.130.Final/netty-codec-4.1.130.Final.jar':
-      '52636bc29bd62120b97bbe5d1d21eab9b1cb2bef8efbb54d2221c5f3fa08d8cd',
-    'io/netty/netty-common/4.1.130.Final/netty-common-4.1.130.Final.jar':
-      '53921f28dd5a352b1bed0e1cbcc54d013dc60ffebeae9b2b1e53eabef317e581',
-    'io/netty/netty-handler/4.1.130.Final/netty-handler-4.1.130.Final.jar':
-      '98c78ec187ca30a4b9775bf6f632f5c9929db6bf06a60e6971f945813880ca0f',
-    'io/netty/netty-resolver/4.1.130.Final/netty-resolver-4.1.130.Final.jar':
-      '48c5b218a89d184e1b601d46433957f515fcefdb4464182b1348bce4f5a18f35',
-    'io/netty/netty-transport-classes-epoll/4.1.130.Final/netty-transport-classes-epoll-4.1.130.Final.jar':
-      '1c352508d70aca1ccc3068daac907ad1e9d8dc68b07148d57426730bf0d0c8b6',
-    'io/netty/netty-transport-native-unix-common/4.1.130.Final/netty-transport-native-unix-common-4.1.130.Final.jar':
-      'cf5efc4168597d7cd14695b469418cac2a1134533f9a0c82ef0538d796fd39e1',
-    'io/netty/netty-transport/4.1.130.Final/netty-transport-4.1.130.Final.jar':
-      '1bf573266d271f856705a9984d25449c56a1d73c02a16af12033ceccfe555dbb',
-    'org/apache/zookeeper/zookeeper-jute/3.8.7/zookeeper-jute-3.8.7.jar':
-      'a4980a3cd8fe0b4640326ccb4048556de66a34d0ed0c12a2380df7315de15b36',
-    'org/apache/zookeeper/zookeeper/3.8.7/zookeeper-3.8.7.jar':
-      'fd12731eecb5d3ace48fa25f0141f011bcb13273b5dca301ff15d5409bd52a91',
+    'io/netty/netty-buffer/4.1.138.Final/netty-buffer-4.1.138.Final.jar':
+      '5bef3ea2b9e80c5e8d03151ca1609bd75fd1e264863bf3e2f8d538392c0f2c38',
+    'io/netty/netty-codec/4.1.138.Final/netty-codec-4.1.138.Final.jar':
+      '21b9b7717da9ed7034c7a9ef4fcea4a08825e8f52d775da4d898364edf99327f',
+    'io/netty/netty-common/4.1.138.Final/netty-common-4.1.138.Final.jar':
+      'b4ebb8fa44cd5790731928a83fd0f25a530e41c407c093bef4a0196db30b693f',
+    'io/netty/netty-handler/4.1.138.Final/netty-handler-4.1.138.Final.jar':
+      'a79fb814e029db17da82baea25a0340172af2c59f107fd20b394c1fa28680f21',
+    'io/netty/netty-resolver/4.1.138.Final/netty-resolver-4.1.138.Final.jar':
+      '50c338a0e5c9997513e738f0fcb47d579a9e8852d317ba367f5d141e210187c0',
+    'io/netty/netty-transport-classes-epoll/4.1.138.Final/netty-transport-classes-epoll-4.1.138.Final.jar':
+      'a3caf181f3af1665a7cd8b5d409ffe425308da49bf9297482df3942411a7707c',
+    'io/netty/netty-transport-native-unix-common/4.1.138.Final/netty-transport-native-unix-common-4.1.138.Final.jar':
+      '8d1ada8f185d6f6da4cd79f9daeef39f1db49908cfec8bc2a1fb602458aa2341',
+    'io/netty/netty-transport/4.1.138.Final/netty-transport-4.1.138.Final.jar':
+      '6c064c1cae4d410b920abfc07959a49db1b4778a9547614373e97d31cab0cad6',
+    'org/apache/zookeeper/zookeeper-jute/3.8.8/zookeeper-jute-3.8.8.jar':
+      'c4f0e40a94b13c929b46418f7c64db47528c63d3ff1710106e4a3198059f372b',
+    'org/apache/zookeeper/zookeeper/3.8.8/zookeeper-3.8.8.jar':
+      'f8d5ab88c4922f2808b1ac3ac7f0788045f8fdd0ae0521e72910e99fd305d702',
     'org/slf4j/slf4j-api/2.0.13/slf4j-api-2.0.13.jar':
       'e7c2a48e8515ba1f49fa637d57b4e2f590b3f5bd97407ac699c3aa5efb1204a9',
     'org/xerial/snappy/snappy-java/1.1.10.5/snappy-java-1.1.10.5.jar':
