@@ -6,7 +6,7 @@ import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
- * A JUnit 5 extension that passes the connect string to each test method with a String parameter. Enable it with
+ * A JUnit Jupiter extension that passes the connect string to each test method with a String parameter. Enable it with
  * {@code @ExtendWith(ZooKeeperEnsemble.class)}. All tests share one ensemble, which stops when the JVM exits.
  */
 public class ZooKeeperEnsemble implements ParameterResolver {

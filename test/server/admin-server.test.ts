@@ -14,9 +14,9 @@ const canary = 'made-up-value';
 
 /** ZooKeeper's POM leaves out the AdminServer's libraries. */
 function adminServerJars(release: string): Promise<string> {
-  const jackson = 'com.fasterxml.jackson.core:jackson-databind:2.15.2';
+  const jackson = 'com.fasterxml.jackson.core:jackson-databind:2.23.1';
   return isAtLeast(release, '3.10.0')
-    ? mavenJars('jetty-12', ['org.eclipse.jetty.ee10:jetty-ee10-servlet:12.1.12', jackson])
+    ? mavenJars('jetty-12', ['org.eclipse.jetty.ee10:jetty-ee10-servlet:12.1.16', jackson])
     : mavenJars('jetty-9', ['org.eclipse.jetty:jetty-servlet:9.4.58.v20250814', jackson]);
 }
 

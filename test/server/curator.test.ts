@@ -12,7 +12,7 @@ const source = join(import.meta.dirname, 'java/CuratorWriter.java');
 it('keeps the session through three leader restarts and scaling from 3 to 5 to 3 over TLS', {
   timeout: 400_000,
 }, async () => {
-  const jars = await mavenJars('curator/5.9.0', ['org.apache.curator:curator-framework:5.9.0']);
+  const jars = await mavenJars('curator', ['org.apache.curator:curator-framework:5.9.0']);
   await using sandbox = createSandbox();
   const started = await sandbox.run(['--detach', '--json', '--membership=dynamic', '--tls']);
   expect(started.status, started.stderr).toBe(0);

@@ -4,14 +4,13 @@ import { mavenJars } from '../server/zookeeper-jars.ts';
 
 const applications = {
   solr: ['org.apache.solr:solr-core:9.10.1', 'org.apache.solr:solr-test-framework:9.10.1'],
-  kafka: ['org.apache.kafka:kafka_2.13:3.9.1', 'org.slf4j:slf4j-jdk14:1.7.36'],
+  kafka: ['org.apache.kafka:kafka_2.13:3.9.2', 'org.slf4j:slf4j-jdk14:1.7.36'],
   curator: ['org.apache.curator:curator-recipes:5.9.0'],
 } as const;
 
 /** Returns the flags for a small JVM with the application on its class path. */
 export async function applicationFlags(name: keyof typeof applications): Promise<readonly string[]> {
-  const artifacts = applications[name];
-  const jars = await mavenJars(`applications/${artifacts[0].replaceAll(':', '-')}`, artifacts);
+  const jars = await mavenJars(`applications/${name}`, applications[name]);
   return ['-Xmx384m', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1', '-cp', `${jars}/*`];
 }
 

@@ -4,7 +4,7 @@ import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { installJavaTools } from '../server/zookeeper-jars.ts';
 
-const version = '1.13.4';
+const version = '6.1.3';
 
 /** Returns the path of the jar, and downloads it if it is missing. */
 export async function junitConsole(): Promise<string> {

@@ -1,11 +1,12 @@
 // Lists the ZooKeeper releases under test, and downloads their jars from Maven Central into .cache.
-import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { hash } from 'node:crypto';
+import { existsSync, mkdirSync, mkdtempDisposableSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { findExecutable } from '../../../src/base/exec.ts';
 import { releases as listed } from '../../../src/tools/local/release/jars.ts';
 import { isAtLeast } from '../../../src/zookeeper/version.ts';
+import { cachePath } from '../cache.ts';
 import { installPackages } from './debian-packages.ts';
 
 /** The newest release of each line that zk-local supports. */
@@ -23,12 +24,10 @@ export function releaseMatrix(...lines: readonly string[]): readonly string[] {
 }
 
 // The parser only checks that the provider class exists, so one version works for every line that has metrics.
-const metricsProvider = '3.9.4';
+const metricsProvider = '3.9.7';
 const nettyForTls = ['netty-handler', 'netty-transport-classes-epoll'].map(
   (name) => `io.netty:${name}:4.1.138.Final`,
 );
-
-const cacheDirectory = fileURLToPath(new URL('../../../.cache', import.meta.url));
 
 export function zookeeperJars(release: string): Promise<string> {
   const artifacts = [`zookeeper:${release}`];
@@ -42,25 +41,21 @@ const snappyVersion = '1.1.10.13';
 
 /** Debian's snappy-java has a separate native library, which only Debian's own Java finds. Maven's contains the library. */
 export async function snappyJar(): Promise<string> {
-  const name = `snappy-java-${snappyVersion}`;
-  return join(await mavenJars(name, [`org.xerial.snappy:snappy-java:${snappyVersion}`]), `${name}.jar`);
+  const directory = await mavenJars('snappy', [`org.xerial.snappy:snappy-java:${snappyVersion}`]);
+  return join(directory, `snappy-java-${snappyVersion}.jar`);
 }
 
-/** Returns a cache directory with the artifacts and their dependencies, and downloads it atomically if it is missing. */
+/** Returns a cache directory with the artifacts and their dependencies. Its name changes with any artifact's version. */
 export async function mavenJars(name: string, artifacts: readonly string[]): Promise<string> {
-  const directory = join(cacheDirectory, name);
+  const directory = cachePath(`${name}-${hash('sha256', artifacts.join()).slice(0, 8)}`);
   if (existsSync(directory)) return directory;
   await installJavaTools();
   mkdirSync(dirname(directory), { recursive: true });
-  const staging = mkdtempSync(`${directory}-`);
-  try {
-    writeFileSync(join(staging, 'pom.xml'), pom(artifacts));
-    const options = ['-q', '-B', 'dependency:copy-dependencies', '-DincludeScope=runtime'];
-    await execa('mvn', [...options, `-DoutputDirectory=${staging}/jars`], { cwd: staging, all: true });
-    if (!existsSync(directory)) renameSync(join(staging, 'jars'), directory);
-  } finally {
-    rmSync(staging, { recursive: true, force: true });
-  }
+  using staging = mkdtempDisposableSync(`${directory}-`);
+  writeFileSync(join(staging.path, 'pom.xml'), pom(artifacts));
+  const options = ['-q', '-B', 'dependency:copy-dependencies', '-DincludeScope=runtime'];
+  await execa('mvn', [...options, `-DoutputDirectory=${staging.path}/jars`], { cwd: staging.path, all: true });
+  if (!existsSync(directory)) renameSync(join(staging.path, 'jars'), directory);
   return directory;
 }
 
