@@ -2,7 +2,7 @@
 import { existsSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
-import { installJavaTools } from '../server/zookeeper-jars.ts';
+import { requireJavaTools } from '../server/java.ts';
 
 const version = '6.1.3';
 
@@ -11,7 +11,7 @@ export async function junitConsole(): Promise<string> {
   const directory = fileURLToPath(new URL('../../../.cache', import.meta.url));
   const jar = `${directory}/junit-platform-console-standalone-${version}.jar`;
   if (existsSync(jar)) return jar;
-  await installJavaTools();
+  requireJavaTools();
   const artifact = `org.junit.platform:junit-platform-console-standalone:${version}`;
   await execa('mvn', [
     '-q',

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { isAtLeast } from '../../../src/zookeeper/version.ts';
-import { installJavaTools } from '../server/zookeeper-jars.ts';
+import { requireJavaTools } from '../server/java.ts';
 
 /** One release from each minor version that supports the Prometheus provider. */
 export const releases = ['3.6.4', '3.7.2', '3.8.6', '3.9.5', '3.10.0'] as const;
@@ -34,7 +34,7 @@ export async function metricsJars(release: Release): Promise<string> {
     throw new Error(
       `expected the jars of ZooKeeper ${release} in ${directory}: copy lib/ of its release archive there`,
     );
-  await installJavaTools();
+  requireJavaTools();
   mkdirSync(cache, { recursive: true });
   const staging = mkdtempSync(`${directory}-`);
   try {

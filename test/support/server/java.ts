@@ -1,6 +1,7 @@
 // Finds the installed Java runtimes. Each Java release creates and rejects class archives differently.
 import { readdirSync, realpathSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { findExecutable } from '../../../src/base/exec.ts';
 import { findInstallation } from '../../../src/zookeeper/installation.ts';
 
 export interface JavaRuntime {
@@ -10,6 +11,16 @@ export interface JavaRuntime {
 }
 
 const jvmDirectory = '/usr/lib/jvm';
+
+/** The tests install neither tool, because a distribution's default packages are older. */
+export function requireJavaTools(): void {
+  const { PATH } = process.env;
+  const release = findInstallation(undefined, { PATH }).java?.release ?? 0;
+  if (release >= 25 && ['javac', 'mvn'].every((name) => findExecutable(name, PATH))) return;
+  throw new Error(
+    'these tests need JDK 25 or later, and Maven\n  fix: install JDK 25 and Maven 3.10, and put them first on PATH',
+  );
+}
 
 /** Returns one runtime per feature release, oldest first. */
 export function javaRuntimes(): readonly JavaRuntime[] {

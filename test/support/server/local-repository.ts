@@ -9,7 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { renderPom } from '../../../src/tools/local/release/maven.ts';
 import { listJars } from '../../../src/tools/local/release/versions.ts';
-import { installJavaTools } from './zookeeper-jars.ts';
+import { requireJavaTools } from './java.ts';
 
 export interface Repository extends AsyncDisposable {
   readonly url: string;
@@ -46,7 +46,7 @@ export async function localRepository(
 async function downloadJars(version: string): Promise<string> {
   const directory = fileURLToPath(new URL(`../../../.cache/maven-${version}`, import.meta.url));
   if (existsSync(directory)) return directory;
-  await installJavaTools();
+  requireJavaTools();
   const staging = mkdtempSync(`${directory}-`);
   try {
     const outputDirectory = (path: string) => join(staging, 'jars', path, '..');

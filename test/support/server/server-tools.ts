@@ -6,10 +6,12 @@ import { layOutDebianPackage } from '../../../src/tools/local/release/find.ts';
 import { temporaryDirectory } from '../process/run.ts';
 import { cacheWithArchive } from './class-archives.ts';
 import { installPackages } from './debian-packages.ts';
+import { requireJavaTools } from './java.ts';
 import { releaseHome } from './release-home.ts';
-import { current, installJavaTools } from './zookeeper-jars.ts';
+import { current } from './zookeeper-jars.ts';
 
 export async function setup(): Promise<void> {
+  requireJavaTools();
   const isInstalled = {
     zookeeper: existsSync('/usr/share/zookeeper/bin/zkServer.sh'),
     'liblogback-java': existsSync('/usr/share/java/logback-classic.jar'),
@@ -18,7 +20,6 @@ export async function setup(): Promise<void> {
   };
   const missing = Object.entries(isInstalled).flatMap(([name, installed]) => (installed ? [] : [name]));
   if (missing.length > 0) await installPackages(missing);
-  await installJavaTools();
   using directory = temporaryDirectory();
   await cacheWithArchive(layOutDebianPackage(directory.path));
   await cacheWithArchive(await releaseHome(current, directory.path));

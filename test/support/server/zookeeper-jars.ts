@@ -3,11 +3,10 @@ import { hash } from 'node:crypto';
 import { existsSync, mkdirSync, mkdtempDisposableSync, renameSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { execa } from 'execa';
-import { findExecutable } from '../../../src/base/exec.ts';
 import { releases as listed } from '../../../src/tools/local/release/jars.ts';
 import { isAtLeast } from '../../../src/zookeeper/version.ts';
 import { cachePath } from '../cache.ts';
-import { installPackages } from './debian-packages.ts';
+import { requireJavaTools } from './java.ts';
 
 /** The newest release of each line that zk-local supports. */
 export const releases = Object.keys(listed);
@@ -49,12 +48,15 @@ export async function snappyJar(): Promise<string> {
 export async function mavenJars(name: string, artifacts: readonly string[]): Promise<string> {
   const directory = cachePath(`${name}-${hash('sha256', artifacts.join()).slice(0, 8)}`);
   if (existsSync(directory)) return directory;
-  await installJavaTools();
+  requireJavaTools();
   mkdirSync(dirname(directory), { recursive: true });
   using staging = mkdtempDisposableSync(`${directory}-`);
   writeFileSync(join(staging.path, 'pom.xml'), pom(artifacts));
   const options = ['-q', '-B', 'dependency:copy-dependencies', '-DincludeScope=runtime'];
-  await execa('mvn', [...options, `-DoutputDirectory=${staging.path}/jars`], { cwd: staging.path, all: true });
+  await execa('mvn', [...options, `-DoutputDirectory=${staging.path}/jars`], {
+    cwd: staging.path,
+    all: true,
+  });
   if (!existsSync(directory)) renameSync(join(staging.path, 'jars'), directory);
   return directory;
 }
@@ -77,10 +79,4 @@ ${dependencies}
 function coordinates(artifact: string): string {
   const [version, name, group = 'org.apache.zookeeper'] = artifact.split(':').reverse();
   return `<groupId>${group}</groupId><artifactId>${name}</artifactId><version>${version}</version>`;
-}
-
-/** Installs mvn, javac and java if any is missing. This requires root on Debian or Ubuntu. */
-export async function installJavaTools(): Promise<void> {
-  const isMissing = (name: string) => !findExecutable(name, process.env.PATH);
-  if (['mvn', 'javac', 'java'].some(isMissing)) await installPackages(['maven', 'default-jdk-headless']);
 }
