@@ -10,7 +10,7 @@ const workflows = readdirSync(`${root}/.github/workflows`);
 const readWorkflow = (name: string) => parse(readFileSync(`${root}/.github/workflows/${name}.yml`, 'utf8'));
 
 it('the workflows pass actionlint without findings', async () => {
-  const actionlint = 'github.com/rhysd/actionlint/cmd/actionlint@v1.7.7';
+  const actionlint = 'github.com/rhysd/actionlint/cmd/actionlint@v1.7.12';
   const files = workflows.map((name) => `.github/workflows/${name}`);
   // stderr is not compared, because Go reports its downloads there on the first run.
   const { stdout, stderr, exitCode } = await execa('go', ['run', actionlint, '-no-color', ...files], {
