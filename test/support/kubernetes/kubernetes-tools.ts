@@ -58,7 +58,7 @@ const oldestHelm: Tool = {
 
 const sources = fileURLToPath(new URL('tools', import.meta.url));
 const readSource = (file: string): string => readFileSync(join(sources, file), 'utf8');
-const prometheusOperator = 'github.com/prometheus-operator/prometheus-operator@v0.85.0';
+const prometheusOperator = 'github.com/prometheus-operator/prometheus-operator@v0.96.0';
 const definitions = ['servicemonitors', 'prometheusrules'].map(
   (kind) => `monitoring.coreos.com_${kind}.yaml`,
 );
@@ -124,7 +124,7 @@ async function obtain(tool: Tool): Promise<string> {
     const create = ['create', '--yes', '--prefix', prefix, '--override-channels', '--channel', 'conda-forge'];
     const { failed } = await execa('micromamba', [...create, tool.condaPackage], { reject: false });
     if (!failed) return;
-    requireCommand('go', `install ${name} (${tool.condaPackage}), or micromamba, or Go 1.26 or later`);
+    requireCommand('go', `install ${name} (${tool.condaPackage}), or micromamba, or Go 1.27`);
     console.error(`compiling ${name}; this takes several minutes, once`);
     const flags = ['-trimpath', '-buildvcs=false', '-ldflags=-s -w'];
     await execa('go', ['install', ...flags, tool.goPackage], {
@@ -136,13 +136,13 @@ async function obtain(tool: Tool): Promise<string> {
 }
 
 async function installPythonPackages(directory: string): Promise<void> {
-  requireCommand('python3', 'install Python 3 with pip');
+  requireCommand('python3', 'install Python 3.15 with pip');
   const flags = ['--quiet', '--disable-pip-version-check', '--target', directory];
   await execa('python3', ['-m', 'pip', 'install', ...flags, '-r', join(sources, 'requirements.txt')]);
 }
 
 async function downloadCustomResources(directory: string): Promise<void> {
-  requireCommand('go', 'install Go, which downloads the Prometheus Operator CRDs');
+  requireCommand('go', 'install Go 1.27, which downloads the Prometheus Operator CRDs');
   const { stdout } = await execa('go', ['mod', 'download', '-json', prometheusOperator], { cwd: directory });
   const { Dir: module }: { Dir: string } = JSON.parse(stdout);
   for (const file of definitions)
