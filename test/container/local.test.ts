@@ -1,11 +1,13 @@
 // Tests zk-local in the image, where one container runs a whole ensemble.
 
-import { cpSync, existsSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
+import { hash } from 'node:crypto';
+import { cpSync, readFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { beforeAll, describe, expect, it } from 'vitest';
 import type { EnsembleDocument } from '../../src/tools/local/document.ts';
+import { cachePath, fillOnce } from '../support/cache.ts';
 import { create, read } from '../support/client/clients.ts';
 import { type Container, startContainer } from '../support/container/containers.ts';
 import { buildImage } from '../support/container/images.ts';
@@ -81,17 +83,12 @@ it('passes the tests in examples/testcontainers', async () => {
 
 /** Copies the example to .cache and returns its path. Dependencies are installed once, atomically. */
 async function installExample(): Promise<string> {
-  const directory = join(root, '.cache/testcontainers');
-  if (!existsSync(directory)) {
-    const staging = mkdtempSync(`${directory}-`);
-    try {
-      cpSync(join(root, 'examples/testcontainers/package.json'), join(staging, 'package.json'));
-      await execa('npm', ['install', '--no-progress', '--no-package-lock'], { cwd: staging });
-      if (!existsSync(directory)) renameSync(staging, directory);
-    } finally {
-      rmSync(staging, { recursive: true, force: true });
-    }
-  }
+  const manifest = join(root, 'examples/testcontainers/package.json');
+  const directory = cachePath(`testcontainers-${hash('sha256', readFileSync(manifest)).slice(0, 8)}`);
+  await fillOnce(directory, (staging) => {
+    cpSync(manifest, join(staging, 'package.json'));
+    return execa('npm', ['install', '--no-progress', '--no-package-lock'], { cwd: staging });
+  });
   cpSync(join(root, 'examples/testcontainers'), directory, { recursive: true });
   return directory;
 }
