@@ -7,7 +7,7 @@ updates:
       compatible:
         update-types: [minor, patch]
   - package-ecosystem: github-actions
-    directory: /
+    directories: [/, /.github/actions/*]
     schedule: { interval: monthly }
     groups:
       all:

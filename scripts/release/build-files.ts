@@ -43,7 +43,7 @@ async function buildPackage(plan: Plan, source: string, directory: string): Prom
   if ((await read('tar', ['--list', '--file', file])).includes('/zk-bootstrap-guard.jar')) return;
   throw new ReleaseError({
     message: 'the npm package lacks the server guard, which the build skipped',
-    fix: 'install a JDK and Maven',
+    fix: 'install JDK 25 and Maven 3.10',
   });
 }
 

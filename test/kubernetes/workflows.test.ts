@@ -60,8 +60,10 @@ it('runs the same tests for a dry run as for a tag', () => {
   expect(ci.jobs.tier.env.ZK_TEST_RELEASES).toContain(`github.workflow == '${release.name}'`);
 });
 
-it.each(workflows)('pins the actions in %s to commits, and names no registry', (name) => {
-  const text = readFileSync(`${root}/.github/workflows/${name}`, 'utf8');
+const filesWithActions = globSync(['workflows/*.yml', 'actions/*/action.yml'], { cwd: `${root}/.github` });
+
+it.each(filesWithActions)('pins the actions in %s to commits, and names no registry', (name) => {
+  const text = readFileSync(`${root}/.github/${name}`, 'utf8');
   const actions = [...text.matchAll(/uses: (?!\.\/)(.*)/g)].map(([, action]) => action);
   expect(actions.filter((action) => !/^[\w-]+\/[\w-]+@[0-9a-f]{40} # v[\d.]+$/.test(action ?? ''))).toEqual(
     [],
