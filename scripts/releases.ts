@@ -2,7 +2,7 @@
 // src/tools/local/release/jars.ts. With --check, only reports outdated lines and exits with code 1.
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempDisposableSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { homedir, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { releases } from '../src/tools/local/release/jars.ts';
@@ -48,28 +48,24 @@ function findNewestReleases(): ReadonlyMap<string, string> {
 }
 
 function resolveJars(release: string, extraArtifacts: readonly string[]): Readonly<Record<string, string>> {
-  const directory = mkdtempSync(join(tmpdir(), 'zk-releases-'));
-  try {
-    writeFileSync(
-      join(directory, 'pom.xml'),
-      renderPom([`org.apache.zookeeper:zookeeper:${release}`, ...extraArtifacts]),
-    );
-    const options = ['-DincludeScope=runtime', '-Dmdep.useRepositoryLayout=true', '-DoutputDirectory=jars'];
-    runMaven(['-C', 'dependency:copy-dependencies', ...options], directory);
-    const jars = join(directory, 'jars');
-    const checksum = (path: string) =>
-      createHash('sha256')
-        .update(readFileSync(join(jars, path)))
-        .digest('hex');
-    return Object.fromEntries(
-      (readdirSync(jars, { recursive: true }) as string[])
-        .filter((path) => path.endsWith('.jar') && !unneeded.test(path.replace(/.*\//, '')))
-        .sort()
-        .map((path) => [path, checksum(path)]),
-    );
-  } finally {
-    rmSync(directory, { recursive: true });
-  }
+  using directory = mkdtempDisposableSync(join(tmpdir(), 'zk-releases-'));
+  writeFileSync(
+    join(directory.path, 'pom.xml'),
+    renderPom([`org.apache.zookeeper:zookeeper:${release}`, ...extraArtifacts]),
+  );
+  const options = ['-DincludeScope=runtime', '-Dmdep.useRepositoryLayout=true', '-DoutputDirectory=jars'];
+  runMaven(['-C', 'dependency:copy-dependencies', ...options], directory.path);
+  const jars = join(directory.path, 'jars');
+  const checksum = (path: string) =>
+    createHash('sha256')
+      .update(readFileSync(join(jars, path)))
+      .digest('hex');
+  return Object.fromEntries(
+    (readdirSync(jars, { recursive: true }) as string[])
+      .filter((path) => path.endsWith('.jar') && !unneeded.test(path.replace(/.*\//, '')))
+      .sort()
+      .map((path) => [path, checksum(path)]),
+  );
 }
 
 function runMaven(args: readonly string[], cwd: string): void {

@@ -53,7 +53,7 @@ function renderImageSection(dialect: Dialect): string {
   for (const [name, variable] of Object.entries(dialect.variables)) {
     const outcome = describeOutcome(dialect, name, variable);
     if (!/^(?:No|Read|Rejected) /.test(outcome)) converted.push([`\`${name}\``, outcome]);
-    else namesByOutcome.set(outcome, [...(namesByOutcome.get(outcome) ?? []), `\`${name}\``]);
+    else namesByOutcome.getOrInsert(outcome, []).push(`\`${name}\``);
   }
   const lists = [...namesByOutcome].map(([outcome, names]) => `- ${outcome}: ${names.join(', ')}\n`);
   return `### Variables of the ${dialect.title} image\n\n${formatTable(['Variable', 'Equivalent'], converted)}\n\n${lists.join('')}`;

@@ -1,5 +1,5 @@
 // The .cache directory, which keeps downloads and built tools between test runs.
-import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempDisposableSync, renameSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
@@ -13,12 +13,8 @@ export async function fillOnce(
 ): Promise<string> {
   if (existsSync(directory)) return directory;
   mkdirSync(dirname(directory), { recursive: true });
-  const staging = mkdtempSync(`${directory}-`);
-  try {
-    await fill(staging);
-    if (!existsSync(directory)) renameSync(staging, directory);
-  } finally {
-    rmSync(staging, { recursive: true, force: true });
-  }
+  using staging = mkdtempDisposableSync(`${directory}-`);
+  await fill(staging.path);
+  if (!existsSync(directory)) renameSync(staging.path, directory);
   return directory;
 }
