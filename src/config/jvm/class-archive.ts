@@ -97,7 +97,7 @@ const uncompressedHeapBytes = 32 * 1024 ** 3;
 
 /** Flags that select or may select another archive. Combined with the archive flag, they can keep the JVM from starting. */
 const archiveFlags =
-  /^-(?:Xshare|XX:[+-]?(?:\w*Shared\w*|ArchiveClassesAtExit|AOT\w*|Flags|VMOptionsFile)\b|Xbootclasspath)|^@/;
+  /^-(?:Xshare|XX:[+-]?(?:\w*Shared(?:Archive|ClassList|Spaces)\w*|ArchiveClassesAtExit|AOT\w*|Flags|VMOptionsFile)\b|Xbootclasspath)|^@/;
 /** Flags that change the object layout, which must match the archive. */
 const layoutFlags =
   /^-XX:(?:\+UseZGC|-UseCompressedOops|-UseCompressedClassPointers|\+UseCompactObjectHeaders|ObjectAlignmentInBytes=)/;
