@@ -41,6 +41,12 @@ it("gives the confluent target's user the name that Confluent's image has, too",
   expect(await runContainer(options)).toMatchObject({ status: 0, stdout: '1000:1000 zookeeper:zookeeper' });
 });
 
+it("has the directories that Dockerfiles chown in Confluent's image", async () => {
+  const command = ['-R', '1000:0', '/etc/kafka', '/var/lib/kafka', '/var/log/kafka', '/var/log/confluent'];
+  const options = { image: images.confluent, user: 'appuser', entrypoint: 'chown', command };
+  expect(await runContainer(options)).toMatchObject({ status: 0, stderr: '' });
+});
+
 it("configures the server that a replaced run.sh starts under Bitnami's chart", async () => {
   using script = createScript(
     '/opt/bitnami/scripts/zookeeper/run.sh',
