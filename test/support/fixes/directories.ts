@@ -173,22 +173,54 @@ export const directoryCases: readonly FixCase[] = [
       server.write('/conf/zoo.cfg', server.read('/conf/zoo.cfg').replace('dataDir=/srv/b', lines));
     },
   },
-  {
-    id: 'confluent-volumes-not-attached',
-    title: 'of the detached volumes',
-    arrange(server) {
+  ...(['confluent-volumes-not-attached', 'volume-hidden'] as const).flatMap((id): readonly FixCase[] => {
+    const arrange = (server: Deployment): void => {
       server.environment = { ZOOKEEPER_CLIENT_PORT: '2181' };
-      server.mountAnonymous('/var/lib/zookeeper');
-    },
-    follow(fix, server) {
-      const [dataDir = '', dataLogDir = ''] = extract(fix, /mount them at (.*?);/).split(' and ');
-      server.mount(dataDir, dataLogDir);
-      server.addForeignData({ dataDir, dataLogDir });
-    },
-  },
+      server.mount('/var/lib/zookeeper');
+      if (id === 'volume-hidden') hideDirectories(server);
+    };
+    const findPaths = (fix: string) => extract(fix, /mount them at (.*?),/).split(' and ');
+    return [
+      {
+        id,
+        title: "in Confluent's detached volumes",
+        arrange,
+        async follow(fix, server) {
+          const steps = alternative(fix, /^for a service that has data .* target confluent:/);
+          for (const path of findPaths(steps)) server.mountAnonymous(path);
+          server.addForeignData(defaultDirs);
+          server.mount('/backups');
+          await server.succeed(`${extract(steps, /named volumes with (zk-backup)/)} > /backups/saved.tar`);
+          server.mount(...findPaths(steps));
+          await server.succeed(`${extract(steps, /and (zk-restore)/)} /backups/saved.tar`);
+        },
+      },
+      {
+        id,
+        title: 'of a new service with the compat target',
+        arrange,
+        async follow(fix, server) {
+          alternative(fix, /^for a new service.* use the build target compat/);
+          if (id === 'volume-hidden') for (const path of Object.values(defaultDirs)) server.remount(path);
+          await server.startAndWrite();
+        },
+      },
+      {
+        id,
+        title: 'of a new service with ZK_STRICT',
+        arrange,
+        async follow(fix, server) {
+          alternative(fix, /^with ZK_STRICT, a new service needs separate volumes/);
+          server.mount(...findPaths(fix));
+          server.environment.ZK_STRICT = 'true';
+          await server.startAndWrite();
+        },
+      },
+    ];
+  }),
   {
     id: 'volume-hidden',
-    title: 'with the compat target',
+    title: 'that the compat target has written',
     arrange(server) {
       server.environment = { ZOOKEEPER_CLIENT_PORT: '2181' };
       server.mount('/var/lib/zookeeper');
@@ -196,21 +228,8 @@ export const directoryCases: readonly FixCase[] = [
       hideDirectories(server);
     },
     follow(fix, server) {
-      extract(fix, /^use the build target (compat)/);
+      alternative(fix, /has only run compat, use the build target compat/);
       for (const path of Object.values(defaultDirs)) server.remount(path);
-    },
-  },
-  {
-    id: 'volume-hidden',
-    title: 'of a new server with two mounts',
-    arrange(server) {
-      server.environment = { ZOOKEEPER_CLIENT_PORT: '2181' };
-      server.mount('/var/lib/zookeeper');
-      hideDirectories(server);
-    },
-    async follow(fix, server) {
-      server.mount(...extract(fix, /mount separate volumes, .* at ([^;]*)/).split(' and '));
-      await server.startAndWrite();
     },
   },
   ...[bitnamiDirs, officialDirs].map(
