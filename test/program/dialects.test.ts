@@ -53,6 +53,34 @@ describe('a volume from another image', () => {
     expect(stderr).toContain(`${directory.path}/data/myid is 3`);
   });
 
+  // Columns: title, files in the data and log directories, exit code, problem, resulting myid.
+  it.each([
+    ['rewrites myid on a volume without data', [], 0, 'myid-rewritten', '2\n'],
+    ['keeps myid next to a snapshot', ['data/version-2/snapshot.0'], 78, 'id-differs-from-volume', '1\n'],
+    ['keeps myid next to a log', ['data/version-2/log.1'], 78, 'id-differs-from-volume', '1\n'],
+    ['keeps myid with a separate log', ['log/version-2/log.1'], 78, 'id-differs-from-volume', '1\n'],
+  ])("%s if Confluent's variable differs", async (_title, files, expectedStatus, id, myId) => {
+    using directory = temporaryDirectory();
+    const { path } = directory;
+    for (const name of ['data', 'log']) mkdirSync(`${path}/${name}/version-2`, { recursive: true });
+    for (const file of files) writeFileSync(`${path}/${file}`, '');
+    writeFileSync(`${path}/data/myid`, '1\n');
+    const { status, stderr } = await run('zk-gen-config', [], {
+      ZOOKEEPER_CLIENT_PORT: '2181',
+      ZOOKEEPER_SERVER_ID: '2',
+      ZOOKEEPER_SERVERS: 'zoo1:2888:3888;zoo2:2888:3888;zoo3:2888:3888',
+      ZK_CONF_DIR: `${path}/conf`,
+      ZK_DATA_DIR: `${path}/data`,
+      ZK_DATA_LOG_DIR: `${path}/log`,
+      ZK_LOG_DIR: `${path}/logs`,
+      ZK_USER: `${process.getuid?.()}:${process.getgid?.()}`,
+    });
+    expect(status, stderr).toBe(expectedStatus);
+    expect(printedIds(stderr)).toContain(id);
+    expect(stderr).not.toContain('delete the file');
+    expect(readFileSync(`${path}/data/myid`, 'utf8')).toBe(myId);
+  });
+
   it('rejects a volume that is mounted one level too high, naming both paths', async () => {
     using directory = temporaryDirectory();
     createVolume(`${directory.path}/data/data`, { myId: '1\n' });

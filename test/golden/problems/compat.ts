@@ -206,6 +206,10 @@ export const compatProblems: readonly ProblemCase[] = [
     problems: fromVariables({ ZOO_MY_ID: '2' }, { volume: { path: '/data', myId: '3\n' } }),
   },
   {
+    id: 'id-differs-from-volume',
+    problems: fromVariables({ ZOO_MY_ID: '2' }, { volume: { path: '/data', myId: '3\n', isEmpty: true } }),
+  },
+  {
     id: 'wildcard-of-other-member',
     problems: fromPlan({
       ZOOKEEPER_SERVER_ID: '1',

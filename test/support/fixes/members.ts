@@ -69,6 +69,20 @@ export const memberCases: readonly FixCase[] = [
     follow: (fix, server) => server.follow(alternative(fix, /if this server ran with the volume/)),
   },
   {
+    id: 'id-differs-from-volume',
+    title: 'of a new server whose ID was corrected',
+    arrange(server) {
+      server.environment = { ZOO_MY_ID: '2' };
+      server.mount('/data', '/datalog');
+      server.write('/data/myid', '1\n');
+    },
+    async follow(fix, server) {
+      await server.succeed(extract(fix, /for a new server, .*: (rm .*)/));
+      await server.startAndWrite();
+      expect(server.read('/data/myid')).toBe('2\n');
+    },
+  },
+  {
     id: 'id-differs-from-ordinal',
     title: 'and the ID of an existing server',
     arrange: (server) => useStatefulSet(server, 'zk-1', 11, { ZK_MY_ID: '11' }),
