@@ -68,12 +68,14 @@ function isOverruled({ setting }: Requirement, { settings }: MemberServer): bool
 
 function suggestMove(
   { setting }: Requirement,
-  { form }: DroppedInput,
+  { form, correction }: DroppedInput,
   desired: readonly ConfigEntry[],
   server: MemberServer,
 ): string {
   const { settings, customConfig } = server;
   const values = new Map(desired);
+  // A requirement with a setting needs that setting, because the generated zoo.cfg would override a corrected flag.
+  if (setting === undefined && correction) return correction;
   if (setting === undefined)
     return form === 'flags'
       ? `move its flags to ${nativeName(settings, 'jvmFlags')}`
@@ -90,11 +92,12 @@ function suggestMove(
     : `set admin.enableServer=false in ${describeExtraConfig(server)}`;
 }
 
-function findLostMembers({ memberCount = 0 }: DroppedInput, server: MemberServer): readonly Loss[] {
+function findLostMembers(input: DroppedInput, server: MemberServer): readonly Loss[] {
+  const { memberCount = 0, correction } = input;
   if ((memberCount !== 'unknown' && memberCount < 2) || !runsAlone(server)) return [];
   const list = server.customConfig?.path ?? variableFor(server.settings, 'members');
   const what = memberCount === 'unknown' ? 'other members' : `an ensemble of ${memberCount}`;
-  return [{ what, step: `list the members in ${list}` }];
+  return [{ what, step: correction ?? `list the members in ${list}` }];
 }
 
 function runsAlone({ settings, ensemble, mode, dynamicConfig }: MemberServer): boolean {
@@ -110,12 +113,9 @@ function findLostVolume({ volumeDirs }: DroppedInput, { settings }: MemberServer
   return [{ what: `the data directory ${volumeDirs.dataDir}`, step: `set ${assignments.join(' and ')}` }];
 }
 
-function describeLosses(
-  { subject, reason, correction, removal }: DroppedInput,
-  losses: readonly Loss[],
-): Problem {
+function describeLosses({ subject, reason, removal }: DroppedInput, losses: readonly Loss[]): Problem {
   const isFile = subject.startsWith('/');
-  const steps = correction ?? [...new Set(losses.map(({ step }) => step))].join(', and ');
+  const steps = [...new Set(losses.map(({ step }) => step))].join(', and ');
   return {
     id: isFile ? 'file-requirements-lost' : 'variable-requirements-lost',
     severity: 'error',

@@ -2,6 +2,7 @@
 import { describe, expect, it } from 'vitest';
 import type { Server } from '../../../src/server/server.ts';
 import { buildPlan } from '../../../src/server/validate.ts';
+import { findAssignments } from '../../support/fixes/printed-fix.ts';
 import { buildCustomConfigServer, buildImageServer } from '../../support/fixtures/dialects.ts';
 import { userFiles } from '../../support/fixtures/settings.ts';
 
@@ -123,6 +124,42 @@ describe('required authentication', () => {
     ['is not meant by an invalid scheme', native({ ZK_REQUIRED_AUTH: 'false' }), undefined],
     ['is not meant by an empty value', native({ ZK_REQUIRED_AUTH: '' }), undefined],
     ['is not meant by an unrelated name', native({ ZK_MECHANISM: 'sasl' }), undefined],
+  ])('%s', expectRefusal);
+});
+
+describe('an overwritten flag that disables the AdminServer', () => {
+  const adminOff = '-Dzookeeper.admin.enableServer=false';
+  const build = (variables: Variables): Server =>
+    buildImageServer(
+      { JVMFLAGS: adminOff, ...variables },
+      {},
+      { confFiles: userFiles({ 'java.env': 'JVMFLAGS=-Da=b' }) },
+    );
+  const findFix = (server: Server): string =>
+    buildPlan(server).problems.find(({ id }) => id === 'variable-requirements-lost')?.fix ?? '';
+
+  it.each<Variables>([{ ZOO_MY_ID: '1' }, { ALLOW_ANONYMOUS_LOGIN: 'yes', ZOO_ENABLE_ADMIN_SERVER: 'yes' }])(
+    'has a fix that closes the AdminServer with %j',
+    (variables) => {
+      const [steps = ''] = findFix(build(variables)).split(';');
+      const { plan } = buildPlan(build({ ...variables, ...findAssignments(steps) } as Variables));
+      expect(plan?.zooCfg).toContainEqual(['admin.enableServer', 'false']);
+    },
+  );
+
+  it('also corrects the script if another flag is lost', () => {
+    expect(findFix(build({ ZOO_MY_ID: '1', JVMFLAGS: `${adminOff} ${flag}` }))).toMatch(
+      /^write JVMFLAGS="\$JVMFLAGS .*, and set ZOO_ADMINSERVER_ENABLED=false;/,
+    );
+  });
+
+  it.each<Case>([
+    ['yields to ZK_ADMIN_PORT', build({ ZOO_MY_ID: '1', ZK_ADMIN_PORT: '8081' }), undefined],
+    [
+      "does not yield to another image's variable, which a chart may set by default",
+      build({ ALLOW_ANONYMOUS_LOGIN: 'yes', ZOO_ENABLE_ADMIN_SERVER: 'yes' }),
+      'JVMFLAGS',
+    ],
   ])('%s', expectRefusal);
 });
 
