@@ -170,9 +170,7 @@ function describeVolume(server: MemberServer) {
     // The empty servers that may vote in the recovery's election: [] if none is chosen yet, undefined without a request.
     authorizedVoters: request && (request.authorizedVoters ?? []),
     replacedEnsembleId: request?.replaces,
-    // A restore discards the replaced ensemble's data up to this epoch. It is always sent, because peers of the last release read
-    // undefined as no limit.
-    replacedEpoch: request?.replaces === undefined ? undefined : (request.replacedEpoch ?? 0),
+    replacedEpoch: request?.replacedEpoch,
   } satisfies Partial<LocalState>;
 }
 

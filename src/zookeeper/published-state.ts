@@ -27,11 +27,9 @@ export interface PublishedState {
 }
 
 const pathPrefix = '/zk-bootstrap/voters/';
-/** This release does not read the segment, but the last release refuses a cut-over unless every dynamic member publishes it. */
-const movableSegment = 'movable';
 
 /**
- * Returns the class path entry, `/zk-bootstrap/voters/IDS/STARTED_AS[/MODE[/IDENTITY]][/ready=TIME][/movable|/version=HEX]`.
+ * Returns the class path entry, `/zk-bootstrap/voters/IDS/STARTED_AS[/MODE[/IDENTITY]][/ready=TIME][/version=HEX]`.
  * A single static server without an identity has nothing to publish.
  */
 export function publishedPath(state: PublishedState): string | undefined {
@@ -44,7 +42,6 @@ export function publishedPath(state: PublishedState): string | undefined {
     hasMode && membershipMode,
     identity && renderIdentity(identity),
     readyAtSeconds && `ready=${readyAtSeconds}`,
-    membershipMode === 'dynamic' && movableSegment,
     keptVersion && `version=${zxidToHex(keptVersion)}`,
   ];
   return pathPrefix + segments.filter(Boolean).join('/');

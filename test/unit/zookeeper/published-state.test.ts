@@ -39,8 +39,8 @@ it.each([
   expect(parsePublishedState(`${publishedPath(settling)}:/conf\n`)).toEqual(settling);
 });
 
-it('publishes the segment that the last release requires for a cut-over', () => {
-  expect(publishedPath(withIdentity)).toMatch(/\/movable$/);
+it.each([withoutIdentity, withIdentity])('ignores a segment that it does not know, case %#', (state) => {
+  expect(parsePublishedState(`${publishedPath(state)}/movable:/conf\n`)).toEqual(state);
 });
 
 it('shortens an entry whose data was restored from a volume ID, which has hyphens', () => {
