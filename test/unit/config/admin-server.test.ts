@@ -20,6 +20,15 @@ it.each<[string, Server, readonly string[]]>([
   ['ZK_ADMIN_PORT', buildImageServer({ ZK_REPLICAS: '1', ZK_ADMIN_PORT: '8080' }), both],
   ['a user-supplied zoo.cfg', withZooCfg(''), both],
   ['an AdminServer on ZooKeeper 3.10', withZooCfg('admin.enableServer=true', '3.10.0'), both],
+  [
+    'a user-supplied zoo.cfg, if a script may discard the flag that turns the AdminServer off',
+    buildCustomConfigServer(
+      { JVMFLAGS: '-Dzookeeper.admin.enableServer=false' },
+      'dataDir=/data\nclientPort=2181\n',
+      { javaEnv: '[ -z "$DEBUG" ] || JVMFLAGS=-Da=b' },
+    ),
+    both,
+  ],
   ['a flag that a script may skip', withScript(`[ -z "$BACKUP" ] || JVMFLAGS=${flag}`), both],
   ['no AdminServer', buildImageServer({ ZK_REPLICAS: '1' }), []],
   ['a release without the commands', official({}, { version: '3.8.6' }), []],

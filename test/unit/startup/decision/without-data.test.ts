@@ -23,6 +23,7 @@ import {
   list,
   prepared,
   preparedVolume,
+  recoveredIdentity,
   running,
   runningAs,
   serving,
@@ -304,6 +305,17 @@ describe('an added voter with an empty volume', () => {
       decideAs(originalMember(1), [2, lostVolume], [3, absent]),
       'the second peer has lost its data',
     ).toMatchObject(wait);
+  });
+
+  it('does not count a recovery source toward that quorum, because it leaves the ensemble', () => {
+    const source = waitingWithData({
+      id: 2,
+      configuredList: fourVoters,
+      membershipMode: 'static',
+      isRecoverySource: true,
+      proposedIdentity: recoveredIdentity,
+    });
+    expect(decideAs(originalMember(1), [2, source], [3, absent])).toMatchObject(wait);
   });
 
   it('does not vote if another added voter has data', () => {
