@@ -66,6 +66,30 @@ it('passes a values file or --reset-then-reuse-values in every helm upgrade comm
   ).toEqual([]);
 });
 
+// Helm 3 lacks the flag, and Helm 4 rejects it for a release that Helm 3 installed.
+it('passes --force-conflicts in no command', () => {
+  const blocks = pages.flatMap((page) => page.blocks);
+  expect(blocks.filter(({ code }) => code.includes('--force-conflicts'))).toEqual([]);
+});
+
+describe('the commands that halt a rollout', () => {
+  const lines = readSectionCode('docs/kubernetes.md', 'Halt a rollout').join('').trim().split('\n');
+
+  it("patch as Helm's field manager, then let a waiting upgrade exit, and only then roll back", () => {
+    expect(lines.slice(0, -1)).toEqual([
+      expect.stringMatching(/^kubectl .*patch .*--field-manager=helm /),
+      expect.stringMatching(/^# Interrupt .* exits/),
+      expect.stringMatching(/^helm .*rollback /),
+    ]);
+  });
+
+  it('report the rollout status only if the partition is 0 again', () => {
+    expect(lines.at(-1)).toMatch(
+      /^kubectl .*wait .*\.partition\}'=0 .*--timeout=0 && kubectl .*rollout status /,
+    );
+  });
+});
+
 it.each(['Argo CD', 'Flux'])('renders the values of the example in %s', async (heading) => {
   const { spec } = parse(readSectionCode('docs/gitops.md', heading, 'yaml')[0] ?? '');
   const { stdout } = await helmTemplate(spec.values ?? spec.source.helm.valuesObject);

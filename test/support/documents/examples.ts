@@ -86,7 +86,7 @@ export const exampleTests: Readonly<Record<string, Readonly<Record<string, reado
     'Try a change on the last pod': [partition, partition],
     'Repair a pod before an update': [readme, partition, readme, readme, readme, partition],
     'Roll back': [restricted, plain, plain],
-    'Halt a rollout': ['test/cluster/running-rollout.scenarios.ts'],
+    'Halt a rollout': ['test/cluster/unwanted-upgrade.ts'],
     'Expand the volumes': [clientSide, clientSide],
     'Drain a node': ['test/cluster/node-upgrade.scenarios.ts'],
     'Inspect a volume': [clientSide],

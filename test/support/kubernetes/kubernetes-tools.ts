@@ -74,7 +74,7 @@ export async function setup(): Promise<void> {
   for (const tool of tools) await install(tool);
 }
 
-/** Installs the previous major version of Helm, which only one test needs, and returns its path. */
+/** Installs the previous major version of Helm, which few tests need, and returns its path. */
 export async function installHelm3(): Promise<string> {
   await install(helm3);
   return helm3.path;

@@ -49,7 +49,7 @@ args=() isRendered=
 for arg; do
   case $arg in
     install | upgrade) args+=(template --kube-version ${supportedVersions.newest}) isRendered=yes ;;
-    --install | --reset-then-reuse-values | --take-ownership | --force-conflicts) ;;
+    --install | --reset-then-reuse-values | --take-ownership) ;;
     *) args+=("$arg") ;;
   esac
 done
