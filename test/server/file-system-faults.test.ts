@@ -387,7 +387,7 @@ if (await canMount()) {
         expect((await generate(settings)).status).toBe(0);
         const result = await generate({ ...settings, ZK_TICK_TIME: '1000' });
         expect(result.status).toBe(74);
-        expect(result.stderr).toContain(`${conf}/zoo.cfg cannot be written by user ${user} (EROFS)`);
+        expect(result.stderr).toContain(`${conf}/zoo.cfg is read-only and differs`);
         expect(readFiles(directory.path)).toEqual(before);
       } finally {
         await execa('umount', [conf]);
