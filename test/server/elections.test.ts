@@ -2,16 +2,16 @@
 // the guard's remedies cannot harm a server (docs/guard.md#elections).
 import { globSync, readFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
-import { sendCommand } from '../../src/zookeeper/four-letter.ts';
 import { supportsGuard } from '../../src/zookeeper/guard.ts';
 import { create } from '../support/client/clients.ts';
 import { holdsThroughout, until } from '../support/process/poll.ts';
 import { quickJvmFlags } from '../support/process/quick-start.ts';
+import { shell, untilElected, untilRoles } from '../support/server/elections.ts';
 import { NamedServers } from '../support/server/named-servers.ts';
 import { type NamespacedServer, NamespacedServers } from '../support/server/namespaced-servers.ts';
 import { type Pod, Pods } from '../support/server/pods.ts';
 import { renameInQuorumClasses } from '../support/server/renamed-classes.ts';
-import { type Environment, queryTimeouts } from '../support/server/server-process.ts';
+import type { Environment } from '../support/server/server-process.ts';
 import { current, releaseMatrix } from '../support/server/zookeeper-jars.ts';
 import { issueEnsembleCertificate } from '../support/tls/ensemble-certificate.ts';
 
@@ -24,12 +24,6 @@ const quietMs = 2_500;
 const jvmCacheMs = 7_000;
 const withinAMinute = { timeout: 60_000, interval: 250 };
 
-async function shell(server: NamespacedServer, script: string): Promise<string> {
-  const { exitCode, stdout, stderr } = await server.exec(['sh', '-ec', script]);
-  expect(exitCode, stderr).toBe(0);
-  return stdout;
-}
-
 async function setSysctls(server: NamespacedServer, values: Readonly<Record<string, number>>): Promise<void> {
   const writes = Object.entries(values).map(([name, value]) => `echo ${value} >/proc/sys/net/${name}`);
   await shell(server, writes.join('\n'));
@@ -39,23 +33,6 @@ async function setSysctls(server: NamespacedServer, values: Readonly<Record<stri
 async function listConnections(server: NamespacedServer): Promise<readonly string[]> {
   const table = await shell(server, 'ss -HOtnoi state established sport = :3888 or dport = :3888');
   return table.split('\n').filter(Boolean);
-}
-
-/** Waits until all these servers serve and one of them leads. */
-function untilElected(servers: readonly { readonly address: string }[], port = 2181, timeoutMs?: number) {
-  const findLeader = async () => {
-    const replies = await Promise.all(
-      servers.map(({ address }) => sendCommand({ host: address, port, word: 'srvr', ...queryTimeouts })),
-    );
-    const modes = replies.map((reply) => reply.kind === 'answer' && /^Mode: (\w+)/m.exec(reply.text)?.[1]);
-    return modes.every(Boolean) && modes.includes('leader') && modes.indexOf('leader');
-  };
-  return until('an elected leader', findLeader, timeoutMs);
-}
-
-async function untilRoles<T extends { readonly address: string }>(servers: readonly T[], port?: number) {
-  const index = await untilElected(servers, port);
-  return { leader: servers[index] as T, followers: servers.toSpliced(index, 1) };
 }
 
 /** Starts three servers, and waits until each has an election connection to both peers. */
@@ -235,7 +212,9 @@ describe("the guard's election threads", () => {
   const listThreads = ({ pid }: Pod) =>
     globSync(`/proc/${pid}/task/*/comm`)
       .map((path) => readFileSync(path, 'utf8').trim())
-      .filter((name) => name.startsWith('guard '));
+      .filter((name) => name.startsWith('guard '))
+      .sort();
+  const [keepAlive, majorityCheck, nameRefresh] = ['guard election', 'guard lost majo', 'guard peer name'];
 
   async function expectOneWarning(server: Pod, warning: RegExp): Promise<void> {
     await server.untilServing();
@@ -250,7 +229,27 @@ describe("the guard's election threads", () => {
     const server = pods.pod(1);
     server.start(await renameInQuorumClasses(server, current, 'senderWorkerMap'));
     await expectOneWarning(server, /without the election keepalive and peer name refresh.*senderWorkerMap/);
-    expect(listThreads(server)).toEqual([]);
+    expect(listThreads(server)).toEqual([majorityCheck]);
+  });
+
+  it.each(['createCnxnManager', 'pollRecvQueue', 'quitLeading'])(
+    'omit only the lost majority check if ZooKeeper lacks %s',
+    async (name) => {
+      await using pods = await Pods.create(1, { ZK_MEMBERSHIP: 'dynamic' }, current);
+      const server = pods.pod(1);
+      server.start(await renameInQuorumClasses(server, current, name));
+      await expectOneWarning(server, new RegExp(`without the lost majority check.*${name}`));
+      expect(listThreads(server)).toEqual([keepAlive, nameRefresh]);
+    },
+  );
+
+  it('omit the lost majority check if leader.maxTimeToWaitForEpoch is set', async () => {
+    await using pods = await Pods.create(1, { ZK_MEMBERSHIP: 'dynamic' }, current);
+    const server = pods.pod(1);
+    server.start({ ZK_EXTRA_CONFIG: 'leader.maxTimeToWaitForEpoch=-1' });
+    await server.untilServing();
+    expect(listThreads(server)).toEqual([keepAlive, nameRefresh]);
+    expect(server.output).not.toContain('Running without');
   });
 
   it('still refresh names if Java lacks the socket options', async () => {
@@ -258,7 +257,7 @@ describe("the guard's election threads", () => {
     const server = pods.pod(1);
     server.start({ ZK_JVM_FLAGS: `${quickJvmFlags} --limit-modules=java.se,jdk.management,jdk.unsupported` });
     await expectOneWarning(server, /without the election keepalive,.*ExtendedSocketOptions/);
-    await expect.poll(() => listThreads(server), withinAMinute).toEqual(['guard peer name']);
+    await expect.poll(() => listThreads(server), withinAMinute).toEqual([majorityCheck, nameRefresh]);
   });
 
   it('do not run in a standalone server', async () => {

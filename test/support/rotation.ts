@@ -10,7 +10,7 @@ const files = (tier: string, names: string) =>
  * `migration` and `image-change` also check that data survives, but are too slow for every run.
  */
 export const rotation: readonly (readonly string[])[] = [
-  [...files('server', 'zk-local-start log-format'), ...files('container', 'compose')],
+  [...files('server', 'zk-local-start log-format stalled-elections'), ...files('container', 'compose')],
   [...files('server', 'zk-local-faults log-level'), ...files('applications', 'solr')],
   [...files('server', 'zk-local-command probe-real-servers'), ...files('container', 'kubernetes')],
   [...files('server', 'zk-local-scale elections'), ...files('applications', 'kafka')],

@@ -1,7 +1,5 @@
 package zkbootstrap;
 
-import static zkbootstrap.Fields.readField;
-
 import java.io.File;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
@@ -9,8 +7,6 @@ import java.util.Map;
 import javax.security.sasl.SaslException;
 import org.apache.zookeeper.server.quorum.MultipleAddresses;
 import org.apache.zookeeper.server.quorum.QuorumCnxManager;
-import org.apache.zookeeper.server.quorum.auth.QuorumAuthLearner;
-import org.apache.zookeeper.server.quorum.auth.QuorumAuthServer;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -22,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * <p>Invariant: only the connecting thread sees the peer in the view, so no election or quorum counts it. Incoming connections
  * are authenticated by ZooKeeper alone.
  */
-final class AuthenticatingPeer extends GuardedPeer {
+final class AuthenticatingPeer extends ObservingPeer {
   private static final ThreadLocal<Map<Long, QuorumServer>> VIEW_WHILE_CONNECTING = new ThreadLocal<>();
 
   AuthenticatingPeer(File dataLogDir) throws SaslException {
@@ -31,10 +27,9 @@ final class AuthenticatingPeer extends GuardedPeer {
 
   @Override
   public QuorumCnxManager createCnxnManager() {
-    // A manager has no thread or socket until the caller starts it, so the original can be discarded.
     QuorumCnxManager original = super.createCnxnManager();
     try {
-      QuorumAuthenticationHook.requireOverrides(AuthenticatingManager.class);
+      Overrides.require(AuthenticatingManager.class);
       // The JVM links a call when it first runs. A failure must occur here, and not during an election.
       viewWith(-1L, getElectionAddress());
       QuorumCnxManager manager = new AuthenticatingManager(original);
@@ -71,18 +66,9 @@ final class AuthenticatingPeer extends GuardedPeer {
     return view;
   }
 
-  private final class AuthenticatingManager extends QuorumCnxManager {
+  private final class AuthenticatingManager extends ObservingManager {
     AuthenticatingManager(QuorumCnxManager original) throws ReflectiveOperationException {
-      super(
-          AuthenticatingPeer.this,
-          (Long) readField(original, "mySid"),
-          getView(),
-          (QuorumAuthServer) readField(original, "authServer"),
-          (QuorumAuthLearner) readField(original, "authLearner"),
-          (Integer) readField(original, "socketTimeout"),
-          (Boolean) readField(original, "listenOnAllIPs"),
-          quorumCnxnThreadsSize,
-          (Boolean) readField(original, "quorumSaslAuthEnabled"));
+      super(AuthenticatingPeer.this, original, quorumCnxnThreadsSize);
     }
 
     @Override

@@ -1,23 +1,39 @@
 package zkbootstrap;
 
+import java.io.IOException;
 import java.util.concurrent.Callable;
+import javax.security.sasl.SaslException;
 import org.apache.zookeeper.server.quorum.QuorumPeer;
+import org.apache.zookeeper.server.quorum.QuorumPeerConfig;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a member ready for its next election, with {@link ElectionKeepAlive} and {@link PeerNameRefresh}.
+ * Keeps a member's elections short, with {@link ElectionKeepAlive}, {@link PeerNameRefresh} and {@link LostMajorityCheck}.
  *
- * <p>Invariant: none of this code runs on ZooKeeper's threads once the server has started, or holds one of its locks while it
- * waits. Each task has its own daemon thread, so one that blocks or fails affects neither the server nor the other task.
+ * <p>Invariant: no task runs on ZooKeeper's threads, or holds one of its locks while it waits. Each has its own daemon thread, so
+ * one that blocks or fails affects neither the server nor another task.
  */
 final class ElectionHook {
   private static final long INTERVAL_MS = 1000;
 
   interface Task {
-    void runOnce() throws ReflectiveOperationException;
+    default void awaitNextRun() throws InterruptedException {
+      Thread.sleep(INTERVAL_MS);
+    }
+
+    void runOnce() throws ReflectiveOperationException, IOException;
   }
 
   private ElectionHook() {}
+
+  static GuardedPeer createPeer(QuorumPeerConfig config) throws SaslException {
+    try {
+      return GuardedPeer.createSubclass("zkbootstrap.ObservingPeer", config.getDataLogDir());
+    } catch (ReflectiveOperationException | LinkageError | RuntimeException error) {
+      warnDisabled(LostMajorityCheck.NAME, error);
+      return new GuardedPeer(config.getDataLogDir());
+    }
+  }
 
   /** Requires a parsed zoo.cfg, whose tcpKeepAlive becomes a system property. */
   static void install(QuorumPeer peer) {
@@ -32,7 +48,7 @@ final class ElectionHook {
     }
   }
 
-  private static void start(String name, Callable<Task> factory) {
+  static void start(String name, Callable<Task> factory) {
     Thread thread = new Thread(() -> repeat(name, factory), "guard " + name);
     thread.setDaemon(true);
     thread.start();
@@ -42,7 +58,7 @@ final class ElectionHook {
     try {
       Task task = factory.call();
       while (true) {
-        Thread.sleep(INTERVAL_MS);
+        task.awaitNextRun();
         task.runOnce();
       }
     } catch (Exception | LinkageError error) {
@@ -50,7 +66,7 @@ final class ElectionHook {
     }
   }
 
-  private static void warnDisabled(String name, Throwable cause) {
+  static void warnDisabled(String name, Throwable cause) {
     LoggerFactory.getLogger(ElectionHook.class)
         .warn(
             "Running without the {}, because the guard does not fit this ZooKeeper build or Java: {} (docs/guard.md#elections)",

@@ -13,6 +13,15 @@ class GuardedPeer extends QuorumPeer {
     this.dataLogDir = dataLogDir;
   }
 
+  /** Loads the class by name, so that a ZooKeeper build that it does not fit fails here, and not in a class that links to it. */
+  static GuardedPeer createSubclass(String name, File dataLogDir) throws ReflectiveOperationException {
+    Class<?> subclass = Class.forName(name);
+    for (Class<?> type = subclass; type != GuardedPeer.class; type = type.getSuperclass()) {
+      Overrides.require(type);
+    }
+    return (GuardedPeer) subclass.getDeclaredConstructor(File.class).newInstance(dataLogDir);
+  }
+
   @Override
   public void setZKDatabase(ZKDatabase replaced) {
     super.setZKDatabase(new GuardedDatabase(getTxnFactory(), dataLogDir));

@@ -25,6 +25,13 @@ final class Overrides {
     return Optional.empty();
   }
 
+  static void require(Class<?> subclass) throws NoSuchMethodException {
+    Optional<String> missing = findMissing(subclass);
+    if (missing.isPresent()) {
+      throw new NoSuchMethodException(missing.get());
+    }
+  }
+
   private static boolean isDeclaredIn(Class<?> type, Method method) {
     try {
       Method declared = type.getDeclaredMethod(method.getName(), method.getParameterTypes());

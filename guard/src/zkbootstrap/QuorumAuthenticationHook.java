@@ -2,8 +2,6 @@ package zkbootstrap;
 
 import static zkbootstrap.Fields.readField;
 
-import java.io.File;
-import java.util.Optional;
 import javax.security.sasl.SaslException;
 import org.apache.zookeeper.server.quorum.QuorumPeerConfig;
 import org.slf4j.LoggerFactory;
@@ -11,8 +9,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Selects AuthenticatingPeer for a server that authenticates to its peers with SASL.
  *
- * <p>Invariant: a ZooKeeper build that this hook does not fit still runs the data guard. The class is therefore loaded by name,
- * and no other class links to it.
+ * <p>Invariant: a ZooKeeper build that this hook does not fit still runs the rest of the guard.
  */
 final class QuorumAuthenticationHook {
   private QuorumAuthenticationHook() {}
@@ -20,21 +17,12 @@ final class QuorumAuthenticationHook {
   static GuardedPeer createPeer(QuorumPeerConfig config) throws SaslException {
     try {
       if ((Boolean) readField(config, "quorumLearnerRequireSasl")) {
-        Class<?> peer = Class.forName("zkbootstrap.AuthenticatingPeer");
-        requireOverrides(peer);
-        return (GuardedPeer) peer.getDeclaredConstructor(File.class).newInstance(config.getDataLogDir());
+        return GuardedPeer.createSubclass("zkbootstrap.AuthenticatingPeer", config.getDataLogDir());
       }
     } catch (ReflectiveOperationException | LinkageError | RuntimeException error) {
       warnDisabled(error);
     }
-    return new GuardedPeer(config.getDataLogDir());
-  }
-
-  static void requireOverrides(Class<?> subclass) throws NoSuchMethodException {
-    Optional<String> missing = Overrides.findMissing(subclass);
-    if (missing.isPresent()) {
-      throw new NoSuchMethodException(missing.get());
-    }
+    return ElectionHook.createPeer(config);
   }
 
   static void warnDisabled(Throwable cause) {

@@ -2,12 +2,13 @@
 import { createSocket, type RemoteInfo } from 'node:dgram';
 import { once } from 'node:events';
 
-/** An A record, a PTR record with an optional delay, an SOA record, NXDOMAIN ('unknown') or no response ('silence'). */
+/** An A record, a PTR record with an optional delay, an SOA record, NXDOMAIN with or without a delay, or no response. */
 export type Answer =
   /** With `hasCachedFailures`, only address queries succeed, as if the others had been cached before the name existed. */
   | { readonly address: string; readonly hasCachedFailures?: boolean }
   | { readonly name: string; readonly afterMs?: number }
   | { readonly minimumTtl: number }
+  | { readonly unknownAfterMs: number }
   | 'unknown'
   | 'silence';
 
@@ -50,9 +51,11 @@ export async function startNameServer(address: string, port = 53): Promise<NameS
     const answer = hasCachedFailures && type !== typeA && type !== typeAaaa ? 'unknown' : known;
     if (type === typeA) queries.push({ client: from.address, name, answer });
     if (answer === 'silence') return;
-    const send = () =>
-      socket.send(buildResponse(message.subarray(0, end), type, answer), from.port, from.address);
-    if (typeof answer === 'object' && 'name' in answer && answer.afterMs) delay(send, answer.afterMs);
+    const send = (response = answer) =>
+      socket.send(buildResponse(message.subarray(0, end), type, response), from.port, from.address);
+    if (typeof answer === 'object' && 'unknownAfterMs' in answer)
+      delay(() => send('unknown'), answer.unknownAfterMs);
+    else if (typeof answer === 'object' && 'name' in answer && answer.afterMs) delay(send, answer.afterMs);
     else send();
   });
   const timers = new Set<NodeJS.Timeout>();

@@ -1,0 +1,44 @@
+package zkbootstrap;
+
+import java.io.File;
+import javax.security.sasl.SaslException;
+import org.apache.zookeeper.server.quorum.QuorumCnxManager;
+
+/** An ensemble member that shows each vote that it receives to a {@link LostMajorityCheck}. */
+class ObservingPeer extends GuardedPeer {
+  private volatile LostMajorityCheck check;
+  private boolean isDisabled = System.getProperty("zookeeper.leader.maxTimeToWaitForEpoch") != null;
+
+  ObservingPeer(File dataLogDir) throws SaslException {
+    super(dataLogDir);
+  }
+
+  /** ZooKeeper calls this again after some reconfigurations, always with this object's lock. */
+  @Override
+  public QuorumCnxManager createCnxnManager() {
+    // A manager has no thread or socket until the caller starts it, so the original can be discarded.
+    QuorumCnxManager original = super.createCnxnManager();
+    if (isDisabled) {
+      return original;
+    }
+    try {
+      Overrides.require(ObservingManager.class);
+      QuorumCnxManager manager = new ObservingManager(this, original, quorumCnxnThreadsSize);
+      if (check == null) {
+        check = new LostMajorityCheck(this);
+        ElectionHook.start(LostMajorityCheck.NAME, () -> check);
+      }
+      return manager;
+    } catch (ReflectiveOperationException | LinkageError | RuntimeException error) {
+      isDisabled = true;
+      ElectionHook.warnDisabled(LostMajorityCheck.NAME, error);
+      return original;
+    }
+  }
+
+  void observe(QuorumCnxManager.Message message) {
+    if (check != null) {
+      check.votes.record(message);
+    }
+  }
+}
