@@ -1,6 +1,6 @@
 // Tests servers whose DNS records are late, stale or unanswered, as they are just after a pod is replaced. By default,
-// the JVM caches failed lookups and leader election backs off for up to a minute. These tests therefore check that
-// every connection attempt queries DNS, and that the backoff stays short.
+// the JVM caches failed lookups for 10 seconds and leader election backs off for up to a minute. These tests therefore check
+// that the servers repeat their lookups, and that the backoff stays short.
 import { describe, expect, it } from 'vitest';
 import { until } from '../support/process/poll.ts';
 import { type NamedServer, NamedServers } from '../support/server/named-servers.ts';
@@ -48,8 +48,8 @@ async function restartWithoutRecords(
 }
 
 describe.skipIf(!isRoot)('servers with missing DNS records (needs root)', () => {
-  it('query DNS on every attempt after a restart, and serve once the records exist', async () => {
-    await using ensemble = await restartWithoutRecords();
+  it('query DNS on every attempt if ZK_NEGATIVE_NAME_TTL is 0, and serve once the records exist', async () => {
+    await using ensemble = await restartWithoutRecords({ ZK_NEGATIVE_NAME_TTL: '0' });
     const { servers, nameServer } = ensemble;
     const countAttempts = () =>
       servers

@@ -50,7 +50,8 @@ const negativeTtl = 'networkaddress.cache.negative.ttl';
 
 /**
  * Shortens the JVM's DNS caching, because a restarted pod has a new address and may briefly have none. By default, the JVM
- * caches an address for 30 seconds and a failed lookup for 10, which delays ZooKeeper's reconnection to that peer. The
+ * caches an address for 30 seconds and a failed lookup for 10, which delays ZooKeeper's reconnection to that peer. Failed
+ * lookups must still be cached briefly, because ZooKeeper handles votes one at a time, and resolves an absent peer for each. The
  * negative TTL needs a file, because the value in the JDK's java.security takes precedence over a system property.
  * @param jvmFlags the operator's JVM flags from every source
  */
@@ -79,13 +80,13 @@ ${negativeTtl}=${seconds}
 }
 
 function customSecurityFileNote({ flag, from }: JvmFlag): Problem {
-  const { env } = settingsTable.negativeNameTtl;
+  const { env, default: seconds } = settingsTable.negativeNameTtl;
   return {
     id: 'name-cache-not-set',
     severity: 'note',
     subject: from,
     message: `${from} sets ${flag}, so ${env} has no effect; the JVM caches failed DNS lookups for 10 seconds`,
-    fix: `add the line ${negativeTtl}=0 to that file, and set ${env}=off`,
+    fix: `add the line ${negativeTtl}=${seconds} to that file, and set ${env}=off`,
   };
 }
 

@@ -60,10 +60,12 @@ export const timingSettings = {
   },
   negativeNameTtl: {
     env: 'ZK_NEGATIVE_NAME_TTL',
-    description: 'How long the JVM caches failed DNS lookups; off keeps the JDK default of 10',
+    description:
+      'How long the JVM caches failed DNS lookups; with 0, a slow DNS server can keep an election from ending; off keeps the JDK default of 10',
     parser: keywordOr(['off'], wholeNumber(0, maxJavaInt)),
     unit: 'seconds',
-    default: '0',
+    // With 1, two absent servers suffice: one cached failure expires during the other's slow lookup.
+    default: '2',
     writtenTo: { file: 'java.security', location: 'networkaddress.cache.negative.ttl' },
   },
 } as const satisfies SettingGroup;

@@ -12,11 +12,11 @@ const buildCache = (environment: Readonly<Record<string, string>>, flags: readon
 const addressTtlFlag = '-Dsun.net.inetaddr.ttl=5';
 
 describe('chooseDnsCache', () => {
-  it('caches addresses for 5 seconds and does not cache failed lookups', () => {
+  it('caches addresses for 5 seconds and failed lookups for 2', () => {
     const { flags, file, problems } = buildCache({});
     expect(flags).toEqual([addressTtlFlag, '-Djava.security.properties=/conf/java.security']);
     expect(file?.path).toBe('/conf/java.security');
-    expect(file?.text).toMatch(/^networkaddress\.cache\.negative\.ttl=0$/m);
+    expect(file?.text).toMatch(/^networkaddress\.cache\.negative\.ttl=2$/m);
     expect(problems).toEqual([]);
   });
 

@@ -1,0 +1,117 @@
+// Tests that an election ends although its winner is slow to accept followers, or DNS is slow to deny an absent server's name
+// (docs/guard.md#elections).
+import { describe, expect, it } from 'vitest';
+import { supportsGuard } from '../../src/zookeeper/guard.ts';
+import { create, untilRead } from '../support/client/clients.ts';
+import { until } from '../support/process/poll.ts';
+import { quickJvmFlags } from '../support/process/quick-start.ts';
+import { shell, untilElected, untilRoles } from '../support/server/elections.ts';
+import { type NamespacedServer, NamespacedServers } from '../support/server/namespaced-servers.ts';
+import type { Environment } from '../support/server/server-process.ts';
+import { current, releaseMatrix } from '../support/server/zookeeper-jars.ts';
+import { issueEnsembleCertificate } from '../support/tls/ensemble-certificate.ts';
+
+const isRoot = process.getuid?.() === 0;
+/** A winner that waits until initLimit ends outlasts the test. */
+const endlessWait = { ZK_INIT_LIMIT: '600' };
+const callsToLeader = 'OUTPUT -p tcp --syn --dport 2888';
+const refuse = '-j REJECT --reject-with tcp-reset';
+
+async function start({ servers }: NamespacedServers, settings: Environment) {
+  for (const server of servers) server.start(settings);
+  return untilRoles(servers);
+}
+
+/** Returns a function that counts a text in what the servers log from now on. */
+function watchLogs(servers: readonly NamespacedServer[]): (text: string) => number {
+  const offsets = servers.map(({ output }) => output.length);
+  const read = () => servers.map(({ output }, index) => output.slice(offsets[index])).join();
+  return (text) => read().split(text).length - 1;
+}
+
+const givingUp = 'Giving up the leadership';
+
+describe.skipIf(!isRoot)('the winner of an election (needs root)', () => {
+  it.each([
+    ...releaseMatrix('3.6', '3.10')
+      .filter(supportsGuard)
+      .map((release) => ({ release, isSecure: false })),
+    { release: current, isSecure: true },
+  ])(
+    'gives up when its follower has started a new round, on ZooKeeper $release, with TLS and SASL: $isSecure',
+    async ({ release, isSecure }) => {
+      await using ensemble = await NamespacedServers.create(release);
+      const security = {
+        ZK_QUORUM_TLS_DIR: issueEnsembleCertificate(ensemble),
+        ZK_QUORUM_PASSWORD: 'secret',
+      };
+      const { leader, followers } = await start(ensemble, { ...endlessWait, ...(isSecure && security) });
+      await create(`${leader.address}:2181`, '/kept', 'value');
+      // This refuses three rounds of five attempts. A winner that is still counting votes can join one round without giving up.
+      for (const server of followers)
+        await shell(
+          server,
+          `iptables -A ${callsToLeader} -m limit --limit 1/hour --limit-burst 15 ${refuse}`,
+        );
+      const count = watchLogs(followers);
+      await leader.kill();
+      await untilElected(followers);
+      expect(count(givingUp)).toBeGreaterThan(0);
+      for (const { address } of followers) await untilRead(`${address}:2181`, '/kept', 'value');
+    },
+  );
+
+  it('waits for a slow follower while a member that cannot connect keeps starting new rounds', async () => {
+    await using ensemble = await NamespacedServers.create(current);
+    const { leader: outsider, followers } = await start(ensemble, endlessWait);
+    await shell(outsider, `iptables -A ${callsToLeader} ${refuse}`);
+    for (const server of followers) await shell(server, `iptables -A ${callsToLeader} -j DROP`);
+    const count = watchLogs(followers);
+    await outsider.freeze();
+    await until('a winner', () => count('LEADER ELECTION TOOK') === 2);
+    const countOnOutsider = watchLogs([outsider]);
+    outsider.thaw();
+    await until('three new rounds', () => countOnOutsider('retries exceeded') > 3);
+    expect(count(givingUp)).toBe(0);
+    for (const server of followers) await shell(server, 'iptables -F OUTPUT');
+    await untilElected(followers);
+  });
+
+  it('gives up five times in an epoch, and then waits until initLimit ends', async () => {
+    await using ensemble = await NamespacedServers.create(current);
+    const { leader, followers } = await start(ensemble, { ZK_INIT_LIMIT: '10' });
+    for (const server of followers) await shell(server, `iptables -A ${callsToLeader} ${refuse}`);
+    const count = watchLogs(followers);
+    await leader.kill();
+    // ZooKeeper logs a timeout whenever a winner stops waiting.
+    await until(
+      'a wait after the last quit',
+      () => count(givingUp) >= 5 && count('Timeout while waiting') > count(givingUp),
+    );
+    expect(count(givingUp)).toBe(5);
+
+    for (const server of followers) await shell(server, 'iptables -F OUTPUT');
+    await untilElected(followers);
+    for (const server of followers) await shell(server, `iptables -A OUTPUT -p tcp --dport 2888 ${refuse}`);
+    await until('a quit in the next epoch', () => count(givingUp) > 5);
+  });
+});
+
+it.skipIf(!isRoot).each([3, 5])(
+  'elects a leader among a bare majority of %i servers if DNS is slow to deny the other names (needs root)',
+  async (size) => {
+    await using ensemble = await NamespacedServers.create(current, size);
+    await using dns = await ensemble.startNameServer();
+    const { leader, followers } = await start(ensemble, {
+      ...endlessWait,
+      RES_OPTIONS: 'timeout:30',
+      // The JVM would otherwise still have the absent servers' addresses during the election.
+      ZK_JVM_FLAGS: `${quickJvmFlags} -Dsun.net.inetaddr.ttl=0`,
+    });
+    const absent = [leader, ...followers.splice(0, (size - 3) / 2)];
+    for (const { host } of absent) dns.set(host, { unknownAfterMs: 1_200 });
+    await Promise.all(absent.map((server) => server.kill()));
+    await untilElected(followers);
+    expect(dns.queries).toContainEqual(expect.objectContaining({ answer: { unknownAfterMs: 1_200 } }));
+  },
+);
