@@ -12,11 +12,11 @@ export type Release = (typeof releases)[number];
 /** The newest release that works with a provider from Maven Central. */
 export const newest: Release = '3.9.5';
 
-// The Maven repository lacks the provider of most releases. Provider 3.9.7 works with every release before 3.10,
-// because the server defines the metric names and values and the provider only formats them.
+// The Maven repository lacks the provider of most releases. Provider 3.9.4 works with every release before 3.10, because
+// the server defines the metric names and values. Provider 3.9.7 needs a class that earlier servers lack.
 const dependencies = (release: Release) => [
   `org.apache.zookeeper:zookeeper:${release}`,
-  'org.apache.zookeeper:zookeeper-prometheus-metrics:3.9.7',
+  'org.apache.zookeeper:zookeeper-prometheus-metrics:3.9.4',
   // ZooKeeper needs these three jars but does not declare them as dependencies. Its release archives include them.
   'org.eclipse.jetty:jetty-servlet:9.4.58.v20250814',
   'io.dropwizard.metrics:metrics-core:4.1.12.1',

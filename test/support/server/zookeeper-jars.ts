@@ -23,7 +23,7 @@ export function releaseMatrix(...lines: readonly string[]): readonly string[] {
 }
 
 // The parser only checks that the provider class exists, so one version works for every line that has metrics.
-const metricsProvider = '3.9.7';
+const metricsProvider = '3.9.4';
 const nettyForTls = ['netty-handler', 'netty-transport-classes-epoll'].map(
   (name) => `io.netty:${name}:4.1.138.Final`,
 );
