@@ -73,6 +73,8 @@ describe('lookUpKey', () => {
     ['metricsProvider.httpPorts', '3.11.0', known],
     ['autopurge.purgeIntervals', '3.11.0', unknown()],
     ['autopurge.purgeIntervals', '3.10.0', unknown('autopurge.purgeInterval')],
+    ['multiRead.maxOps', '3.8.7', newer('3.8.8')],
+    ['multiRead.maxOps', '3.8.8', known],
     ['multiRead.maxOps', '3.9.6', newer('3.9.7')],
     ['multiRead.maxOps', '3.10.0', known],
 
