@@ -148,6 +148,15 @@ describe.runIf(process.getuid?.() === 0)('the default log directory', () => {
     });
   });
 
+  it('stays on a volume that has the record of commit 58d1f931', async () => {
+    using server = createServer();
+    server.startCommand = Deployment.withoutPeers;
+    await startWithoutWrites(server);
+    await server.succeed('rm /zk/zk-bootstrap.shared-logs');
+    expect(printedIds((await server.start()).stderr)).toContain('transaction-logs-missing');
+    expect(await findLogDir(server, ': >/zk/zk-bootstrap.shared-logs')).toBe('/zk');
+  });
+
   it('moves to a volume that is added before the server has any data', async () => {
     using server = createServer();
     await server.succeed('zk-gen-config');
