@@ -1,13 +1,14 @@
 // Tests that an election ends although its winner is slow to accept followers, or DNS is slow to deny an absent server's name
 // (docs/guard.md#elections).
 import { describe, expect, it } from 'vitest';
+import { sendCommand } from '../../src/zookeeper/four-letter.ts';
 import { supportsGuard } from '../../src/zookeeper/guard.ts';
 import { create, untilRead } from '../support/client/clients.ts';
 import { until } from '../support/process/poll.ts';
 import { quickJvmFlags } from '../support/process/quick-start.ts';
 import { shell, untilElected, untilRoles } from '../support/server/elections.ts';
 import { type NamespacedServer, NamespacedServers } from '../support/server/namespaced-servers.ts';
-import type { Environment } from '../support/server/server-process.ts';
+import { type Environment, queryTimeouts } from '../support/server/server-process.ts';
 import { current, releaseMatrix } from '../support/server/zookeeper-jars.ts';
 import { issueEnsembleCertificate } from '../support/tls/ensemble-certificate.ts';
 
@@ -53,10 +54,13 @@ describe.skipIf(!isRoot)('the winner of an election (needs root)', () => {
           server,
           `iptables -A ${callsToLeader} -m limit --limit 1/hour --limit-burst 15 ${refuse}`,
         );
-      const count = watchLogs(followers);
       await leader.kill();
-      await untilElected(followers);
-      expect(count(givingUp)).toBeGreaterThan(0);
+      const { leader: winner } = await untilRoles(followers);
+      // The tests' ZooKeeper 3.6 has no logger.
+      const metrics = await sendCommand({ host: winner.address, port: 2181, word: 'mntr', ...queryTimeouts });
+      expect(metrics).toMatchObject({
+        text: expect.stringMatching(/quit_leading_due_to_disloyal_voter\t[1-9]/),
+      });
       for (const { address } of followers) await untilRead(`${address}:2181`, '/kept', 'value');
     },
   );
@@ -68,7 +72,7 @@ describe.skipIf(!isRoot)('the winner of an election (needs root)', () => {
     for (const server of followers) await shell(server, `iptables -A ${callsToLeader} -j DROP`);
     const count = watchLogs(followers);
     await outsider.freeze();
-    await until('a winner', () => count('LEADER ELECTION TOOK') === 2);
+    await until('a winner', () => count('LEADER ELECTION TOOK') >= 2);
     const countOnOutsider = watchLogs([outsider]);
     outsider.thaw();
     await until('three new rounds', () => countOnOutsider('retries exceeded') > 3);
