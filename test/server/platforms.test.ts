@@ -3,6 +3,7 @@ import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, symlinkSync }
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, it } from 'vitest';
+import { findExecutable } from '../../src/base/exec.ts';
 import { lockFile } from '../../src/base/lock.ts';
 import { findServersWithPs } from '../../src/tools/local/clean.ts';
 import { cachePath, fillOnce } from '../support/cache.ts';
@@ -10,7 +11,7 @@ import { printedIds } from '../support/process/run.ts';
 import { createSandbox } from '../support/server/local-sandbox.ts';
 
 const { engines, bin } = JSON.parse(readFileSync('package.json', 'utf8'));
-const oldestNode = `${engines.node.replace('>=', '')}.0`;
+const oldestNode = `${engines.node.replace('>=', '')}.0.0`.split('.', 3).join('.');
 
 async function installNode(version: string): Promise<string> {
   const name = `node-${process.platform}-${process.arch}`;
@@ -61,8 +62,9 @@ it('holds locks and cleans up only abandoned ensembles without flock and setpriv
   const pathWithout = (...missing: readonly string[]) => {
     const PATH = join(sandbox.path, missing.join('-'));
     mkdirSync(PATH);
-    for (const name of readdirSync('/usr/bin'))
-      if (!missing.includes(name)) symlinkSync(`/usr/bin/${name}`, join(PATH, name));
+    const commands = new Map(readdirSync('/usr/bin').map((name) => [name, `/usr/bin/${name}`]));
+    commands.set('node', process.execPath).set('java', findExecutable('java', process.env.PATH) ?? '');
+    for (const [name, path] of commands) if (!missing.includes(name)) symlinkSync(path, join(PATH, name));
     return { PATH };
   };
   const macOs = pathWithout('flock', 'setpriv');

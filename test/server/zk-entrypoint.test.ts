@@ -223,6 +223,7 @@ describe('zk-entrypoint refuses to start the server', () => {
     const bin = join(directory, 'bare');
     mkdirSync(bin);
     for (const name of ['readlink', 'sh', 'env']) symlinkSync(`/usr/bin/${name}`, join(bin, name));
+    symlinkSync(process.execPath, join(bin, 'node'));
     return bin;
   }
 

@@ -1,7 +1,7 @@
 // Validates documented commands without a cluster. Wrappers call the real `kubectl` and `helm` to check flags, render
 // manifests and read the referenced files. Any API request goes to an empty loopback server that the test starts.
 import { once } from 'node:events';
-import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
@@ -80,6 +80,7 @@ export function createOfflineShell(directory: string): OfflineShell {
     ...stubbedCommands.map((name) => [name, '#!/bin/sh\n'] as const),
   ])
     writeFileSync(join(binDirectory, name), script, { mode: 0o755 });
+  symlinkSync(process.execPath, join(binDirectory, 'node'));
   // Copy the directory, because kustomize does not follow symlinks out of its root.
   for (const checkout of ['', 'zk-bootstrap'])
     cpSync(join(root, 'deploy'), join(directory, checkout, 'deploy'), { recursive: true });
