@@ -81,6 +81,23 @@ describe.skipIf(!isRoot)('the winner of an election (needs root)', () => {
     await untilElected(followers);
   });
 
+  it('ignores the votes of an earlier election if a reconfiguration has made it the leader', async () => {
+    await using ensemble = await NamespacedServers.create(current);
+    const settings = { ...endlessWait, ZK_EXTRA_CONFIG: 'reconfigEnabled=true\nskipACL=yes' };
+    const { leader, followers } = await start(ensemble, settings);
+    for (const server of followers) await shell(server, `iptables -A ${callsToLeader} -j DROP`);
+    // The removed server then keeps sending votes, which wake the check.
+    await shell(leader, `iptables -A ${callsToLeader} ${refuse}`);
+    const count = watchLogs(followers);
+    await leader.exec([`${ensemble.home}/bin/zkCli.sh`, 'reconfig', '-remove', String(leader.id)]);
+    await until('a successor', () => count('LEADER ELECTION TOOK') >= 2);
+    const countOnRemoved = watchLogs([leader]);
+    await until('replies to three votes', () => countOnRemoved('n.state:LEADING') >= 3);
+    expect(count(givingUp)).toBe(0);
+    for (const server of followers) await shell(server, 'iptables -F OUTPUT');
+    await untilElected(followers);
+  });
+
   it('gives up five times in an epoch, and then waits until initLimit ends', async () => {
     await using ensemble = await NamespacedServers.create(current);
     const { leader, followers } = await start(ensemble, { ZK_INIT_LIMIT: '10' });
@@ -101,9 +118,12 @@ describe.skipIf(!isRoot)('the winner of an election (needs root)', () => {
   });
 });
 
-it.skipIf(!isRoot).each([3, 5])(
-  'elects a leader among a bare majority of %i servers if DNS is slow to deny the other names (needs root)',
-  async (size) => {
+it.skipIf(!isRoot).each([
+  [3, 4_000],
+  [5, 1_200],
+])(
+  'elects a leader among a bare majority of %i servers if DNS takes %i ms to deny the other names (needs root)',
+  async (size, unknownAfterMs) => {
     await using ensemble = await NamespacedServers.create(current, size);
     await using dns = await ensemble.startNameServer();
     const { leader, followers } = await start(ensemble, {
@@ -113,9 +133,9 @@ it.skipIf(!isRoot).each([3, 5])(
       ZK_JVM_FLAGS: `${quickJvmFlags} -Dsun.net.inetaddr.ttl=0`,
     });
     const absent = [leader, ...followers.splice(0, (size - 3) / 2)];
-    for (const { host } of absent) dns.set(host, { unknownAfterMs: 1_200 });
+    for (const { host } of absent) dns.set(host, { unknownAfterMs });
     await Promise.all(absent.map((server) => server.kill()));
     await untilElected(followers);
-    expect(dns.queries).toContainEqual(expect.objectContaining({ answer: { unknownAfterMs: 1_200 } }));
+    expect(dns.queries).toContainEqual(expect.objectContaining({ answer: { unknownAfterMs } }));
   },
 );

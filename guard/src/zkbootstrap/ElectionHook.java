@@ -8,12 +8,14 @@ import org.apache.zookeeper.server.quorum.QuorumPeerConfig;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a member's elections short, with {@link ElectionKeepAlive}, {@link PeerNameRefresh} and {@link LostMajorityCheck}.
+ * Keeps a member's elections short, with {@link ElectionKeepAlive}, {@link PeerNameRefresh} and the optional LostMajorityCheck.
  *
  * <p>Invariant: no task runs on ZooKeeper's threads, or holds one of its locks while it waits. Each has its own daemon thread, so
  * one that blocks or fails affects neither the server nor another task.
  */
 final class ElectionHook {
+  static final String LOST_MAJORITY_CHECK = "lost majority check";
+
   private static final long INTERVAL_MS = 1000;
 
   interface Task {
@@ -30,7 +32,7 @@ final class ElectionHook {
     try {
       return GuardedPeer.createSubclass("zkbootstrap.ObservingPeer", config.getDataLogDir());
     } catch (ReflectiveOperationException | LinkageError | RuntimeException error) {
-      warnDisabled(LostMajorityCheck.NAME, error);
+      warnDisabled(LOST_MAJORITY_CHECK, error);
       return new GuardedPeer(config.getDataLogDir());
     }
   }

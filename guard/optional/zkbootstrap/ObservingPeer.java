@@ -26,12 +26,12 @@ class ObservingPeer extends GuardedPeer {
       QuorumCnxManager manager = new ObservingManager(this, original, quorumCnxnThreadsSize);
       if (check == null) {
         check = new LostMajorityCheck(this);
-        ElectionHook.start(LostMajorityCheck.NAME, () -> check);
+        ElectionHook.start(ElectionHook.LOST_MAJORITY_CHECK, () -> check);
       }
       return manager;
     } catch (ReflectiveOperationException | LinkageError | RuntimeException error) {
       isDisabled = true;
-      ElectionHook.warnDisabled(LostMajorityCheck.NAME, error);
+      ElectionHook.warnDisabled(ElectionHook.LOST_MAJORITY_CHECK, error);
       return original;
     }
   }

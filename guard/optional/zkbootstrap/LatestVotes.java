@@ -56,6 +56,10 @@ final class LatestVotes {
     arrivals.acquire();
   }
 
+  void forget(long sender) {
+    bySender.remove(sender);
+  }
+
   Map<Long, Vote> copy() {
     return new HashMap<>(bySender);
   }

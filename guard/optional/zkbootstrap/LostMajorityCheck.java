@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.HashSet;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.apache.zookeeper.server.quorum.Leader;
@@ -22,8 +23,6 @@ import org.slf4j.LoggerFactory;
  * <p>Invariant: this only ends that wait early, before the winner has an epoch, and with the result of ZooKeeper's own timeout.
  */
 final class LostMajorityCheck implements ElectionHook.Task {
-  static final String NAME = "lost majority check";
-
   private static final long INTERVAL_MS = 50;
 
   /** A server whose votes arrive late could still complete the majority, so the election must eventually be left to ZooKeeper. */
@@ -73,24 +72,28 @@ final class LostMajorityCheck implements ElectionHook.Task {
       isElecting = waitingField.getBoolean(leader);
       connected.forEach(id -> supporters.add((Long) id));
     }
-    if (isElecting && !hasQuitField.getBoolean(leader)) {
+    if (!isElecting) {
+      votes.forget(won.getId());
+    } else if (!hasQuitField.getBoolean(leader)) {
       quitIfAbandoned(leader, won, supporters);
     }
   }
 
   private void quitIfAbandoned(Leader leader, Vote won, Set<Long> supporters) throws ReflectiveOperationException, IOException {
+    Map<Long, LatestVotes.Vote> latest = votes.copy();
+    // After a reconfiguration, a server can lead without an election. The votes are then from an earlier one.
+    if (!latest.containsKey(won.getId()) || !isFor(won, latest.get(won.getId()))) {
+      return;
+    }
     Set<Long> inLaterRound = new TreeSet<>();
-    votes
-        .copy()
-        .forEach(
-            (id, vote) -> {
-              if (vote.isLooking && vote.round > won.getElectionEpoch()) {
-                inLaterRound.add(id);
-              } else if (vote.candidate == won.getId() && vote.round == won.getElectionEpoch()) {
-                supporters.add(id);
-              }
-            });
-    supporters.add(won.getId());
+    latest.forEach(
+        (id, vote) -> {
+          if (vote.isLooking && vote.round > won.getElectionEpoch()) {
+            inLaterRound.add(id);
+          } else if (isFor(won, vote)) {
+            supporters.add(id);
+          }
+        });
     QuorumVerifier members = peer.getQuorumVerifier();
     inLaterRound.retainAll(members.getVotingMembers().keySet());
     supporters.retainAll(members.getVotingMembers().keySet());
@@ -108,5 +111,9 @@ final class LostMajorityCheck implements ElectionHook.Task {
           .info("Giving up the leadership of round {}, because the servers {} are in a later round", won.getElectionEpoch(), inLaterRound);
       quitLeading.invoke(leader);
     }
+  }
+
+  private static boolean isFor(Vote won, LatestVotes.Vote vote) {
+    return vote.candidate == won.getId() && vote.round == won.getElectionEpoch();
   }
 }
