@@ -67,7 +67,8 @@ describe.each(texts)('$file', ({ text }) => {
       settingsTable.logDir,
       settingsTable.confDir,
     ].map(({ default: defaultPath }) => defaultPath);
-    const foreignPaths = ['/opt/bitnami', '/opt/docker-entrypoint.sh', '/var/lib/apt'];
+    const confluentPaths = ['/var/lib/kafka', '/var/log/kafka', '/var/log/confluent'];
+    const foreignPaths = ['/opt/bitnami', '/opt/docker-entrypoint.sh', '/var/lib/apt', ...confluentPaths];
     const known = [
       ...defaultDirs,
       '/opt/zk-bootstrap',
