@@ -200,7 +200,7 @@ describe('an ensemble without quorum TLS', () => {
 
 describe('without the toolkit', () => {
   it.each([
-    ['a PKCS#1 key', (server: NamespacedServer) => rsaStore(server, 'pkcs1'), /algid parse error/],
+    ['a PKCS#1 key', (server: NamespacedServer) => rsaStore(server, 'pkcs1'), /Unable to decode key/],
     [
       'the key of another certificate',
       (server: NamespacedServer) => `${exportKey(issueFor(server).key)}${issueFor(server).certificate}`,
