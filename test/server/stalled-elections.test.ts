@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest';
 import { sendCommand } from '../../src/zookeeper/four-letter.ts';
 import { supportsGuard } from '../../src/zookeeper/guard.ts';
-import { create, untilRead } from '../support/client/clients.ts';
+import { create, read, untilRead } from '../support/client/clients.ts';
 import { until } from '../support/process/poll.ts';
 import { quickJvmFlags } from '../support/process/quick-start.ts';
 import { shell, untilElected, untilRoles } from '../support/server/elections.ts';
@@ -15,19 +15,30 @@ import { issueEnsembleCertificate } from '../support/tls/ensemble-certificate.ts
 const isRoot = process.getuid?.() === 0;
 /** A winner that waits until initLimit ends outlasts the test. */
 const endlessWait = { ZK_INIT_LIMIT: '600' };
+const reconfigurable = { ...endlessWait, ZK_EXTRA_CONFIG: 'reconfigEnabled=true\nskipACL=yes' };
 const callsToLeader = 'OUTPUT -p tcp --syn --dport 2888';
 const refuse = '-j REJECT --reject-with tcp-reset';
 
+/**
+ * Lets the highest IDs elect the leader, with no vote to spare. If all servers voted, one round could have two winners, and the
+ * one without followers would wait until initLimit ends.
+ */
 async function start({ servers }: NamespacedServers, settings: Environment) {
+  const late = servers.slice(0, Math.floor(servers.length / 2));
+  for (const server of late)
+    for (const chain of ['INPUT', 'OUTPUT'])
+      await shell(server, `iptables -A ${chain} -p tcp --dport 3888 ${refuse}`);
   for (const server of servers) server.start(settings);
+  await untilElected(servers.slice(late.length));
+  for (const server of late) await shell(server, 'iptables -F');
   return untilRoles(servers);
 }
 
 /** Returns a function that counts a text in what the servers log from now on. */
 function watchLogs(servers: readonly NamespacedServer[]): (text: string) => number {
   const offsets = servers.map(({ output }) => output.length);
-  const read = () => servers.map(({ output }, index) => output.slice(offsets[index])).join();
-  return (text) => read().split(text).length - 1;
+  const readOutput = () => servers.map(({ output }, index) => output.slice(offsets[index])).join();
+  return (text) => readOutput().split(text).length - 1;
 }
 
 const givingUp = 'Giving up the leadership';
@@ -83,8 +94,7 @@ describe.skipIf(!isRoot)('the winner of an election (needs root)', () => {
 
   it('ignores the votes of an earlier election if a reconfiguration has made it the leader', async () => {
     await using ensemble = await NamespacedServers.create(current);
-    const settings = { ...endlessWait, ZK_EXTRA_CONFIG: 'reconfigEnabled=true\nskipACL=yes' };
-    const { leader, followers } = await start(ensemble, settings);
+    const { leader, followers } = await start(ensemble, reconfigurable);
     for (const server of followers) await shell(server, `iptables -A ${callsToLeader} -j DROP`);
     // The removed server then keeps sending votes, which wake the check.
     await shell(leader, `iptables -A ${callsToLeader} ${refuse}`);
@@ -96,6 +106,30 @@ describe.skipIf(!isRoot)('the winner of an election (needs root)', () => {
     expect(count(givingUp)).toBe(0);
     for (const server of followers) await shell(server, 'iptables -F OUTPUT');
     await untilElected(followers);
+  });
+
+  it('gives up if a reconfiguration has made it the leader, and its follower has started a round', async () => {
+    await using ensemble = await NamespacedServers.create(current);
+    const { leader, followers } = await start(ensemble, reconfigurable);
+    for (const server of followers) await shell(server, `iptables -A ${callsToLeader} ${refuse}`);
+    const count = watchLogs(followers);
+    await leader.exec([`${ensemble.home}/bin/zkCli.sh`, 'reconfig', '-remove', String(leader.id)]);
+    await until('a quit', () => count(givingUp) > 0);
+  });
+
+  it("does not count an absent server's vote from before a reconfiguration", async () => {
+    await using ensemble = await NamespacedServers.create(current);
+    const { leader } = await start(ensemble, reconfigurable);
+    const [follower, firstVoter] = [ensemble.server(1), ensemble.server(2)];
+    // The rounds start again from 1, so the first election's vote matches the next winner and its round.
+    const observer = `server.4=${firstVoter.host}:2889:3889:observer;2182`;
+    await shell(leader, `${ensemble.home}/bin/zkCli.sh reconfig -add '${observer}'`);
+    const readMembers = () => read(`${follower.address}:2181`, '/zookeeper/config');
+    await until('the new member list', async () => (await readMembers())?.includes('server.4='));
+    await firstVoter.kill();
+    const count = watchLogs([leader]);
+    await shell(follower, `iptables -A OUTPUT -p tcp --dport 2888 ${refuse}`);
+    await until('a quit', () => count(givingUp) > 0);
   });
 
   it('gives up five times in an epoch, and then waits until initLimit ends', async () => {

@@ -2,10 +2,10 @@ package zkbootstrap;
 
 import java.lang.reflect.Field;
 import java.nio.ByteBuffer;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
+import java.util.function.BiConsumer;
 import org.apache.zookeeper.server.quorum.QuorumCnxManager.Message;
 import org.slf4j.LoggerFactory;
 
@@ -56,11 +56,11 @@ final class LatestVotes {
     arrivals.acquire();
   }
 
-  void forget(long sender) {
-    bySender.remove(sender);
+  void clear() {
+    bySender.clear();
   }
 
-  Map<Long, Vote> copy() {
-    return new HashMap<>(bySender);
+  void forEach(BiConsumer<Long, Vote> action) {
+    bySender.forEach(action);
   }
 }

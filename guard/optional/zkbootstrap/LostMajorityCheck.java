@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Method;
 import java.util.HashSet;
-import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.apache.zookeeper.server.quorum.Leader;
@@ -72,25 +71,18 @@ final class LostMajorityCheck implements ElectionHook.Task {
       isElecting = waitingField.getBoolean(leader);
       connected.forEach(id -> supporters.add((Long) id));
     }
-    if (!isElecting) {
-      votes.forget(won.getId());
-    } else if (!hasQuitField.getBoolean(leader)) {
+    if (isElecting && !hasQuitField.getBoolean(leader)) {
       quitIfAbandoned(leader, won, supporters);
     }
   }
 
   private void quitIfAbandoned(Leader leader, Vote won, Set<Long> supporters) throws ReflectiveOperationException, IOException {
-    Map<Long, LatestVotes.Vote> latest = votes.copy();
-    // After a reconfiguration, a server can lead without an election. The votes are then from an earlier one.
-    if (!latest.containsKey(won.getId()) || !isFor(won, latest.get(won.getId()))) {
-      return;
-    }
     Set<Long> inLaterRound = new TreeSet<>();
-    latest.forEach(
+    votes.forEach(
         (id, vote) -> {
           if (vote.isLooking && vote.round > won.getElectionEpoch()) {
             inLaterRound.add(id);
-          } else if (isFor(won, vote)) {
+          } else if (vote.candidate == won.getId() && vote.round == won.getElectionEpoch()) {
             supporters.add(id);
           }
         });
@@ -111,9 +103,5 @@ final class LostMajorityCheck implements ElectionHook.Task {
           .info("Giving up the leadership of round {}, because the servers {} are in a later round", won.getElectionEpoch(), inLaterRound);
       quitLeading.invoke(leader);
     }
-  }
-
-  private static boolean isFor(Vote won, LatestVotes.Vote vote) {
-    return vote.candidate == won.getId() && vote.round == won.getElectionEpoch();
   }
 }

@@ -28,6 +28,8 @@ class ObservingPeer extends GuardedPeer {
         check = new LostMajorityCheck(this);
         ElectionHook.start(ElectionHook.LOST_MAJORITY_CHECK, () -> check);
       }
+      // With a new manager, ZooKeeper counts the rounds from 1 again, so earlier votes cannot be compared with them.
+      check.votes.clear();
       return manager;
     } catch (ReflectiveOperationException | LinkageError | RuntimeException error) {
       isDisabled = true;
