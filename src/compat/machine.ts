@@ -12,7 +12,7 @@ export interface DataDirectory {
   readonly path: string;
   /** The content of the myid file, which supplies the server ID if no variable does. */
   readonly myId: string | undefined;
-  /** True if the server has no snapshot, transaction log or pending restore. */
+  /** True if the volume is readable, and has no snapshot, transaction log or pending restore. */
   readonly isEmpty?: boolean;
   /** True if zk-bootstrap has started a server on the directory, and that server has served. */
   readonly hasServed?: boolean;

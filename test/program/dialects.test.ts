@@ -1,5 +1,5 @@
 // Runs the built zk-gen-config with other images' variables, user-supplied zoo.cfg files and volumes on disk.
-import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { describe, expect, it } from 'vitest';
 import { withChecksum } from '../../src/config/conf-files.ts';
 import { printedIds, run, temporaryDirectory } from '../support/process/run.ts';
@@ -79,6 +79,18 @@ describe('a volume from another image', () => {
     expect(printedIds(stderr)).toContain(id);
     expect(stderr).not.toContain('delete the file');
     expect(readFileSync(`${path}/data/myid`, 'utf8')).toBe(myId);
+  });
+
+  it('does not offer to delete myid if it cannot list the data', async () => {
+    using directory = temporaryDirectory();
+    const { path } = directory;
+    mkdirSync(`${path}/data`);
+    writeFileSync(`${path}/data/myid`, '1\n');
+    // Unlike a permission, a link to itself also stops root.
+    symlinkSync('version-2', `${path}/data/version-2`);
+    const { stderr } = await run('zk-gen-config', [], officialVariables(path, { ZOO_MY_ID: '2' }));
+    expect(printedIds(stderr)).toContain('id-differs-from-volume');
+    expect(stderr).not.toContain('delete the file');
   });
 
   it('rejects a volume that is mounted one level too high, naming both paths', async () => {
