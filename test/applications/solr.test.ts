@@ -67,7 +67,7 @@ beforeAll(async () => {
   const [variable = ''] = readSectionCode('docs/clients.md', 'Solr', 'properties');
   [home, port] = [`${zk.directory}/solr`, await freePort()];
   mkdirSync(home);
-  const address = `<str name="host">127.0.0.1</str><int name="hostPort">${port}</int><str name="hostContext">solr</str>`;
+  const address = `<str name="host">127.0.0.1</str><int name="hostPort">${port}</int>`;
   writeFileSync(`${home}/solr.xml`, `<solr><solrcloud>${address}</solrcloud></solr>`);
   const properties = [
     zk.localize(variable).trim().replace('ZK_HOST', '-DzkHost'),

@@ -3,6 +3,6 @@ import org.apache.solr.embedded.JettySolrRunner;
 
 public class RunSolr {
   public static void main(String[] arguments) throws Exception {
-    new JettySolrRunner(arguments[0], "/solr", Integer.parseInt(arguments[1])).start();
+    new JettySolrRunner(arguments[0], Integer.parseInt(arguments[1])).start();
   }
 }

@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { mavenJars } from '../server/zookeeper-jars.ts';
 
 const applications = {
-  solr: ['org.apache.solr:solr-core:9.10.1', 'org.apache.solr:solr-test-framework:9.10.1'],
+  solr: ['org.apache.solr:solr-core:10.1.0', 'org.apache.solr:solr-test-framework:10.1.0'],
   kafka: ['org.apache.kafka:kafka_2.13:3.9.2', 'org.slf4j:slf4j-jdk14:1.7.36'],
   curator: ['org.apache.curator:curator-recipes:5.9.0'],
 } as const;
