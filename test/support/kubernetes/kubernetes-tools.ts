@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { findExecutable } from '../../../src/base/exec.ts';
 import { cachePath, fillOnce } from '../cache.ts';
+import { installPythonPackages, requireCommand } from '../toolchain.ts';
 
 interface Tool {
   /** The symlink through which the tests run the tool. */
@@ -89,7 +90,9 @@ export async function installOldestHelm(): Promise<string> {
 /** Downloads what `validator` needs. */
 export async function installValidator(): Promise<void> {
   await Promise.all([
-    fillOnce(validator.python, installPythonPackages),
+    fillOnce(validator.python, (staging) =>
+      installPythonPackages(join(sources, 'requirements.txt'), staging),
+    ),
     fillOnce(validator.customResources, downloadCustomResources),
   ]);
 }
@@ -135,23 +138,12 @@ async function obtain(tool: Tool): Promise<string> {
   return join(directory, 'env/bin', name);
 }
 
-async function installPythonPackages(directory: string): Promise<void> {
-  requireCommand('python3', 'install Python 3.15 with pip');
-  const flags = ['--quiet', '--disable-pip-version-check', '--target', directory];
-  await execa('python3', ['-m', 'pip', 'install', ...flags, '-r', join(sources, 'requirements.txt')]);
-}
-
 async function downloadCustomResources(directory: string): Promise<void> {
   requireCommand('go', 'install Go 1.27, which downloads the Prometheus Operator CRDs');
   const { stdout } = await execa('go', ['mod', 'download', '-json', prometheusOperator], { cwd: directory });
   const { Dir: module }: { Dir: string } = JSON.parse(stdout);
   for (const file of definitions)
     copyFileSync(join(module, 'example/prometheus-operator-crd', file), join(directory, file));
-}
-
-function requireCommand(program: string, fix: string): void {
-  if (findExecutable(program, process.env.PATH)) return;
-  throw new Error(`the tests need ${program}, which is not on PATH\n  fix: ${fix}`);
 }
 
 /** The name includes a hash of the inputs, so changing one invalidates the cache entry. */
