@@ -208,6 +208,35 @@ describe('zk-local interrupted during startup', () => {
       });
     },
   );
+
+  it.each([
+    ['INT', 130],
+    ['TERM', 143],
+    ['HUP', 129],
+  ])('cleans up if SIG%s ends a server before it reaches zk-local', async (signal, status) => {
+    using directory = temporaryDirectory();
+    await using sandbox = createSandbox();
+    // The subshell signals zk-local only after zk-local has reaped the server.
+    const script = `#!/bin/sh\n(while kill -0 $$; do :; done; kill -${signal} $PPID) &\nkill -${signal} $$\n`;
+    const local = sandbox.start([...freePorts, '--servers', '1'], {
+      ZK_HOME: createFakeHome(directory.path, script),
+    });
+    expect(await local.ended()).toMatchObject({ status, stderr: '' });
+    expect(sandbox.leftovers()).toEqual([]);
+  });
+
+  it('reports a failure if SIGINT reaches only a server', async () => {
+    using directory = temporaryDirectory();
+    await using sandbox = createSandbox();
+    const local = sandbox.start([...freePorts, '--servers', '1'], {
+      ZK_HOME: createFakeHome(directory.path, '#!/bin/sh\nkill -INT $$\n'),
+    });
+    expect(await local.ended()).toMatchObject({
+      status: 69,
+      stderr: expect.stringContaining('error[server-ended]: zk-0 was terminated by SIGINT'),
+    });
+    expect(sandbox.leftovers(), 'kept').toHaveLength(1);
+  });
 });
 
 it('sends a server SIGTERM before SIGKILL', async () => {

@@ -1,6 +1,10 @@
 // Tracks whether and why a local ensemble should shut down. Only the first reason counts.
 import { constants } from 'node:os';
+import { setTimeout } from 'node:timers/promises';
 import { exitCodes, OperationalError, type Problem } from '../../base/problem.ts';
+
+const terminationSignals = ['SIGHUP', 'SIGINT', 'SIGQUIT', 'SIGTERM'] as const;
+const ownSignalDelayMs = 1_000;
 
 type ShutdownReason =
   | { readonly kind: 'signal'; readonly signal: NodeJS.Signals }
@@ -33,8 +37,7 @@ export function watchForShutdown(): Shutdown {
     listener?.(reason.kind === 'signal' ? reason.signal : 'SIGTERM');
   }
 
-  for (const signal of ['SIGHUP', 'SIGINT', 'SIGQUIT', 'SIGTERM'] as const)
-    process.on(signal, () => request({ kind: 'signal', signal }));
+  for (const signal of terminationSignals) process.on(signal, () => request({ kind: 'signal', signal }));
 
   return {
     requestAs: (signal) => request({ kind: 'signal', signal }),
@@ -49,6 +52,14 @@ export function watchForShutdown(): Shutdown {
     },
     receivedSignal: () => (firstReason?.kind === 'signal' ? firstReason.signal : undefined),
   };
+}
+
+/**
+ * A signal to the process group, such as Ctrl-C, also ends children, and Node can report their exit before that signal.
+ * Await this before treating a child's exit as a failure, so that the signal becomes the reason for the shutdown.
+ */
+export async function waitForOwnSignal(childSignal: NodeJS.Signals | undefined): Promise<void> {
+  if (terminationSignals.some((signal) => signal === childSignal)) await setTimeout(ownSignalDelayMs);
 }
 
 /** Returns the exit code that a shell reports for a process that the signal terminated. */

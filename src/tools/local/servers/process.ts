@@ -11,6 +11,7 @@ import { supervisedChildOptions } from '../command.ts';
 import { type Credentials, credentialSettings } from '../credentials/access.ts';
 import type { Ports } from '../document.ts';
 import { findProcesses } from '../processes.ts';
+import { waitForOwnSignal } from '../shutdown.ts';
 import { defaultHeap } from './memory.ts';
 import { loopback } from './ports.ts';
 
@@ -55,7 +56,9 @@ export function launch(index: number, config: LaunchConfig, logFile: string): Se
       stdio: ['ignore', output, output],
       detached: true,
     });
-    const exited = child.then(({ exitCode, signal, code }) => {
+    const exited = child.then(async ({ exitCode, signal, code }) => {
+      // The child is in zk-local's process group between fork and setsid.
+      if (!child.nodeChildProcess.killed) await waitForOwnSignal(signal);
       if (signal !== undefined) return `was terminated by ${signal}`;
       return exitCode === undefined ? `was not started: ${code}` : `exited with code ${exitCode}`;
     });
@@ -93,11 +96,12 @@ export async function runZkMember(
   config: LaunchConfig,
   args: readonly string[],
 ): Promise<{ readonly exitCode: number | undefined; readonly stderr: string }> {
-  const { exitCode, stderr } = await execa(join(config.bin, 'zk-member'), args, {
+  const { exitCode, signal, stderr } = await execa(join(config.bin, 'zk-member'), args, {
     ...supervisedChildOptions,
     env: serverEnvironment(index, config),
     stdin: 'ignore',
   });
+  await waitForOwnSignal(signal);
   return { exitCode, stderr };
 }
 
