@@ -105,7 +105,8 @@ describe('three servers', () => {
     for (const kind of kinds) expect(['ok leader', 'ok follower', 'not-serving', 'silent']).toContain(kind);
     expect(kinds).toContain('not-serving');
 
-    // The kernel still accepts connections for a frozen JVM.
+    // The quorum can form without this server. Once it listens, the kernel accepts connections even for a frozen JVM.
+    await untilProbePrints([String(two.port)], /^ok: /);
     await two.freeze();
     try {
       for (const flags of [[], ['--ready'], ['--session']])
