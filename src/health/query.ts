@@ -5,6 +5,7 @@ import { type CommandRequest, sendCommand } from '../zookeeper/four-letter.ts';
 import type { Reply } from '../zookeeper/status.ts';
 import { type ClientPort, findClientPort, parsePort, readBindAddress } from './client-port.ts';
 import { now } from './clock.ts';
+import { takeHandover } from './handover.ts';
 import type { TargetFlags } from './options.ts';
 import { readLocalHost, readLocalId, readServerConfiguration } from './server-config.ts';
 import type { Target } from './targets.ts';
@@ -37,7 +38,7 @@ export async function queryTarget(
   const flags = { ...context.flags, ...zkLocalTlsFlags(context, target) };
   const queryPort = ({ port, isTls }: ClientPort) => {
     const tls = isTls ? buildTlsOptions({ flags, environment }, target) : undefined;
-    return queryHostOrLoopback(target, { port, word: command, tls }, deadline);
+    return queryHostOrLoopback(target, { port, word: command, tls }, deadline, environment);
   };
   const isTls = target.isTls ?? isTlsRequested(flags);
   const response = await queryPort({ port: target.port, isTls });
@@ -68,13 +69,13 @@ async function queryHostOrLoopback(
   { host }: Target,
   request: Omit<CommandRequest, 'host' | 'timeoutMs'>,
   deadline: number,
+  environment: NodeJS.ProcessEnv,
 ): Promise<TargetResponse> {
-  const queryHost = async (name: string): Promise<TargetResponse> => ({
-    host: name,
-    port: request.port,
-    tls: request.tls,
-    reply: await sendCommand({ ...request, host: name, timeoutMs: timeLeft(deadline) }),
-  });
+  const queryHost = async (name: string): Promise<TargetResponse> => {
+    const sent = takeHandover({ ...request, host: name }, environment);
+    const reply = await sendCommand({ ...request, host: name, sent, timeoutMs: timeLeft(deadline) });
+    return { host: name, port: request.port, tls: request.tls, reply };
+  };
   if (host !== undefined) return queryHost(host);
   const ipv4 = await queryHost('127.0.0.1');
   if (!isRefusedOrUnreachable(ipv4.reply)) return ipv4;

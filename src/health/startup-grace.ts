@@ -9,8 +9,8 @@ import { uptime } from 'node:os';
 import { join } from 'node:path';
 import { ignoreErrors, readText } from '../base/files.ts';
 import type { Server } from '../server/server.ts';
+import type { Reply } from '../zookeeper/status.ts';
 import { type CheckResult, toCheckResult } from './check.ts';
-import type { TargetResponse } from './query.ts';
 
 /** Stored as one line of numbers: the time, and then the ports. */
 export interface StartRecord {
@@ -54,7 +54,7 @@ function readRecord(path: string): StartRecord | undefined {
  */
 export function applyStartupGrace(
   result: CheckResult,
-  { port, reply }: TargetResponse,
+  { port, reply }: { readonly port: number; readonly reply: Reply },
   { path, startedAt, ports }: StartRecord,
   limitSeconds = 0,
 ): CheckResult {
