@@ -43,9 +43,11 @@ function buildQuorumConfig(
   };
 }
 
-/** True if both lists have the same voters, groups and weights. */
+/** True if both lists have the same voters and, unless there is only one, the same groups and weights. */
 export function isSameQuorum(a: QuorumConfig, b: QuorumConfig): boolean {
   if (distance(a.voters, b.voters) > 0) return false;
+  // A sole voter is in every quorum, whatever its group and weight. A second voter counts even with weight 0.
+  if (a.voters.length === 1) return true;
   if (isSimpleMajority(a) || isSimpleMajority(b)) return isSimpleMajority(a) && isSimpleMajority(b);
   return describeGroups(a) === describeGroups(b);
 }

@@ -160,3 +160,24 @@ it.each([
 ])('compares groups and weights by their meaning: $quorumLines', ({ same, quorumLines }) => {
   expect(isSameQuorum(groups, { ...groups, quorumLines })).toBe(same);
 });
+
+// Columns: the voters and the lines of two lists.
+it.each([
+  [true, [1], 'group.1=1 weight.1=5', [1], ''],
+  [true, [1], 'group.1=1 weight.1=5', [1], 'group.2=1 weight.1=2'],
+  [false, [1], 'group.1=1', [2], 'group.1=2'],
+  [false, [1], 'group.1=1', [1, 2], 'group.1=1:2 weight.2=0'],
+  [false, [1, 2], 'group.1=1:2 weight.1=5', [1, 2], 'group.1=1:2 weight.2=5'],
+  [false, [1, 2], 'group.1=1:2 weight.2=0', [1, 2], ''],
+])(
+  'ignores groups and weights only for the same sole voter (%s): %j %s, %j %s',
+  (same, a, aText, b, bText) => {
+    const toConfig = (voters: readonly number[], text: string) => ({
+      voters,
+      observers: [],
+      quorumLines: text.split(' ').filter(Boolean),
+    });
+    expect(isSameQuorum(toConfig(a, aText), toConfig(b, bText))).toBe(same);
+    expect(isSameQuorum(toConfig(b, bText), toConfig(a, aText))).toBe(same);
+  },
+);

@@ -81,10 +81,10 @@ function suggestDynamicMembership(
 }
 
 function suggestSteps(before: QuorumConfig, current: QuorumConfig): string {
-  if (before.quorumLines.join() !== current.quorumLines.join())
-    return 'keep the groups and weights, or change them so that every new quorum overlaps every old one';
   if (current.voters.length === 1)
     return 'to continue as a single server, stop all servers and run zk-member recover on the volume to keep, which gives up the writes that it lacks';
+  if (before.quorumLines.join() !== current.quorumLines.join())
+    return 'keep the groups and weights, or change them so that every new quorum overlaps every old one';
   const steps = stepsBetween(before, current).map((voters) => voters.join(' '));
   return `change one voter at a time, and wait after each step until all servers are serving: ${steps.join(', then ')}`;
 }

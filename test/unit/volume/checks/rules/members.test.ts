@@ -273,6 +273,22 @@ it('rejects weights that allow disjoint quorums, without suggesting dynamic memb
   expect(problem?.fix).not.toContain('dynamic');
 });
 
+describe('a single server on a volume that last served with groups', () => {
+  const fingerprint = { ...emptyFingerprint, epoch: { value: 2, writtenMs: 1 } };
+  const validate = (membersInData: readonly string[]) =>
+    validateVolume({ ZK_REPLICAS: '1' }, { ...data, fingerprint, membersInData }).problems;
+
+  it('starts if it was the sole voter', () => {
+    expect(validate([...servers(1), 'group.1=1', 'weight.1=5'])).toEqual([]);
+  });
+
+  it.each(['weight.1=1', 'weight.1=5'])('is told to recover if it had peers, with %s', (weight) => {
+    expect(validate([...servers(3), 'group.1=1:2:3', weight])).toMatchObject([
+      { id: 'members-step-too-large', fix: expect.stringContaining('zk-member recover') },
+    ]);
+  });
+});
+
 it("does not mistake another image's volume for the volume of another ensemble", () => {
   const fingerprint = { ...emptyFingerprint, epoch: { value: 2, writtenMs: 1 } };
   expect(volumeProblemIds({}, { ...data, fingerprint, membersInData: servers(3) })).toEqual([]);
