@@ -11,6 +11,7 @@ import { publishedPath } from '../../src/zookeeper/published-state.ts';
 import { writeData } from '../support/data-files/data-directories.ts';
 import { fakeMember } from '../support/fakes/fake-member.ts';
 import { closedPort, fakeServer } from '../support/fakes/fake-server.ts';
+import { extract, findFix } from '../support/fixes/printed-fix.ts';
 import { originalIdentity, unrelatedIdentity } from '../support/fixtures/peer-states.ts';
 import { buildHistory, historyOf } from '../support/fixtures/volume.ts';
 import { ApiServer } from '../support/kubernetes/api-server.ts';
@@ -293,6 +294,26 @@ describe('startup', () => {
     // A newer ensemble would also be recorded in the history.
     await using _peers = await member.startPeers({ ...unrelatedIdentity, createdMs: 1 });
     await member.expectRefusal('ensemble-identity-mismatch', ['zk-entrypoint']);
+  });
+
+  const later = { ...unrelatedIdentity, createdMs: originalIdentity.createdMs + 1 };
+  it.each([
+    ['replaced it', { ...later, epoch: 70_000, ancestors: [originalIdentity.id] }, `--ensemble=${later.id}`],
+    ['was reinstalled', later, '--force'],
+  ])('advises the right resync first, also later, if the serving ensemble %s', async (_, identity, flag) => {
+    using member = await createMember();
+    const findFirstResync = async () => {
+      const { stderr } = await run('zk-entrypoint', [], member.environment);
+      return extract(findFix(stderr, 'ensemble-identity-mismatch'), /zk-member resync ([\w=-]+)/);
+    };
+    {
+      await using _peers = await member.startPeers(
+        identity,
+        `0x${(identity.epoch + 2).toString(16)}00000009`,
+      );
+      expect(await findFirstResync()).toBe(flag);
+    }
+    expect(await findFirstResync()).toBe(flag);
   });
 
   it('does not generate a static member list for a dynamic member', async () => {

@@ -113,7 +113,8 @@ describe.each(variantsInRun(['dynamic', 'static']))(
       second.start();
       expect(await second.untilExited()).toBe(78);
       const [, flag = ''] =
-        /error\[ensemble-identity-mismatch\].*\n.*zk-member resync (\S+)/.exec(second.output) ?? [];
+        /error\[ensemble-identity-mismatch\].*\n.*zk-member resync (--ensemble=\w+)/.exec(second.output) ??
+        [];
       await runOn(second, 'zk-member', 'resync', flag);
       await startAll(pods);
       await write(pods, 'last', 1);

@@ -212,16 +212,18 @@ export function unknownPeer(id: number): Problem {
 
 /** Returns the error for a volume whose peers are serving a different ensemble. */
 export function identityMismatch(
-  { id, identity }: Extract<Decision, { kind: 'reject-identity' }>,
+  { id, identity, isSuperseded }: Extract<Decision, { kind: 'reject-identity' }>,
   self: WaitingPeer,
   members: readonly Member[],
 ): Problem {
+  // Ancestry is not enough for a volume without an ensemble ID, which may come from an unrelated deployment.
+  const replacingPeer = isSuperseded && descendsFrom(identity, self.identity) ? 'peer' : undefined;
   return identityMismatchError({
     peer: serverName(id, members),
     verb: 'serves',
     peerEnsemble: identity,
     localEnsemble: self.identity,
-    isLocalSuccessor: descendsFrom(self.identity, identity),
+    descendant: descendsFrom(self.identity, identity) ? 'local' : replacingPeer,
   });
 }
 

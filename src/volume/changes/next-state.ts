@@ -3,7 +3,7 @@
 
 import type { Ensemble } from '../../settings/members.ts';
 import type { Settings } from '../../settings/resolve.ts';
-import { type EnsembleIdentity, renderIdentity } from '../../zookeeper/ensemble-id.ts';
+import { descendsFrom, type EnsembleIdentity, renderIdentity } from '../../zookeeper/ensemble-id.ts';
 import { type MemberList, toMemberList } from '../../zookeeper/member-list.ts';
 import type { StartupOutcome } from '../../zookeeper/startup-outcome.ts';
 import { isAtLeast } from '../../zookeeper/version.ts';
@@ -129,6 +129,8 @@ export function planVolumeFiles(
           supersededByServer: progress.peerId,
           supersededByEnsemble: progress.successor?.id,
           successorCreatedMs: progress.successor?.createdMs,
+          isSuccessorDescendant:
+            progress.successor && descendsFrom(progress.successor, server.volumeState.identity),
         }),
         ...planMarkerRemoval(server.volume, server.settings.values),
       ];

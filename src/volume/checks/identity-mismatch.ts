@@ -17,22 +17,28 @@ export interface IdentityMismatch {
   readonly verb: 'serves' | 'served';
   readonly peerEnsemble: NamedEnsemble | undefined;
   readonly localEnsemble: NamedEnsemble | undefined;
-  /** True if a recovery or a restore created this volume's ensemble to replace the peer's ensemble. */
-  readonly isLocalSuccessor?: boolean;
+  /** The ensemble that a recovery or a restore created to replace the other. Undefined if neither descends from the other. */
+  readonly descendant: 'local' | 'peer' | undefined;
 }
 
 export function identityMismatchError(mismatch: IdentityMismatch): VolumeProblem {
-  const { peer, verb, peerEnsemble, localEnsemble, isLocalSuccessor } = mismatch;
+  const { peer, verb, peerEnsemble, localEnsemble, descendant } = mismatch;
   const peerId = peerEnsemble?.id ?? noIdentity;
-  const relation = isLocalSuccessor ? ', which replaced it' : '';
+  const { relation, suggestFix } = adviceByDescendant[descendant ?? 'neither'];
   return {
     id: 'ensemble-identity-mismatch',
     severity: 'error',
     subject: peer,
     message: `${peer} ${verb} ${describe(peerEnsemble)}, but this volume belongs to ${describe(localEnsemble)}${relation}; ZooKeeper would mix their data`,
-    fix: isLocalSuccessor ? replacePeersFix(peerId) : chooseDataFix(peerId),
+    fix: suggestFix(peerId),
   };
 }
+
+const adviceByDescendant = {
+  local: { relation: ', which replaced it', suggestFix: replacePeersFix },
+  peer: { relation: ', its predecessor', suggestFix: joinPeersFix },
+  neither: { relation: '', suggestFix: chooseDataFix },
+} as const;
 
 function describe(ensemble: NamedEnsemble | undefined): string {
   const name = `ensemble ${ensemble?.id ?? noIdentity}`;
@@ -45,11 +51,19 @@ function replacePeersFix(peerId: string): string {
   return `back up ensemble ${peerId} if clients have written to it, then discard its writes: run zk-member resync --force on its members and restart them`;
 }
 
+function joinPeersFix(peerId: string): string {
+  return `to join ensemble ${peerId} and discard this volume's writes, run zk-member resync --ensemble=${peerId} here; only if the restore or recovery was a mistake, ${keepVolumeFix(peerId)}`;
+}
+
 /** The newer ensemble is not always the one to keep: a reinstall on new volumes creates an empty ensemble. */
 function chooseDataFix(peerId: string): string {
   return [
     'check which ensemble has the data to keep, because a newer one may be empty',
-    `to keep this volume's data and discard the writes of ensemble ${peerId}, run zk-member resync --force on its members, restart them, and run zk-member recover here`,
+    keepVolumeFix(peerId),
     `to discard this volume's writes, run: zk-member resync --ensemble=${peerId}`,
   ].join('; ');
+}
+
+function keepVolumeFix(peerId: string): string {
+  return `to keep this volume's data and discard the writes of ensemble ${peerId}, run zk-member resync --force on its members, restart them, and run zk-member recover here`;
 }

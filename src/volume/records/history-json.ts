@@ -35,6 +35,7 @@ export function renderHistory(history: History): string {
     restoreDeadline: history.restoreDeadline,
     restoredFrom: history.restoredFrom?.join('+'),
     successorCreatedMs: history.successorCreatedMs,
+    isSuccessorDescendant: history.isSuccessorDescendant,
   };
   return `${JSON.stringify(stored, null, 2)}\n`;
 }
@@ -84,6 +85,7 @@ function decodeHistory(stored: JsonObject): History | undefined {
     ...(typeof stored.leftBy === 'number' && { supersededByServer: stored.leftBy }),
     ...(typeof stored.supersededBy === 'string' && { supersededByEnsemble: stored.supersededBy }),
     ...(typeof stored.successorCreatedMs === 'number' && { successorCreatedMs: stored.successorCreatedMs }),
+    ...(stored.isSuccessorDescendant === true && { isSuccessorDescendant: true }),
     ...(typeof stored.ensemble === 'string' && { ensemble: stored.ensemble }),
     ...(typeof stored.restoreDeadline === 'string' && { restoreDeadline: stored.restoreDeadline }),
     ...(typeof stored.restoredFrom === 'string' && { restoredFrom: stored.restoredFrom.split('+') }),

@@ -21,7 +21,12 @@ import { parseMemberList } from '../../../src/zookeeper/member-list.ts';
 import { toQuorumConfig } from '../../../src/zookeeper/quorum.ts';
 import type { Reply } from '../../../src/zookeeper/status.ts';
 import { helloFrom } from '../../support/fixtures/hello.ts';
-import { dataVolume, originalIdentity, recoveredIdentity } from '../../support/fixtures/peer-states.ts';
+import {
+  dataVolume,
+  originalIdentity,
+  recoveredIdentity,
+  unrelatedIdentity,
+} from '../../support/fixtures/peer-states.ts';
 import { buildHost, buildServer } from '../../support/fixtures/settings.ts';
 import type { ProblemCase } from './case.ts';
 
@@ -167,6 +172,7 @@ export const startupDecisionProblems: readonly ProblemCase[] = [
   ),
   decisionCase('peer-members-differ', 'empty', resolved, buildHello(3, members.slice(0, 2))),
   ...[
+    [originalIdentity, unrelatedIdentity],
     [originalIdentity, recoveredIdentity],
     [recoveredIdentity, originalIdentity],
   ].map(
@@ -174,7 +180,7 @@ export const startupDecisionProblems: readonly ProblemCase[] = [
       id: 'ensemble-identity-mismatch',
       problems: () => [
         identityMismatch(
-          { kind: 'reject-identity', id: 2, identity, isSuperseded: false },
+          { kind: 'reject-identity', id: 2, identity, isSuperseded: identity === recoveredIdentity },
           { ...dataVolume, identity: ours },
           peerMembers,
         ),

@@ -123,6 +123,7 @@ export function checkSuperseded({ state, ensemble, settings }: VolumeRuleInput):
       verb: 'served',
       peerEnsemble: { id: successor, createdMs: state.history?.successorCreatedMs },
       localEnsemble: state.identity,
+      descendant: state.history?.isSuccessorDescendant ? 'peer' : undefined,
     });
   // The history records an empty member list for a standalone server.
   const wasStandalone = !state.hasStoredList && state.lastServed?.members.servers.size === 0;
