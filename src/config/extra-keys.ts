@@ -96,7 +96,7 @@ function checkSupported(
       return { id: 'key-of-older-zookeeper', severity: 'error', subject, message, fix: 'remove the line' };
     }
     case 'jvm':
-      return checkJvmFlagValue(line, subject);
+      return checkJvmFlagValue(line, subject) ?? checkValue(label, line, version);
     case 'unknown':
       return unknownKey(key, subject, version, lookup.nearest);
   }

@@ -14,6 +14,8 @@ export interface InvalidValue {
   readonly suggestion: string | undefined;
   /** True if the server ignores the value instead of exiting. */
   readonly isIgnored: boolean;
+  /** Completes "which ZooKeeper …" for an ignored value. */
+  readonly effect: string;
 }
 
 export type ValueKind = 'boolean' | 'yes or no' | 'number' | 'other';
@@ -28,6 +30,8 @@ interface ValueRow {
   readonly expected: string;
   /** The first release that the rule applies to. Undefined for all releases. */
   readonly since?: string;
+  /** Set if an invalid value has the effect of `true`. Java normally parses it as false. */
+  readonly isOnUnlessFalse?: true;
 }
 
 const boolean = {
@@ -55,14 +59,14 @@ export const keyValues: readonly ValueRow[] = [
     isIgnored: true,
     keys: `
     admin.forceHttps admin.needClientAuth admin.portUnification admin.restore.enabled admin.snapshot.enabled
-    allowSaslFailedClients audit.enable client.certReload client.portUnification clientTcpKeepAlive
+    audit.enable client.certReload client.portUnification clientTcpKeepAlive
     closeSessionTxn.enabled connection_throttle_weight_enabled datadir.autocreate db.autocreate
     DigestAuthenticationProvider.enabled digest.enabled emulate353TTLNodes enableEagerACLCheck
     enforce.auth.enabled enforceQuota extendedTypesEnabled fips-mode
     follower.skipLearnerRequestToNextProcessor forceSnapshotSync
     forward_learner_requests_to_commit_processor_disabled IPAuthenticationProvider.usexforwardedfor
-    jmx.log4j.disable kerberos.canonicalizeHostNames kerberos.removeHostFromPrincipal
-    kerberos.removeRealmFromPrincipal leader.closeSocketAsync learner.asyncSending learner.closeSocketAsync
+    jmx.log4j.disable kerberos.canonicalizeHostNames
+    leader.closeSocketAsync learner.asyncSending learner.closeSocketAsync
     messageTracker.Enabled metricsProvider.exportJvmInfo netty.advancedFlowControl.enabled
     netty.server.earlyDropSecureConnectionHandshakes observer.syncEnabled pathStats.enabled
     request_stale_connection_check request_stale_latency_check request_throttle_drop_stale
@@ -71,6 +75,27 @@ export const keyValues: readonly ValueRow[] = [
     ssl.quorum.clientHostnameVerification ssl.quorum.crl ssl.quorum.hostnameVerification ssl.quorum.ocsp
     tcpKeepAlive
   `,
+  },
+  { ...boolean, isIgnored: true, keys: 'allowSaslFailedClients', since: '3.5.0' },
+  { ...boolean, isIgnored: true, keys: 'admin.enableServer', since: '3.10.0' },
+  // ZooKeeper compares the keys in the next two rows with one exact word.
+  {
+    kind: 'boolean',
+    keys: `
+    allowSaslFailedClients follower.nodelay kerberos.removeHostFromPrincipal
+    kerberos.removeRealmFromPrincipal leader.nodelay requireKerberosConfig
+  `,
+    isIgnored: true,
+    pattern: /^(?:true|(?i:false))$/,
+    expected: 'true in lowercase, or false',
+  },
+  {
+    kind: 'boolean',
+    keys: 'admin.enableServer',
+    isIgnored: true,
+    isOnUnlessFalse: true,
+    pattern: /^(?:false|(?i:true))$/,
+    expected: 'false in lowercase, or true',
   },
   {
     kind: 'yes or no',
@@ -175,8 +200,14 @@ export function findInvalidValue(
     .get(key)
     ?.find(({ since }) => since === undefined || version === undefined || isAtLeast(version, since));
   if (row === undefined || row.pattern.test(value)) return undefined;
-  const { expected, pattern, isIgnored = false } = row;
-  return { expected, isIgnored, suggestion: findIntendedValue(value, matching(expected, pattern, String)) };
+  const { kind, expected, pattern, isIgnored = false, isOnUnlessFalse = false } = row;
+  const effect = kind === 'boolean' ? `treats as ${isOnUnlessFalse}` : 'ignores';
+  return {
+    expected,
+    isIgnored,
+    effect,
+    suggestion: findIntendedValue(value, matching(expected, pattern, String)),
+  };
 }
 
 /** The lines that weaken security, with their consequences. */
@@ -187,7 +218,7 @@ const weakeningLines: readonly (readonly [RegExp, string])[] = [
   [/hostnameVerification=false$/i, 'accepts any certificate from the CA'],
 ];
 /** Removing such a line could turn off the protection that it was meant to turn on. */
-const securityKey = /ssl|sasl|auth|https/i;
+const securityKey = /ssl|sasl|auth|https|^admin\.enableServer$/i;
 
 function suggestCorrection(key: string, suggestion: string | undefined): string {
   const line = `${key}=${suggestion}`;
@@ -205,11 +236,9 @@ export function checkValue(
 ): Problem | undefined {
   const invalid = findInvalidValue(key, value, version);
   if (invalid === undefined) return undefined;
-  const { expected, suggestion, isIgnored } = invalid;
+  const { expected, suggestion, isIgnored, effect } = invalid;
   const fix = suggestCorrection(key, suggestion);
   if (!isIgnored) return invalidValue(origin, expected, value, fix);
-  // Java parses any other text as false, which turns off a feature that is on by default.
-  const effect = kindOf(key) === 'boolean' ? 'treats as false' : 'ignores';
   return {
     id: 'value-ignored',
     severity: 'warning',

@@ -8,16 +8,18 @@ import { settingsTable } from '../../settings/table.ts';
 import { checkValue } from '../../zookeeper/key-values.ts';
 import { lookUpKey } from '../../zookeeper/known-keys.ts';
 import { isAtLeast } from '../../zookeeper/version.ts';
+import { parseProperties } from '../../zookeeper/zoo-cfg.ts';
 import type { CustomConfig } from './file.ts';
 
 export function checkCustomConfig(
-  { path, hasByteOrderMark }: CustomConfig,
+  { path, text, hasByteOrderMark }: CustomConfig,
   settings: Settings,
   version: string | undefined,
 ): readonly Problem[] {
   return [
     ...checkSecurePorts(path, settings, version),
     ...(hasByteOrderMark ? [unsupportedEncoding(path)] : []),
+    ...checkAdminSwitch(text, path, version),
     // `extraConfig` holds the file's lines whose keys have no dedicated setting.
     ...(settings.values.extraConfig ?? []).flatMap((line) => checkExtraLine(line, path, version) ?? []),
   ];
@@ -41,6 +43,15 @@ function checkSecurePorts(
       fix: `write secureClientPort=${member.secureClientPort} in ${path} instead`,
     },
   ];
+}
+
+/** The key belongs to the setting `adminPort`, so it is not in `extraConfig`, and the port's parser does not check it. */
+function checkAdminSwitch(text: string, path: string, version: string | undefined): readonly Problem[] {
+  const key = 'admin.enableServer';
+  const value = new Map(parseProperties(text)).get(key)?.trim();
+  if (value === undefined || lookUpKey(key, version).kind !== 'known') return [];
+  const problem = checkValue(`${key} in ${path}`, [key, value], version);
+  return problem ? [problem] : [];
 }
 
 function unsupportedEncoding(path: string): Problem {

@@ -279,3 +279,10 @@ describe('unknown keys and suggestions', () => {
     expect(classify(line, '3.9.4', environment).problems[0]?.fix).toContain('set ZK_ADMIN_PORT to a port');
   });
 });
+
+it('warns about a misread value that is passed as a JVM flag', () => {
+  expect(classify('leader.nodelay=True')).toMatchObject({
+    jvmFlags: ['-Dleader.nodelay=True'],
+    problems: [{ id: 'value-ignored', fix: 'write leader.nodelay=true, or remove the line' }],
+  });
+});

@@ -21,6 +21,13 @@ it.each([
   ['snapCount', 'anything', '3.9.4', 'a whole number'],
   ['snapCount', '0x10', '3.9.4', undefined],
   ['superUser', 'anything', '3.9.4', undefined],
+  ['kerberos.removeHostFromPrincipal', 'true', '3.9.4', undefined],
+  ['kerberos.removeHostFromPrincipal', 'False', '3.9.4', undefined],
+  ['kerberos.removeHostFromPrincipal', 'True', '3.9.4', 'true in lowercase, or false'],
+  ['kerberos.removeRealmFromPrincipal', 'TRUE', '3.10.0', 'true in lowercase, or false'],
+  ['requireKerberosConfig', 'True', '3.9.4', 'true in lowercase, or false'],
+  ['allowSaslFailedClients', 'True', '3.4.14', 'true in lowercase, or false'],
+  ['allowSaslFailedClients', 'True', '3.5.10', undefined],
 ])('validates %s=%s (ZooKeeper version: %s)', (key, value, version, expected) => {
   expect(findInvalidValue(key, value, version)?.expected).toBe(expected);
 });

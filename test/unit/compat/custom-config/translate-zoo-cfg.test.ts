@@ -460,3 +460,21 @@ it('does not ask for a client port that an unreadable dynamic configuration file
   const { problems } = planWithZooCfg('dataDir=/data\ndynamicConfigFile=/none');
   expect(errorIds(problems)).toEqual(['file-unreadable']);
 });
+
+it.each([
+  ['3.9.4', 'false', false],
+  ['3.9.4', 'True', false],
+  ['3.9.4', 'False', true],
+  ['3.9.4', 'false # not needed', true],
+  ['3.9.4', 'False\nadmin.enableServer=false ', false],
+  ['3.10.0', 'False', false],
+  ['3.10.0', 'false # not needed', true],
+  ['3.4.14', 'False', false],
+])('warns if ZooKeeper %s misreads admin.enableServer=%j: %s', (version, value, isReported) => {
+  const { problems } = planWithZooCfg(`${standalone}admin.enableServer=${value}`, {}, { version });
+  expect(problems.filter(({ id }) => id === 'value-ignored')).toMatchObject(
+    isReported
+      ? [{ severity: 'warning', fix: expect.stringMatching(/^write admin.enableServer=false$/) }]
+      : [],
+  );
+});
