@@ -11,6 +11,7 @@ import { findRootCause } from '../server/load-volume.ts';
 import { toOperationalError } from '../server/report.ts';
 import type { Server } from '../server/server.ts';
 import { checkReadable } from '../volume/checks/rules/files.ts';
+import { suggestChown } from '../volume/ownership.ts';
 import { distinctDirs } from '../volume/volume.ts';
 import { type Acquired, acquireVolume } from './acquire-volume.ts';
 import { applyChange } from './apply-change.ts';
@@ -68,7 +69,10 @@ export async function prepareServer(
       // A server on hold does not query its peers, so it would not notice that a voter has restarted with other data.
       announcements.forget();
       if (!isInterruptedByRestore(error, server))
-        await hold.waitOrRethrow(nameUnreadableFile(error, server), server);
+        await hold.waitOrRethrow(
+          suggestChown(nameUnreadableFile(error, server), server.settings.values),
+          server,
+        );
       return startOver(reloadServer(server));
     });
     if (result.kind === 'ready') {

@@ -20,7 +20,7 @@ export function lockVolume(
   const lock = lockFile(path);
   if (lock.kind === 'busy') throw volumeInUse(path, lock.holder);
   if (!tryLockDirectory(dataLogDir)) throw volumeInUse(dataLogDir, 'another process');
-  return lock.kind === 'acquired' ? { path } : { problem: notLocked(path, lock) };
+  return lock.kind === 'acquired' ? { path } : { problem: notLocked(path, lock, [dataDir, dataLogDir]) };
 }
 
 /** Returns the path of a lock that another process holds. Unlike `lockVolume`, this creates no file, so root may call it. */
@@ -30,7 +30,7 @@ export function findHeldLock({ dataDir, dataLogDir }: DataDirs): string | undefi
   return isLocked(`${dataLogDir}/.`) ? dataLogDir : undefined;
 }
 
-function notLocked(subject: string, lock: LockFailure): Problem {
+function notLocked(subject: string, lock: LockFailure, directories: readonly string[]): Problem {
   const problem = { id: 'volume-not-locked', severity: 'warning', subject } as const;
   if (lock.kind === 'impossible')
     return {
@@ -38,7 +38,7 @@ function notLocked(subject: string, lock: LockFailure): Problem {
       message: `${subject} cannot be locked (${lock.reason}); a second server on this volume would not be detected`,
       fix: 'install flock (util-linux) in the image, or use a file system with locks; never run two pods on one volume',
     };
-  const { reason, fix } = explainFileFailure(subject, lock.code);
+  const { reason, fix } = explainFileFailure(subject, lock.code, directories);
   return {
     ...problem,
     message: `${subject} cannot be locked by user ${process.getuid?.()} (${lock.code})${reason}; a second server on this volume may not be detected`,

@@ -5,8 +5,8 @@ import { accessSync, constants, existsSync } from 'node:fs';
 import { basename, dirname } from 'node:path';
 import type { OwnedContent } from '../base/directories.ts';
 import { ignoreErrors } from '../base/files.ts';
-import { explainFileFailure } from '../base/permissions.ts';
-import { errorCode, type Problem } from '../base/problem.ts';
+import { explainFileFailure, withChownCommand } from '../base/permissions.ts';
+import { errorCode, OperationalError, type Problem } from '../base/problem.ts';
 import { type DataFile, listDataFiles } from '../zookeeper/data/files.ts';
 import * as paths from './paths.ts';
 import { type DataDirs, distinctDirs } from './volume.ts';
@@ -49,6 +49,16 @@ export function checkWritable(
   const { dataDir, dataLogDir } = dirs;
   const record = paths.guardRecordPath(dataLogDir);
   const recordOrParent = existsSync(record) ? record : dirname(record);
+  const checkPaths = (subjects: readonly string[], consequence: string): readonly Problem[] =>
+    subjects.flatMap((subject) => {
+      try {
+        accessSync(subject, constants.R_OK | constants.W_OK);
+        return [];
+      } catch (error) {
+        const code = errorCode(error);
+        return code === 'ENOENT' ? [] : notWritable(subject, code, consequence, distinctDirs(dirs));
+      }
+    });
   return [
     ...checkPaths(
       isLocked ? [paths.lockPath(dataDir)] : [],
@@ -72,19 +82,13 @@ function newestFile(directory: string, kind: DataFile['kind']): readonly string[
   return (ignoreErrors(() => listDataFiles(directory, kind)) ?? []).slice(-1).map(({ path }) => path);
 }
 
-function checkPaths(subjects: readonly string[], consequence: string): readonly Problem[] {
-  return subjects.flatMap((subject) => {
-    try {
-      accessSync(subject, constants.R_OK | constants.W_OK);
-      return [];
-    } catch (error) {
-      return errorCode(error) === 'ENOENT' ? [] : notWritable(subject, errorCode(error), consequence);
-    }
-  });
-}
-
-export function notWritable(subject: string, code: string, consequence: string): Problem {
-  const { reason, fix } = explainFileFailure(subject, code);
+export function notWritable(
+  subject: string,
+  code: string,
+  consequence: string,
+  directories: readonly string[],
+): Problem {
+  const { reason, fix } = explainFileFailure(subject, code, directories);
   return {
     id: 'volume-file-not-writable',
     severity: 'warning',
@@ -92,4 +96,18 @@ export function notWritable(subject: string, code: string, consequence: string):
     message: `${subject} cannot be written by user ${process.getuid?.()} (${code})${reason}; ${consequence}`,
     fix: `${fix}; then restart the server`,
   };
+}
+
+/** Adds the chown command to the errors that another user's file on the volume has caused. */
+export function suggestChown(error: unknown, dirs: DataDirs): unknown {
+  if (!(error instanceof OperationalError)) return error;
+  const isAccessError = ({ id }: Problem): boolean =>
+    id === 'file-not-writable' || id === 'folder-not-writable' || id === 'volume-unreadable';
+  if (!error.problems.some(isAccessError)) return error;
+  const problems = error.problems.map((problem) =>
+    isAccessError(problem)
+      ? { ...problem, fix: withChownCommand(problem.fix, problem.subject, distinctDirs(dirs)) }
+      : problem,
+  );
+  return new OperationalError(error.status, problems, { cause: error.cause });
 }

@@ -164,6 +164,32 @@ describe.runIf(process.getuid?.() === 0)("with another user's file on the volume
   );
 
   it.each([
+    ["root's files", 'true'],
+    ["root's private files", 'chmod -R go= data log'],
+    ["root's empty directories", 'find data log -mindepth 1 -delete'],
+    ["root's files behind a symbolic link", 'mv data target && ln -s target data'],
+  ])('prints one chown that is enough for %s', async (_, prepare) => {
+    const volume = await createVolume(lock);
+    execFileSync('sh', ['-c', `chown -R 0:0 data log && ${prepare}`], { cwd: dirname(volume.dataDir) });
+    const { status, stderr } = await volume.startWithoutRoot();
+    expect(status).not.toBe(0);
+    const fixes = stderr.split('\n').filter((line) => line.includes('chown'));
+    const commands = fixes.map((fix) => extract(fix, /as root, run: (chown [^;&]*[^;& ])/));
+    expect(new Set(commands).size).toBe(1);
+    execFileSync('sh', ['-c', commands[0] ?? '']);
+    const fixed = await volume.startWithoutRoot();
+    expect([fixed.status, printedIds(fixed.stderr)], fixed.stderr).toEqual([0, []]);
+  });
+
+  it('prints no recursive chown of a data directory that all users share', async () => {
+    const volume = await createVolume(lock);
+    chmodSync(volume.dataDir, 0o1777);
+    const { stderr } = await volume.startWithoutRoot();
+    const targets = extract(findFix(stderr, notWritable), /chown -R \S+ (.*?);/).split(' ');
+    expect(targets).toEqual([volume.logDir, volume.path]);
+  });
+
+  it.each([
     ['readable', 'path'],
     ['private', 'logDir'],
   ] as const)('rejects a second server if the lock file is %s', async (access, held) => {

@@ -110,7 +110,7 @@ export const serverProblems: readonly ProblemCase[] = [
   },
   {
     id: 'volume-file-not-writable',
-    problems: () => [notWritable('/proc/version', 'EROFS', 'ZooKeeper will fail to start')],
+    problems: () => [notWritable('/proc/version', 'EROFS', 'ZooKeeper will fail to start', [])],
   },
   { id: 'volume-not-diagnosed', problems: () => [volumeInUse('/var/lib/zookeeper/data')] },
   { id: 'lock-not-kept', problems: () => [lockReleasedOnExit('/var/lib/zookeeper/data/zk-bootstrap.lock')] },
