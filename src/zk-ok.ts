@@ -110,7 +110,7 @@ const help = {
   ],
   epilogue: [
     "Without PORT, zk-ok uses ZK_CLIENT_PORT, or tries 2181 and then the port in zoo.cfg. Until that file exists, it reads the server's settings. TLS files default to the stores in zoo.cfg.",
-    'The result starts with ok or a failure reason: refused, timeout, unreachable, silent, unexpected, not-serving, read-only, not-synced or settling. An ensemble is ok, degraded or down.',
+    'The result starts with ok or a failure reason: refused, timeout, unreachable, silent, unexpected, not-serving, read-only, not-synced or settling. An ensemble is ok, degraded or down; a stricter check that fails replaces ok with its reason.',
     'Exit codes: 0 check passed, 1 check failed, 64 usage error, 70 internal error, 74 I/O error.',
   ].join('\n\n'),
   unknownArgumentFix(arg: string) {

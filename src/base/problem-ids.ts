@@ -2,12 +2,14 @@
 
 /** The first word that zk-ok prints when a check fails. */
 export type Reason =
+  | 'members-differ'
   | 'not-serving'
   | 'not-synced'
   | 'port-unknown'
   | 'read-only'
   | 'refused'
   | 'replicas-differ'
+  | 'request-pending'
   | 'settling'
   | 'silent'
   | 'timeout'

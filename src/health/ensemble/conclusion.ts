@@ -1,11 +1,15 @@
 // Defines the result of an ensemble check, and decides it for --synced and --strict.
 
+import type { Reason } from '../../base/problem-ids.ts';
 import { distinctIds } from '../../zookeeper/ensemble-id.ts';
 import { explainSettling } from '../../zookeeper/settling.ts';
 import type { EnsembleHealth } from './health.ts';
 import { type MemberState, modeOf, nameOf } from './status.ts';
 
-/** Whether the check passes, and the last line of the output. */
+/**
+ * Whether the check passes, and the last line of the output. Invariant: a failing check's text does not start with `ok`,
+ * because operators look for that word before they stop a server.
+ */
 export interface Conclusion {
   readonly isHealthy: boolean;
   readonly text: string;
@@ -24,10 +28,19 @@ export function evaluateAvailability(
   { condition, text, serving, voters }: EnsembleHealth,
   states: readonly MemberState[],
 ): Conclusion {
-  if (!requireSync) return { isHealthy: condition !== 'down' && (!isStrict || serving >= voters), text };
+  if (!requireSync) {
+    const availability = { isHealthy: condition !== 'down', text };
+    // An ensemble is `ok` without every voter's confirmation only if some voters cannot be queried.
+    return isStrict && serving < voters ? fail(availability, 'port-unknown') : availability;
+  }
   const sync = evaluateSync(states);
   const isOneEnsemble = condition === 'ok' || (!isStrict && omitsLeader(states));
   return sync.isHealthy && !isOneEnsemble ? { isHealthy: false, text } : sync;
+}
+
+/** Replaces a leading `ok` with the reason. Any other first word already names a fault, and stays. */
+export function fail({ text }: Conclusion, reason: Reason): Conclusion {
+  return { isHealthy: false, text: text.replace(/^ok\b/, reason) };
 }
 
 /** True if --host lists only followers and observers of one ensemble. A host from that flag has no configured role. */
@@ -35,6 +48,12 @@ function omitsLeader(states: readonly MemberState[]): boolean {
   const isListedLearner = (state: MemberState): boolean =>
     state.member.role === undefined && ['follower', 'observer'].includes(modeOf(state) ?? '');
   return states.every(isListedLearner) && distinctIds(states.map(({ identity }) => identity)).length <= 1;
+}
+
+/** @param request describes a pending request that would replace the local server's data */
+export function failWhilePending(conclusion: Conclusion, request: string | undefined): Conclusion {
+  if (request === undefined) return conclusion;
+  return fail({ ...conclusion, text: `${conclusion.text}; ${request}` }, 'request-pending');
 }
 
 /** Fails a check that has passed while a pod is settling, because stopping another one could then cost the quorum. */

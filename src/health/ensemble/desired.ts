@@ -1,7 +1,7 @@
 // Compares the members of a dynamic ensemble with the members that the local pod's StatefulSet, or else its settings, call for.
 
 import type { Role } from '../../zookeeper/server-line.ts';
-import type { Conclusion } from './conclusion.ts';
+import { type Conclusion, fail } from './conclusion.ts';
 import type { EnsembleMember } from './members.ts';
 
 export interface DesiredState {
@@ -25,7 +25,8 @@ export function compareWithDesired(
   if (!hasOwnVoter) return { isHealthy, text: `${text}; this deployment has no vote` };
   const difference = findDifference(members, desired);
   if (difference === undefined) return { isHealthy, text };
-  return { isHealthy: isHealthy && !isStrict, text: `${text}; ${difference}: zk-member status` };
+  const noted = { isHealthy, text: `${text}; ${difference}: zk-member status` };
+  return isStrict ? fail(noted, 'members-differ') : noted;
 }
 
 /** Adds a note if a configured server is not a member. That never fails the check, because it can have left on purpose. */

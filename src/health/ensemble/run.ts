@@ -8,7 +8,13 @@ import { now, pause } from '../clock.ts';
 import type { TargetResponse } from '../query.ts';
 import type { Target } from '../targets.ts';
 import { compareReplicas } from './compare-replicas.ts';
-import { type Conclusion, evaluateAvailability, failWhileSettling, type Strictness } from './conclusion.ts';
+import {
+  type Conclusion,
+  evaluateAvailability,
+  failWhilePending,
+  failWhileSettling,
+  type Strictness,
+} from './conclusion.ts';
 import { compareWithConfigured, compareWithDesired, type DesiredState } from './desired.ts';
 import { type EnsembleHealth, evaluateEnsemble } from './health.ts';
 import { checkLeaderInitLimit } from './init-limit.ts';
@@ -120,11 +126,10 @@ async function conclude(
   const availability = evaluateAvailability(check, health, states);
   if (!check.isStrict) return availability;
 
-  const request = check.pendingRequest();
-  if (request !== undefined) return { isHealthy: false, text: `${availability.text}; ${request}` };
-  if (!availability.isHealthy || !leader) return availability;
+  const conclusion = failWhilePending(availability, check.pendingRequest());
+  if (!conclusion.isHealthy || !leader) return conclusion;
   const difference = await compareReplicas(states, leader, followUpQuery(check), check.timeoutMs);
-  return difference === undefined ? availability : { isHealthy: false, text: difference };
+  return difference === undefined ? conclusion : { isHealthy: false, text: difference };
 }
 
 async function logWarnings(check: EnsembleCheck, { states, leader }: Poll): Promise<void> {

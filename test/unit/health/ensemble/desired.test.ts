@@ -31,7 +31,10 @@ it.each([
 ])('mentions the members %s, and fails them with --strict', (list, difference) => {
   const text = `ok; ${difference}: zk-member status`;
   expect(compareWithDesired(ok, members(list), desired, false)).toEqual({ isHealthy: true, text });
-  expect(compareWithDesired(ok, members(list), desired, true)).toEqual({ isHealthy: false, text });
+  expect(compareWithDesired(ok, members(list), desired, true)).toEqual({
+    isHealthy: false,
+    text: `members-differ; ${difference}: zk-member status`,
+  });
 });
 
 it('passes the desired members', () => {
