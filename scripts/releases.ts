@@ -12,7 +12,7 @@ import { isAtLeast } from '../src/zookeeper/version.ts';
 const jarsFile = 'src/tools/local/release/jars.ts';
 
 // A server needs these artifacts in addition to its runtime dependencies: a logger and the "provided" dependencies.
-const log4j = ['org.slf4j:slf4j-reload4j:1.7.36', 'ch.qos.reload4j:reload4j:1.2.26'];
+const log4j = ['org.slf4j:slf4j-reload4j:1.7.36', 'ch.qos.reload4j:reload4j:1.2.27'];
 const logback = 'ch.qos.logback:logback-classic:1.3.15';
 const metrics = 'io.dropwizard.metrics:metrics-core:4.1.12.1';
 const snappy = 'org.xerial.snappy:snappy-java:1.1.10.5';

@@ -3,8 +3,8 @@
 
 export const releases: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   '3.4.14': {
-    'ch/qos/reload4j/reload4j/1.2.26/reload4j-1.2.26.jar':
-      'a7e86ae144541d04d24d1b7123d7425415477d50f387bb868e5c955aeaedd96f',
+    'ch/qos/reload4j/reload4j/1.2.27/reload4j-1.2.27.jar':
+      '1caff35eed8ae949034b8723543b34c96e1785041d1096ab8dfc3b43fd63503d',
     'io/netty/netty/3.10.6.Final/netty-3.10.6.Final.jar':
       '8768a50fbe3d93a88d8e6000ea5d68e30f50dc915b3764c3c5870f70c4fb3b49',
     'org/apache/zookeeper/zookeeper/3.4.14/zookeeper-3.4.14.jar':
@@ -15,8 +15,8 @@ export const releases: Readonly<Record<string, Readonly<Record<string, string>>>
       'ae6fdd5c9547896114d5ec7fa7503733b7d2890573d3886fb548b3119c4d3f67',
   },
   '3.5.10': {
-    'ch/qos/reload4j/reload4j/1.2.26/reload4j-1.2.26.jar':
-      'a7e86ae144541d04d24d1b7123d7425415477d50f387bb868e5c955aeaedd96f',
+    'ch/qos/reload4j/reload4j/1.2.27/reload4j-1.2.27.jar':
+      '1caff35eed8ae949034b8723543b34c96e1785041d1096ab8dfc3b43fd63503d',
     'io/netty/netty-buffer/4.1.77.Final/netty-buffer-4.1.77.Final.jar':
       '41b7ddc4dd124c7e75af33a13a426fda4e1ec87c387cd234971e7df4c0b51c26',
     'io/netty/netty-codec/4.1.77.Final/netty-codec-4.1.77.Final.jar':
@@ -43,8 +43,8 @@ export const releases: Readonly<Record<string, Readonly<Record<string, string>>>
       'ae6fdd5c9547896114d5ec7fa7503733b7d2890573d3886fb548b3119c4d3f67',
   },
   '3.6.4': {
-    'ch/qos/reload4j/reload4j/1.2.26/reload4j-1.2.26.jar':
-      'a7e86ae144541d04d24d1b7123d7425415477d50f387bb868e5c955aeaedd96f',
+    'ch/qos/reload4j/reload4j/1.2.27/reload4j-1.2.27.jar':
+      '1caff35eed8ae949034b8723543b34c96e1785041d1096ab8dfc3b43fd63503d',
     'io/dropwizard/metrics/metrics-core/4.1.12.1/metrics-core-4.1.12.1.jar':
       'cec34936faa625039f4e46123eccaa10a9eb9d9a40c6075830cd81330e259cf9',
     'io/netty/netty-buffer/4.1.86.Final/netty-buffer-4.1.86.Final.jar':
@@ -75,8 +75,8 @@ export const releases: Readonly<Record<string, Readonly<Record<string, string>>>
       '0f3f1857ed33116583f480b4df5c0218836c47bfbc9c6221c0d73f356decf37b',
   },
   '3.7.2': {
-    'ch/qos/reload4j/reload4j/1.2.26/reload4j-1.2.26.jar':
-      'a7e86ae144541d04d24d1b7123d7425415477d50f387bb868e5c955aeaedd96f',
+    'ch/qos/reload4j/reload4j/1.2.27/reload4j-1.2.27.jar':
+      '1caff35eed8ae949034b8723543b34c96e1785041d1096ab8dfc3b43fd63503d',
     'io/dropwizard/metrics/metrics-core/4.1.12.1/metrics-core-4.1.12.1.jar':
       'cec34936faa625039f4e46123eccaa10a9eb9d9a40c6075830cd81330e259cf9',
     'io/netty/netty-buffer/4.1.94.Final/netty-buffer-4.1.94.Final.jar':
