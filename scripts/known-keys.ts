@@ -32,6 +32,7 @@ const artifacts: Readonly<Record<string, readonly string[]>> = {
     '3.8.1',
     '3.8.3',
     ...patchReleases('3.9', 1, 4),
+    ...finalReleases.filter((release) => isAtLeast(release, '3.10.0')),
   ],
 };
 

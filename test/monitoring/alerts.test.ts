@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import { states } from '../../scripts/monitoring/record.ts';
-import { newest, type Release, releases } from '../support/monitoring/metrics-jars.ts';
+import { current, type Release, releases } from '../support/monitoring/metrics-jars.ts';
 import { promtool } from '../support/monitoring/prometheus.ts';
 import { inputSeries, recordedStates } from '../support/monitoring/recording.ts';
 import { temporaryDirectory } from '../support/process/run.ts';
@@ -155,7 +155,7 @@ test.each(alertTexts)(
   async ({ alert, state, pod, labels, replicas: count, ...text }) => {
     const minutes = 20;
     const rule = rules.find((entry) => entry.alert === `ZooKeeper${alert}`);
-    const series = inputSeries(newest, state, minutes * 60 + 10);
+    const series = inputSeries(current, state, minutes * 60 + 10);
     const server = pod === undefined ? {} : { pod, instance: `${pod}.zk-headless:7000` };
     await testRules([
       {
@@ -203,7 +203,7 @@ test('fires the membership alert when the member count differs from the replica 
     membersCases.map(({ title, series, minutes, firing }) => ({
       name: title,
       interval: '1s',
-      input_series: [...inputSeries(newest, 'healthy', minutes * 60 + 10), ...series],
+      input_series: [...inputSeries(current, 'healthy', minutes * 60 + 10), ...series],
       promql_expr_test: [expectFiring(minutes, firing)],
     })),
   ));

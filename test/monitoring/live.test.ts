@@ -5,7 +5,7 @@ import { expandQuery, rows } from '../../scripts/monitoring/dashboard.ts';
 import { create, read } from '../support/client/clients.ts';
 import { startKubelet } from '../support/monitoring/kubelet.ts';
 import { startLoad } from '../support/monitoring/load.ts';
-import { newest } from '../support/monitoring/metrics-jars.ts';
+import { current } from '../support/monitoring/metrics-jars.ts';
 import { MonitoredEnsemble } from '../support/monitoring/monitored-ensemble.ts';
 import { Prometheus } from '../support/monitoring/prometheus.ts';
 import { until } from '../support/process/poll.ts';
@@ -19,7 +19,7 @@ let prometheus: Prometheus;
 
 beforeAll(async () => {
   // A long tick prevents elections on a busy machine.
-  ensemble = scope.use(await MonitoredEnsemble.start(newest, { configuration: { tickTime: 2_000 } }));
+  ensemble = scope.use(await MonitoredEnsemble.start(current, { configuration: { tickTime: 2_000 } }));
   scope.use(startLoad(ensemble.addresses));
   const kubelet = scope.use(await startKubelet(ensemble.servers.map(({ name }) => `data-${name}`)));
   prometheus = scope.use(

@@ -9,16 +9,22 @@ import { requireJavaTools } from '../server/java.ts';
 /** One release from each minor version that supports the Prometheus provider. */
 export const releases = ['3.6.4', '3.7.2', '3.8.6', '3.9.5', '3.10.0'] as const;
 export type Release = (typeof releases)[number];
-/** The newest release that works with a provider from Maven Central. */
-export const newest: Release = '3.9.5';
+/** The release from the same line as the container image. */
+export const current: Release = '3.9.5';
 
-// The Maven repository lacks the provider of most releases. Provider 3.9.4 works with every release before 3.10, because
+// The Maven repository lacks the provider of most releases before 3.10. Provider 3.9.4 works with all of them, because
 // the server defines the metric names and values. Provider 3.9.7 needs a class that earlier servers lack.
+const earlierProvider = [
+  'org.apache.zookeeper:zookeeper-prometheus-metrics:3.9.4',
+  'org.eclipse.jetty:jetty-servlet:9.4.58.v20250814',
+];
+
 const dependencies = (release: Release) => [
   `org.apache.zookeeper:zookeeper:${release}`,
-  'org.apache.zookeeper:zookeeper-prometheus-metrics:3.9.4',
-  // ZooKeeper needs these three jars but does not declare them as dependencies. Its release archives include them.
-  'org.eclipse.jetty:jetty-servlet:9.4.58.v20250814',
+  ...(isAtLeast(release, '3.10.0')
+    ? [`org.apache.zookeeper:zookeeper-prometheus-metrics:${release}`]
+    : earlierProvider),
+  // ZooKeeper needs these jars but does not declare them as dependencies. Its release archives include them.
   'io.dropwizard.metrics:metrics-core:4.1.12.1',
   'org.xerial.snappy:snappy-java:1.1.10.5',
 ];
@@ -29,11 +35,6 @@ const cache = fileURLToPath(new URL('../../../.cache/monitoring', import.meta.ur
 export async function metricsJars(release: Release): Promise<string> {
   const directory = join(cache, release);
   if (existsSync(directory)) return directory;
-  // The older provider would run on 3.10, but would export the series under their old names.
-  if (isAtLeast(release, '3.10.0'))
-    throw new Error(
-      `expected the jars of ZooKeeper ${release} in ${directory}: copy lib/ of its release archive there`,
-    );
   requireJavaTools();
   mkdirSync(cache, { recursive: true });
   const staging = mkdtempSync(`${directory}-`);
