@@ -1,14 +1,15 @@
 // Tests that every entry point rejects an old Node with one message. The test downloads Node 18, which Debian 12 ships.
-import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { afterAll, beforeAll, expect, it } from 'vitest';
+import { afterAll, beforeAll, describe, expect, it } from 'vitest';
 import { temporaryDirectory } from '../support/process/run.ts';
 
 const directory = temporaryDirectory();
 const oldNode = join(directory.path, 'package/bin/node');
 const env = { PATH: `${directory.path}/package/bin:${process.env.PATH}` };
-const message = /Node v18\.\S+ \(.*\) is too old; Node 26 or later is needed\n {2}fix: install Node\.js 26\b/;
+const message =
+  /Node v18\.\S+ \(.*\) is too old; Node 26\.14 or later is needed\n {2}fix: install the latest Node\.js 26\b/;
 const manifest = JSON.parse(readFileSync('package.json', 'utf8'));
 
 beforeAll(async () => {
@@ -35,19 +36,23 @@ it.each([
   expect(stdout).toMatch(message);
 });
 
-/** Creates a clone whose npm only removes the packages, and whose build prints its Node. */
+/** Creates a clone whose npm only marks the packages as installed, and whose build prints its Node. */
 function createClone() {
   const clone = temporaryDirectory();
   const path = (name: string) => join(clone.path, name);
-  for (const name of ['node_modules/.bin', 'node_modules/esbuild', 'stubs', 'scripts'])
-    mkdirSync(path(name), { recursive: true });
-  for (const name of ['package.json', 'scripts/setup.mjs', 'scripts/check-build.mjs'])
+  for (const name of ['node_modules/esbuild', 'stubs', 'scripts']) mkdirSync(path(name), { recursive: true });
+  for (const name of [
+    'package.json',
+    'scripts/setup.mjs',
+    'scripts/check-build.mjs',
+    'scripts/check-node.mjs',
+  ])
     cpSync(name, path(name));
   for (const name of ['package-lock.json', 'node_modules/esbuild/index.js']) writeFileSync(path(name), '');
   writeFileSync(path('scripts/build.ts'), 'console.log(process.version);');
   const npm = `#!/bin/sh
     [ "$1" = ci ] || exec '${process.execPath}' --run build
-    rm -f node_modules/.bin/node && touch node_modules/.package-lock.json`;
+    touch node_modules/.package-lock.json`;
   writeFileSync(path('stubs/npm'), npm, { mode: 0o755 });
   writeFileSync(path('stubs/java'), '#!/bin/sh\n', { mode: 0o755 });
   const setUp = (PATH: string | undefined) =>
@@ -59,20 +64,36 @@ function createClone() {
   return { path, setUp, [Symbol.dispose]: () => clone[Symbol.dispose]() };
 }
 
-it('the setup prints the fix, and installs the packages again once it is followed', async () => {
+it('the setup prints the fix before it installs anything, and installs once the fix is followed', async () => {
   using clone = createClone();
-  const rejected = await clone.setUp(env.PATH);
-  expect(rejected.failed).toBe(true);
-  expect(rejected.stderr).toMatch(message);
+  writeFileSync(clone.path('node_modules/.package-lock.json'), '');
+  for (const attempt of ['first', 'second']) {
+    const { failed, stderr } = await clone.setUp(env.PATH);
+    expect(failed, attempt).toBe(true);
+    expect(stderr, attempt).toMatch(message);
+    expect(stderr, attempt).not.toContain('installing');
+  }
   expect(await clone.setUp(process.env.PATH)).toMatchObject({
     stdout: process.version,
     stderr: expect.stringContaining('installing the packages'),
   });
 });
 
-it('the setup builds a clone that has an old Node among its packages', async () => {
-  using clone = createClone();
-  writeFileSync(clone.path('node_modules/.bin/node'), `#!/bin/sh\nexec '${oldNode}' "$@"`, { mode: 0o755 });
-  expect(await clone.setUp(process.env.PATH)).toMatchObject({ exitCode: 0, stdout: process.version });
-  expect(existsSync(clone.path('node_modules/.bin/node'))).toBe(false);
+describe.each(['dist/zk-ok.cjs', 'scripts/check-build.mjs'])('%s', (script) => {
+  it.each([
+    ['25.20.0', 69],
+    ['26.9.0', 69],
+    ['26.13.1', 69],
+    ['26.14.0', 0],
+    ['27.0.0', 0],
+  ])('on Node %s exits with code %i', async (version, expected) => {
+    using clone = createClone();
+    const preload = clone.path('version.cjs');
+    writeFileSync(preload, `Object.defineProperty(process.versions, 'node', { value: '${version}' });`);
+    const path = script.startsWith('scripts/') ? clone.path(script) : script;
+    const { exitCode } = await execa(process.execPath, ['--require', preload, path, '--help'], {
+      reject: false,
+    });
+    expect(exitCode).toBe(expected);
+  });
 });
