@@ -1,42 +1,31 @@
-// Reads the certificate extensions that decide whether Java accepts a certificate, but that Node does not expose. They are
-// taken from the certificate's DER encoding (RFC 5280, section 4.1).
+// Decodes the certificate extensions that decide whether Java accepts a certificate. Node provides their values only in
+// DER (RFC 5280, section 4.2).
 
 import type { X509Certificate } from 'node:crypto';
-import { type DerValue, parseDer } from './der.ts';
-
-interface Extension {
-  /** The DER-encoded OID, in hexadecimal. */
-  readonly id: string;
-  readonly isCritical: boolean;
-  readonly value: Buffer;
-}
+import { parseDer } from './der.ts';
 
 // The DER tags of the ASN.1 fields that are read below.
-const versionTag = 0xa0;
-const extensionsTag = 0xa3;
-const booleanTag = 0x01;
 const integerTag = 0x02;
 const permittedTag = 0xa0;
 const excludedTag = 0xa1;
 const dnsNameTag = 0x82;
 
-// Extension OIDs, in the form of `Extension.id`.
-const keyUsageOid = '551d0f'; // 2.5.29.15
-const basicConstraintsOid = '551d13'; // 2.5.29.19
-const nameConstraintsOid = '551d1e'; // 2.5.29.30
+const keyUsageOid = '2.5.29.15';
+const basicConstraintsOid = '2.5.29.19';
+const nameConstraintsOid = '2.5.29.30';
 
 /** The extensions that Java accepts when they are marked critical. */
 const knownToJava = [
   keyUsageOid,
-  '551d11', // subjectAltName
+  '2.5.29.17', // subjectAltName
   basicConstraintsOid,
   nameConstraintsOid,
-  '551d20', // certificatePolicies
-  '551d21', // policyMappings
-  '551d24', // policyConstraints
-  '551d25', // extKeyUsage
-  '551d36', // inhibitAnyPolicy
-  '6086480186f8420101', // Netscape certificate type
+  '2.5.29.32', // certificatePolicies
+  '2.5.29.33', // policyMappings
+  '2.5.29.36', // policyConstraints
+  '2.5.29.37', // extKeyUsage
+  '2.5.29.54', // inhibitAnyPolicy
+  '2.16.840.1.113730.1.1', // Netscape certificate type
 ];
 
 /** True if the key usage extension is absent or includes digitalSignature. */
@@ -48,7 +37,7 @@ export function allowsSignatures(x509: X509Certificate): boolean {
 
 /** True if the certificate has a critical extension that Java does not support. */
 export function hasUnknownExtension(x509: X509Certificate): boolean {
-  return parseExtensions(x509).some(({ id, isCritical }) => isCritical && !knownToJava.includes(id));
+  return x509.extensions.some(({ oid, critical }) => critical && !knownToJava.includes(oid));
 }
 
 /** Returns the maximum number of intermediate CAs below this CA, or undefined if there is no limit. */
@@ -72,31 +61,6 @@ export function constrainedNames(x509: X509Certificate) {
 
 /** Returns the content of the DER value that an extension wraps. */
 function findExtensionContent(x509: X509Certificate, oid: string): Buffer | undefined {
-  const extension = parseExtensions(x509).find(({ id }) => id === oid);
+  const extension = x509.extensions.find((candidate) => candidate.oid === oid);
   return parseDer(extension?.value)[0]?.content;
-}
-
-/** Version 1 is the default, so its certificates omit the version field. They cannot have extensions. */
-export function isVersionOne(x509: X509Certificate): boolean {
-  return parseFields(x509)[0]?.tag !== versionTag;
-}
-
-function parseFields(x509: X509Certificate): readonly DerValue[] {
-  const [outer] = parseDer(x509.raw);
-  const [tbsCertificate] = parseDer(outer?.content);
-  return parseDer(tbsCertificate?.content);
-}
-
-function parseExtensions(x509: X509Certificate): readonly Extension[] {
-  const field = parseFields(x509).find(({ tag }) => tag === extensionsTag);
-  const [list] = parseDer(field?.content);
-  return parseDer(list?.content).map(({ content }) => {
-    const [id, ...rest] = parseDer(content);
-    return {
-      id: id?.content.toString('hex') ?? '',
-      // An extension is an OID, an optional boolean and the value. DER includes the boolean only if it is true.
-      isCritical: rest.some(({ tag }) => tag === booleanTag),
-      value: rest.at(-1)?.content ?? Buffer.alloc(0),
-    };
-  });
 }

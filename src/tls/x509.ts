@@ -3,7 +3,7 @@
 
 import type { KeyObject, X509Certificate } from 'node:crypto';
 import { type Certificate, normalizeAddress } from './certificate.ts';
-import { allowsSignatures, isVersionOne, pathLength } from './extensions.ts';
+import { allowsSignatures, pathLength } from './extensions.ts';
 import { hasExplicitCurve, unsupportedCurve } from './private-key.ts';
 
 export interface ParsedCertificate {
@@ -85,8 +85,7 @@ export function usesExplicitCurve(x509: X509Certificate): boolean {
 
 /** Returns the certificate's signature algorithm if Java rejects it. */
 export function outdatedSignature(x509: X509Certificate): string | undefined {
-  // @types/node does not have this property yet.
-  const { signatureAlgorithm = '' } = x509 as { readonly signatureAlgorithm?: string };
+  const { signatureAlgorithm = '' } = x509;
   return /^md[25]/i.test(signatureAlgorithm) ? signatureAlgorithm : undefined;
 }
 
@@ -117,7 +116,11 @@ export function isSameCertificate(a: ParsedCertificate, b: ParsedCertificate): b
 
 /** Java and OpenSSL also trust a version 1 root, which has no extension to mark it as a CA. */
 export function canBeTrustedCa({ x509 }: ParsedCertificate): boolean {
-  return x509.ca || (isVersionOne(x509) && x509.subject === x509.issuer);
+  try {
+    return x509.ca || (x509.version === 1 && x509.subject === x509.issuer);
+  } catch {
+    return false;
+  }
 }
 
 export function hasSigned({ x509: authority }: ParsedCertificate, { x509 }: ParsedCertificate): boolean {
