@@ -25,8 +25,37 @@ export function execCommand(command: readonly [string, ...string[]], environment
   const argv0 = name.includes('/') ? file : name;
   restoreIgnoredSignals();
   restoreBlockingStreams();
-  process.execve?.(file, [argv0, ...args], commandEnvironment(environment));
+  try {
+    process.execve?.(file, [argv0, ...args], commandEnvironment(environment));
+  } catch (error) {
+    // Node has queued a warning that execve is experimental, which only a failure leaves time to print.
+    process.removeAllListeners('warning');
+    throw explainExecFailure(file, error);
+  }
   throw new Error('execve returned');
+}
+
+const execFailures: Readonly<Record<string, readonly [reason: string, fix: string]>> = {
+  ENOEXEC: [
+    'is corrupt, or is not a binary for this machine (ENOEXEC)',
+    'use a build for the architecture that uname -m prints',
+  ],
+  // `resolveCommand` has found the file itself, and a script's interpreter.
+  ENOENT: [
+    'needs a dynamic loader that is missing (ENOENT)',
+    "use a build for this system's architecture and C library",
+  ],
+};
+
+/** Converts the kernel's error for a resolved command to a problem. Any other error is returned unchanged. */
+export function explainExecFailure(file: string, error: unknown): unknown {
+  if (!(error instanceof Error && 'syscall' in error)) return error;
+  const code = errorCode(error);
+  const [reason, fix] = execFailures[code] ?? [
+    `cannot be executed (${code})`,
+    `correct the cause that man execve gives for ${code}`,
+  ];
+  return cannotExecute(file, reason, fix);
 }
 
 /** Node ignores these signals, and the command would inherit that. Adding and removing a listener restores the default. */

@@ -40,7 +40,11 @@ export function exitProcess(exitCode: number): never {
   // Node would flush the cache on a normal exit.
   flushCompileCache();
   restoreBlockingStreams();
-  process.execve?.('/bin/sh', ['sh', '-c', `exit ${exitCode}`], {});
+  try {
+    process.execve?.('/bin/sh', ['sh', '-c', `exit ${exitCode}`], {});
+  } catch {
+    // Without a usable shell, only the normal exit remains.
+  }
   process.exit(exitCode);
 }
 

@@ -55,6 +55,15 @@ it.each(invocations)(
   },
 );
 
+it('keeps the exit code if the shell cannot be executed', async () => {
+  using directory = temporaryDirectory();
+  const preload = join(directory.path, 'no-shell.cjs');
+  const replaceShell = "process.execve = (_file, ...args) => execve('/nowhere/sh', ...args);";
+  writeFileSync(preload, `const { execve } = process; ${replaceShell}`);
+  const command = withNodeFlags('zk-gen-config', '--require', preload);
+  expect(await run('zk-gen-config', ['--print'], environment, command)).toMatchObject({ status: 0 });
+});
+
 describe('the standard streams', () => {
   const flags = 'for stream in 0 1 2; do grep flags /proc/self/fdinfo/$stream; done';
   it.each([...invocations, ['zk-gen-config', ['--help'], 0] as const])(

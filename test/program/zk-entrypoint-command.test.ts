@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
+import { brokenBinaries, writeBrokenBinary } from '../support/process/broken-binaries.ts';
 import { statusField } from '../support/process/processes.ts';
 import { launcherPath, printedIds, run, temporaryDirectory } from '../support/process/run.ts';
 
@@ -141,6 +142,13 @@ describe('command lookup in zk-entrypoint', () => {
     ]);
     expect(result.stderr).toMatch(/\n {2}fix: \S/);
     expect(result.stderr.includes('chmod +x')).toBe(command === './plain');
+  });
+
+  it.each(brokenBinaries)('exits with code 126 for a binary %s', async (kind) => {
+    using directory = temporaryDirectory();
+    const { status, stderr } = await entrypoint(writeBrokenBinary(directory.path, kind));
+    expect({ status, ids: printedIds(stderr) }).toEqual({ status: 126, ids: ['program-not-executable'] });
+    expect(stderr.trimEnd().split('\n')).toHaveLength(2);
   });
 
   it.each([

@@ -17,6 +17,7 @@ import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
 import { findExecutable } from '../../src/base/exec.ts';
+import { brokenBinaries, writeBrokenBinary } from '../support/process/broken-binaries.ts';
 import { until } from '../support/process/poll.ts';
 import { statusField } from '../support/process/processes.ts';
 import {
@@ -148,6 +149,12 @@ describe.skipIf(!isRoot)('a command run by zk-entrypoint as PID 1', () => {
         .filter((line) => !/^(?:_|SHLVL|PWD|OLDPWD)=/.test(line))
         .sort();
     expect(lines(stdout)).toEqual(lines(plain));
+  });
+
+  it.each(brokenBinaries)('exits with code 126 for a binary %s', async (kind) => {
+    using directory = temporaryDirectory();
+    const { exitCode, stderr } = await runEntrypoint([writeBrokenBinary(directory.path, kind)]);
+    expect({ exitCode, ids: printedIds(stderr) }).toEqual({ exitCode: 126, ids: ['program-not-executable'] });
   });
 });
 

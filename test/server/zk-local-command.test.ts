@@ -5,8 +5,9 @@ import { statSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import { describe, expect, it } from 'vitest';
+import { writeBrokenBinary } from '../support/process/broken-binaries.ts';
 import { until } from '../support/process/poll.ts';
-import { launcherPath, temporaryDirectory } from '../support/process/run.ts';
+import { launcherPath, printedIds, temporaryDirectory } from '../support/process/run.ts';
 import { createSandbox } from '../support/server/local-sandbox.ts';
 import { createFakeHome } from '../support/server/one-shot-server.ts';
 
@@ -118,6 +119,15 @@ describe('zk-local -- COMMAND', () => {
       stderr: expect.stringMatching(new RegExp(`^zk-local: error\\[${id}\\]: `)),
     });
     expect(sandbox.leftovers()).toEqual([]);
+  });
+
+  it('stops the ensemble and exits with code 126 for a binary without its loader', async () => {
+    await using sandbox = createSandbox();
+    using directory = temporaryDirectory();
+    const binary = writeBrokenBinary(directory.path, 'without its loader');
+    const { status, stderr } = await sandbox.run([...oneServer, '--', binary]);
+    expect({ status, ids: printedIds(stderr) }).toEqual({ status: 126, ids: ['program-not-executable'] });
+    expect(sandbox.processes()).toEqual([]);
   });
 
   it('keeps the command running if a server dies, unless --exit-on-failure is set', async () => {

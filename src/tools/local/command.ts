@@ -1,6 +1,7 @@
 // Runs the COMMAND of `zk-local -- COMMAND`, forwards signals to it, and reports its exit code.
 import { isatty } from 'node:tty';
 import { execa } from 'execa';
+import { explainExecFailure } from '../../base/exec.ts';
 import { exitCodeForSignal } from './shutdown.ts';
 
 export interface RunningCommand {
@@ -31,7 +32,7 @@ export function startCommand(
   const child = execa(file, args, { ...supervisedChildOptions, stdio: 'inherit', env: environment });
   const exited = child.then(({ exitCode, signal, cause }) => {
     if (signal !== undefined) return exitCodeForSignal(signal);
-    if (exitCode === undefined) throw cause;
+    if (exitCode === undefined) throw explainExecFailure(file, cause);
     return exitCode;
   });
   return { exited, kill };
