@@ -131,7 +131,9 @@ describe('disruptions under client traffic', () => {
       expect(await namespace.isReady('zk-0')).toBe(true);
       expect(await namespace.isReady('zk-1')).toBe(true);
       namespace.write('kustomization.yaml', overlay);
-      const output = await namespace.runShell(readSectionLines(guide, 'Roll back', 'kubectl').join('\n'));
+      const output = await namespace.runShell(
+        readSectionLines(guide, 'Return to the last good revision', 'kubectl').join('\n'),
+      );
       expect(output).toMatch(/^ok: zk:2181 is ready/m);
     }),
   );

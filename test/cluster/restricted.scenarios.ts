@@ -39,7 +39,7 @@ scenario('restricted', async () => {
   const [exportValues = ''] = readSectionCode(guide, 'Update');
   expect(await release.runShell(`${exportValues}cat values.yaml`)).not.toContain('mistyped');
 
-  const [rollBack = ''] = readSectionCode(guide, 'Roll back');
+  const [rollBack = ''] = readSectionCode(guide, 'Return to the last good revision');
   await release.runShell(asDeployer(`${upgrade}\n${rollBack}`));
   expect(await namespace.kubectl('get', 'cronjob/zk-backup', '-o=yaml')).toContain('--keep=7');
 
