@@ -10,7 +10,7 @@ import type { Measurements } from './report.ts';
 import { scenario } from './scenario.ts';
 import { Traffic } from './traffic.ts';
 
-const guide = 'docs/migrating.md';
+const guide = 'docs/logs-without-a-volume.md';
 const [backUp = '', stopUpdates = '', resumeUpdates = '', useRecreate = ''] = readSectionCode(
   guide,
   'Move the logs in a pod',

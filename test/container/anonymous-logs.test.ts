@@ -19,7 +19,10 @@ import { printedIds, temporaryDirectory } from '../support/process/run.ts';
 import { variantsInRun } from '../support/rotation.ts';
 
 const image = imageName('compat');
-const [moveLogs = '', start = ''] = readSectionCode('docs/migrating.md', 'On an anonymous volume');
+const [moveLogs = '', start = ''] = readSectionCode(
+  'docs/logs-without-a-volume.md',
+  'On an anonymous volume',
+);
 
 beforeAll(async () => void (await buildImage('compat')), 900_000);
 

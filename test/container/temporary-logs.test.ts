@@ -18,7 +18,7 @@ import { temporaryDirectory } from '../support/process/run.ts';
 const image = imageName('compat');
 const env = { ZOO_MY_ID: '1', JVMFLAGS: quickJvm };
 const [printState = '', migrate = ''] = readSectionCode(
-  'docs/migrating.md',
+  'docs/logs-without-a-volume.md',
   'In a pod, on a tmpfs or in a temporary container',
 );
 const onTmpfs = { tmpfs: ['/datalog:uid=1000'] };

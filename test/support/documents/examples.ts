@@ -99,13 +99,15 @@ export const exampleTests: Readonly<Record<string, Readonly<Record<string, reado
     'Recover from a lost majority': ['test/server/zk-local-first-use.test.ts'],
     'In a container': ['test/container/local.test.ts'],
   },
-  'docs/migrating.md': {
-    'Replace the image': [containers, clientSide],
+  'docs/logs-without-a-volume.md': {
     'On an anonymous volume': [anonymousLogs, anonymousLogs],
     'In a pod, on a tmpfs or in a temporary container': [temporaryLogs, temporaryLogs],
     'Move the logs in a pod': [podLogs, podLogs, podLogs, podLogs],
     'Resync the members': [podLogs, podLogs],
     'Restore the backup': [podLogs, podLogs],
+  },
+  'docs/migrating.md': {
+    'Replace the image': [containers, clientSide],
     'From another chart to this one': [otherChart],
     'From the incubator chart': [clientSide, clientSide, clientSide, clientSide],
     'From any other image': [containers],
