@@ -95,9 +95,9 @@ function describeJava({ javaRelease }: ArchiveParts): string {
 /** From this heap size, the JVM disables the compressed pointers that the archive was built with. */
 const uncompressedHeapBytes = 32 * 1024 ** 3;
 
-/** Flags that select or may select another archive. Combined with the archive flag, they can keep the JVM from starting. */
+/** Flags that select, prepare or may select another archive. Combined with the archive flag, they can keep the JVM from starting. */
 const archiveFlags =
-  /^-(?:Xshare|XX:[+-]?(?:\w*Shared(?:Archive|ClassList|Spaces)\w*|ArchiveClassesAtExit|AOT\w*|Flags|VMOptionsFile)\b|Xbootclasspath)|^@/;
+  /^-(?:Xshare|XX:[+-]?(?:\w*Shared(?:Archive|ClassList|Spaces)\w*|ArchiveClassesAtExit|DumpLoadedClassList|AOT\w*|Flags|VMOptionsFile)\b|Xbootclasspath)|^@/;
 /** Flags that change the object layout, which must match the archive. */
 const layoutFlags =
   /^-XX:(?:\+UseZGC|-UseCompressedOops|-UseCompressedClassPointers|\+UseCompactObjectHeaders|ObjectAlignmentInBytes=)/;

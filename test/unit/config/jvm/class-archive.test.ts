@@ -171,6 +171,7 @@ describe.each<[title: string, difference: Difference, dynamicArchive: string, ao
   ],
   ['a custom archive', withFlags('-XX:SharedArchiveFile=/own.jsa'), excluded, excluded],
   ['an automatic archive', withFlags('-XX:+AutoCreateSharedArchive'), excluded, excluded],
+  ['a dump of the class list', withFlags('-XX:DumpLoadedClassList=/classes'), excluded, excluded],
   ['a class list', withFlags('-XX:SharedClassListFile=/classes'), excluded, excluded],
   ['disabled sharing', withFlags('-XX:-UseSharedSpaces'), excluded, excluded],
   ['no shared memory for counters', withFlags('-XX:+PerfDisableSharedMem'), archive, cache],
