@@ -3,7 +3,7 @@
 
 import type { Problem } from '../base/problem.ts';
 import { checkCustomConfig, customConfigFlags } from '../compat/custom-config/index.ts';
-import type { Ensemble } from '../settings/members.ts';
+import { type Ensemble, isStandalone } from '../settings/members.ts';
 import type { ConfigContext } from './context.ts';
 import { classifyExtraKeys, type ExtraKeys } from './extra-keys.ts';
 import { shouldDisableFips } from './fips.ts';
@@ -54,6 +54,8 @@ export function buildConfiguration(
   const logging = chooseLogging(context);
   const dnsCache = chooseDnsCache(settings, allJvmFlags, confFiles);
   const archive = chooseArchive(context, heap?.checked);
+  // A standalone server has no followers to wait for, and may have a read-only zoo.cfg, which must not depend on the data.
+  const keepsInitLimit = customConfig !== undefined || isStandalone(context.mode, ensemble);
   return {
     heap,
     extra,
@@ -61,7 +63,7 @@ export function buildConfiguration(
     dnsCache,
     archive,
     guard: chooseGuard(context, ensemble),
-    initLimit: customConfig ? settings.values.initLimit : chooseInitLimit(context, peerInitLimit),
+    initLimit: keepsInitLimit ? settings.values.initLimit : chooseInitLimit(context, peerInitLimit),
     runtimeFlags: chooseRuntimeFlags(context),
     problems: [
       ...extra.problems,

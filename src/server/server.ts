@@ -10,7 +10,7 @@ import type { DroppedVariable } from '../compat/images/dropped-variables.ts';
 import { type ConfigContext, collectJvmFlags, type MachineInputs } from '../config/context.ts';
 import { findDynamicConflicts } from '../config/rules/index.ts';
 import { resolveNameCheck } from '../config/security.ts';
-import { type Ensemble, resolveEnsemble } from '../settings/members.ts';
+import { type Ensemble, isStandalone, resolveEnsemble } from '../settings/members.ts';
 import type { Certificates } from '../tls/certificate.ts';
 import type { OtherDirectory } from '../volume/checks/rules/other-directories.ts';
 import type { DynamicConfigState } from '../volume/membership/directory.ts';
@@ -142,8 +142,4 @@ function resolveModes(contextWithoutMode: ServerInputs & Omit<ConfigContext, 'mo
 
 function isEnsemble(result: Ensemble | readonly Problem[]): result is Ensemble {
   return !Array.isArray(result);
-}
-
-function isStandalone(mode: MembershipMode, ensemble: Ensemble | undefined): boolean {
-  return mode === 'static' && ensemble !== undefined && ensemble.members.length < 2;
 }

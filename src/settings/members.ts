@@ -6,6 +6,7 @@ import type { Host } from '../base/host.ts';
 import type { Problem } from '../base/problem.ts';
 import { isWildcard } from '../zookeeper/address.ts';
 import { type ConfiguredMembers, type Member, parseMemberLines } from '../zookeeper/member.ts';
+import type { MembershipMode } from '../zookeeper/membership-mode.ts';
 import type { ServerLine } from '../zookeeper/server-line.ts';
 import { idFromMemberList, idFromOrdinal } from './derive-myid.ts';
 import { type Hostname, resolveHostname } from './hostname.ts';
@@ -115,4 +116,8 @@ export function memberForOrdinal(
 export function ordinalName({ base, short }: Hostname, ordinal: number): string {
   const zeroPaddedOrdinal = /(?<=-)0[0-9]+$/.exec(short)?.[0] ?? '';
   return `${base}-${String(ordinal).padStart(zeroPaddedOrdinal.length, '0')}`;
+}
+
+export function isStandalone(mode: MembershipMode, ensemble: Ensemble | undefined): boolean {
+  return mode === 'static' && ensemble !== undefined && ensemble.members.length < 2;
 }

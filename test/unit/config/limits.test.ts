@@ -8,6 +8,7 @@ import { buildHost, buildServer } from '../../support/fixtures/settings.ts';
 import { temporaryDirectory } from '../../support/process/run.ts';
 
 const pod = buildHost('zk-0.zk.default.svc.cluster.local');
+const single = { ZK_REPLICAS: '1', ZK_MEMBERSHIP: 'static' };
 
 describe('initLimit sizing', () => {
   it.each([
@@ -16,6 +17,14 @@ describe('initLimit sizing', () => {
     { mebibytes: 81, environment: {}, ticks: 20, warns: false },
     { mebibytes: 480, environment: {}, ticks: 80, warns: false },
     { mebibytes: 480, environment: { ZK_MEMBERSHIP: 'dynamic' }, ticks: 80, warns: false },
+    { mebibytes: 480, environment: single, ticks: 10, warns: false },
+    {
+      mebibytes: 480,
+      environment: { ...single, ZK_EXTRA_CONFIG: 'standaloneEnabled=false' },
+      ticks: 10,
+      warns: false,
+    },
+    { mebibytes: 480, environment: { ...single, ZK_MEMBERSHIP: 'dynamic' }, ticks: 80, warns: false },
     { mebibytes: 480, environment: { ZK_TICK_TIME: '500' }, ticks: 320, warns: false },
     { mebibytes: 480, environment: { ZK_INIT_LIMIT: '60' }, ticks: 60, warns: false },
     { mebibytes: 480, environment: { ZK_INIT_LIMIT: '10' }, ticks: 10, warns: true },
