@@ -93,7 +93,7 @@ export function isEdited(text: string): boolean {
   return hasChecksum(text) && !text.includes('\0') && text !== withChecksum(withoutChecksum(text));
 }
 
-/** The CRC-32 of each log configuration that ZooKeeper has shipped. */
+/** The CRC-32 of each log configuration and script that ZooKeeper has shipped. */
 const shippedChecksums: ReadonlySet<number> = new Set([
   0x25f80508, // log4j.properties in 3.4
   0x4c4b2763, // log4j.properties in 3.5.0
@@ -101,6 +101,7 @@ const shippedChecksums: ReadonlySet<number> = new Set([
   0x0e92f271, // log4j.properties in 3.6 and 3.7
   0xab86a358, // log4j.properties in Debian's package
   0xaf29e1c1, // logback.xml in 3.8 and later
+  0x022d3a01, // java.env in 3.10, which has only comments
 ]);
 
 function isShipped(text: string): boolean {

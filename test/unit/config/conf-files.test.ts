@@ -13,6 +13,8 @@ const k8szkLog4j = (level: string) =>
     'log4j.appender.CONSOLE.layout.ConversionPattern=%d{ISO8601} [myid:%X{myid}] - %-5p [%t:%C{1}@%L] - %m%n\n',
   ].join('\n');
 const k8szkJavaEnv = 'ZOO_LOG_DIR=var/log/zookeeper\nJVMFLAGS="-Xmx2G -Xms2G"\n';
+/** Stands in for the java.env of ZooKeeper 3.10.0, whose CRC-32 it has. */
+const shippedJavaEnv = '# eceeaeccgcggececcaaaaaaaaaaaaaaaaaaaaaaa\n';
 const environment = { JVMFLAGS: '-Dinherited=1' };
 const withoutChecksum = `# Written by zk-gen-config at every start
 SERVER_JVMFLAGS="-Xmx1g\${SERVER_JVMFLAGS:+ $SERVER_JVMFLAGS}"
@@ -26,6 +28,7 @@ it.each([
   ['toolkit', withChecksum('// Written by zk-gen-config at every start\n')],
   ['toolkit', ''],
   ['toolkit', '\0\0\0'],
+  ['stock', shippedJavaEnv],
   ['stock', k8szkJavaEnv],
   ['stock', k8szkLog4j('WARN')],
   ['stock', 'export JVMFLAGS=" -Xmx1024m -Xms1024m"\n'],
@@ -34,6 +37,7 @@ it.each([
   ['user', `${k8szkLog4j('WARN')}log4j.logger.org.eclipse=OFF\n`],
   ['user', 'export JVMFLAGS="-Dadded=1 -Xmx512m -Xms512m"\n'],
   ['user', 'export JVMFLAGS="-Xmx512m -Xms512m"\n'],
+  ['user', `${shippedJavaEnv}ZK_SERVER_HEAP=omit\n`],
   ['user', withoutChecksum],
   ['user', '<!-- Made by zk-gen-config at every start -->\n'],
   ['user', '# Not written by zk-gen-config\n'],
