@@ -15,14 +15,18 @@ import { thresholdProperty } from './log-templates.ts';
 
 export interface JvmLaunch {
   readonly logDir: string;
-  /** The server's JVM flags, including the heap size. */
+  /** The server's JVM flags, including the heap size unless that is in `omittableHeapFlags`. */
   readonly flags: readonly string[];
+  /** The heap flags, if the user's scripts decide whether ZK_SERVER_HEAP=omit and a percentage replace them. */
+  readonly omittableHeapFlags?: readonly string[] | undefined;
   /** Set if a script may change ZK_SERVER_HEAP. It is the variable's value before the scripts run, or an empty string. */
   readonly inheritedServerHeap?: string | undefined;
   /** Set if ZK_SERVER_HEAP has this value before the scripts run, and zkEnv.sh would turn it into an invalid -Xmx flag. */
   readonly invalidServerHeap?: string | undefined;
   /** The JVM flags for zkCli.sh, which also sources java.env. */
   readonly clientFlags: readonly string[];
+  /** The -Xmx flag for clients, if the memory limit leaves too little for their default heap. */
+  readonly clientHeapFlag?: string | undefined;
   /**
    * A dummy path whose name encodes this server's voters and ensemble ID. It is a way to publish them: a peer sends the
    * four-letter command `envi`, which prints the class path.
@@ -97,7 +101,9 @@ export function javaEnvVariables(
 function launchCommands(launch: JvmLaunch): readonly string[] {
   const { flags, clientFlags, classPathEntry, jmx, guardDirectory, inheritedServerHeap, invalidServerHeap } =
     launch;
+  const { clientHeapFlag, omittableHeapFlags } = launch;
   return [
+    ...(clientHeapFlag === undefined ? [] : limitClientHeap(clientHeapFlag)),
     // Clients such as zkCli.sh share the server's log configuration, so limit them to warnings.
     prepend('CLIENT_JVMFLAGS', [`-D${thresholdProperty}=WARN`, ...clientFlags].join(' '), ' '),
     ...(jmx.JMXPORT ? [assignIfUnset('JMXPORT', jmx.JMXPORT)] : []),
@@ -109,9 +115,12 @@ function launchCommands(launch: JvmLaunch): readonly string[] {
     // JMX is off by default, because it opens a random port on all addresses. jcmd can enable it at any time.
     `[ -n "\${JMXPORT:-}" ] || ${assignIfUnset('JMXDISABLE', 'true')}`,
     ...(invalidServerHeap === undefined ? [] : [discardServerHeap(invalidServerHeap)]),
-    ...(inheritedServerHeap === undefined ? [] : [applyServerHeap(inheritedServerHeap)]),
+    ...(inheritedServerHeap === undefined
+      ? []
+      : [applyServerHeap(inheritedServerHeap, omittableHeapFlags !== undefined)]),
     // Unlike JVMFLAGS, this variable does not apply to clients. The user's flags stay last, and so take precedence.
     prepend('SERVER_JVMFLAGS', flags.join(' '), ' '),
+    ...(omittableHeapFlags === undefined ? [] : prependUnlessOmitted(omittableHeapFlags)),
     ...(jmx.overrides?.length
       ? [`SERVER_JVMFLAGS="$SERVER_JVMFLAGS ${escapeForShell(jmx.overrides.join(' '))}"`]
       : []),
@@ -120,15 +129,47 @@ function launchCommands(launch: JvmLaunch): readonly string[] {
   ];
 }
 
+/** Expands to the flags that every JVM gets, whether it is the server or a client. */
+const sharedFlags = ['JVMFLAGS', 'JAVA_TOOL_OPTIONS', 'JDK_JAVA_OPTIONS', '_JAVA_OPTIONS']
+  .map((name) => `\${${name}:-}`)
+  .join(' ');
+
+/**
+ * The shell decides, because a client has its own environment. A size that the user has set could exceed the generated
+ * maximum, and the JVM would then not start. An options file may contain such a size.
+ */
+function limitClientHeap(flag: string): readonly string[] {
+  return [
+    `case " \${CLIENT_JVMFLAGS:-} ${sharedFlags}" in`,
+    '  *-Xm[nsx]* | *HeapSize=* | *NewSize=* | *OldSize=* | *-XX:Flags=* | *-XX:VMOptionsFile=* | *[[:space:]]@*) ;;',
+    `  *) [ -n "\${ZK_CLIENT_HEAP:-}" ] || ${prepend('CLIENT_JVMFLAGS', flag, ' ')} ;;`,
+    'esac',
+  ];
+}
+
+/** Without a percentage, the generated heap stays, because the JVM's default is only a quarter of the memory. */
+function prependUnlessOmitted(heapFlags: readonly string[]): readonly string[] {
+  return [
+    `case "\${ZK_SERVER_HEAP:-} $SERVER_JVMFLAGS ${sharedFlags}" in`,
+    '  "omit "*-XX:MaxRAMPercentage=*) ;;',
+    `  *) ${prepend('SERVER_JVMFLAGS', heapFlags.join(' '), ' ')} ;;`,
+    'esac',
+  ];
+}
+
 /** Runs after the user's scripts, which may read the variable or replace its value. */
 function discardServerHeap(inherited: string): string {
   return `[ "\${ZK_SERVER_HEAP:-}" != "${escapeForShell(inherited)}" ] || unset ZK_SERVER_HEAP`;
 }
 
-/** zkEnv.sh puts the -Xmx for ZK_SERVER_HEAP before the generated one, so a script's value must be repeated after it. */
-function applyServerHeap(inherited: string): string {
+/**
+ * zkEnv.sh puts the -Xmx for ZK_SERVER_HEAP before the generated one, so a script's value must be repeated after it.
+ * Before ZooKeeper 3.10, it turns `omit` into an invalid flag.
+ */
+function applyServerHeap(inherited: string, keepsOmit: boolean): string {
   const before = escapeForShell(inherited);
-  return `case "\${ZK_SERVER_HEAP:-}" in "" | "${before}") ;; *) SERVER_JVMFLAGS="-Xmx\${ZK_SERVER_HEAP}m \${SERVER_JVMFLAGS:-}" ;; esac`;
+  const onOmit = keepsOmit ? '' : ' unset ZK_SERVER_HEAP';
+  return `case "\${ZK_SERVER_HEAP:-}" in omit)${onOmit} ;; "" | "${before}") ;; *) SERVER_JVMFLAGS="-Xmx\${ZK_SERVER_HEAP}m \${SERVER_JVMFLAGS:-}" ;; esac`;
 }
 
 /**

@@ -24,6 +24,7 @@ import {
   renderRedirect,
 } from '../config/java-env.ts';
 import type { HeapChoice } from '../config/jvm/choose-heap.ts';
+import { chooseClientHeapFlag } from '../config/jvm/client-heap.ts';
 import { outOfMemoryFlags, syncFlags } from '../config/jvm/default-flags.ts';
 import { commitWorkerFlags } from '../config/jvm/few-cpus.ts';
 import { clientMaxBufferFlags, serverMaxBufferFlags } from '../config/jvm/max-buffer.ts';
@@ -61,14 +62,20 @@ export function renderLaunch(
   const isSingleServer = server.mode === 'static' && configuredQuorum(server.ensemble).voters.length < 2;
   const { JMXPORT, JMXHOSTNAME } = server.serverEnvironment;
   const { ZK_SERVER_HEAP = '' } = server.jvmEnvironment;
+  const { heap } = configuration;
+  const isValidServerHeap =
+    ZK_SERVER_HEAP === '' ||
+    parseMebibytes(ZK_SERVER_HEAP).ok ||
+    (ZK_SERVER_HEAP === 'omit' && heap.isOmittable);
   const launch: JvmLaunch = {
     logDir: server.settings.values.logDir,
     flags: [...recoveryFlags(server, outcome), ...listJvmFlags(server, configuration)],
-    inheritedServerHeap: configuration.heap.followsServerHeapVariable ? ZK_SERVER_HEAP : undefined,
+    omittableHeapFlags: heap.isOmittable ? heap.flags : undefined,
+    inheritedServerHeap: heap.followsServerHeapVariable ? ZK_SERVER_HEAP : undefined,
     // The generated -Xmx overrides any valid size.
-    invalidServerHeap:
-      ZK_SERVER_HEAP === '' || parseMebibytes(ZK_SERVER_HEAP).ok ? undefined : ZK_SERVER_HEAP,
+    invalidServerHeap: isValidServerHeap ? undefined : ZK_SERVER_HEAP,
     clientFlags: clientMaxBufferFlags(server.settings, server.certainJvmFlags),
+    clientHeapFlag: chooseClientHeapFlag(heap.expected, server),
     classPathEntry: undefined,
     jmx: { JMXPORT, JMXHOSTNAME, ...server.jmx },
     // The guard is the Java add-on against data loss (docs/guard.md).
@@ -140,7 +147,7 @@ function listJvmFlags(server: MemberServer, configuration: ValidConfiguration): 
   const { settings, installation, confFiles, certainJvmFlags, isStandalone, version } = server;
   const { heap, logging, guard, dnsCache, archive, runtimeFlags, extra } = configuration;
   return [
-    ...heap.flags,
+    ...(heap.isOmittable ? [] : heap.flags),
     ...outOfMemoryFlags(installation.java, certainJvmFlags),
     ...logging.flags,
     ...(isStandalone ? [] : [...syncFlags(version), ...commitWorkerFlags(server)]),

@@ -101,6 +101,16 @@ describe('a container with a 256 MiB memory limit', () => {
     expect(stdout.split('\0')).toEqual(expect.arrayContaining(['-Xmx153m', '-Xms153m']));
   });
 
+  it('gives zkCli.sh a heap that fits, and keeps zkServer.sh status working', async () => {
+    const { stdout } = await server.exec([
+      'env',
+      'CLIENT_JVMFLAGS=-XX:+PrintCommandLineFlags -version',
+      'zkCli.sh',
+    ]);
+    expect(stdout).toContain(`-XX:MaxHeapSize=${32 * 1024 ** 2} `);
+    expect((await server.exec(['zkServer.sh', 'status'])).stdout).toContain('Mode: standalone');
+  });
+
   it('leaves enough memory for passing probes, failing probes and zkCli.sh', async () => {
     // `zk-ok 1` fails, because it probes port 1.
     const probes = 'for i in 1 2 3 4 5 6 7 8 9 10; do zk-ok && zk-ok --ready && ! zk-ok 1 || exit 9; done';

@@ -107,11 +107,15 @@ export function findMaxHeapFlag(
   const native = findNativeOrigin('jvmFlags', sources);
   const ignoresJvmFlags = dialect.variables.JVMFLAGS?.treatedAs === 'ignored';
   const jvmFlags = ignoresJvmFlags ? [] : split('JVMFLAGS', sources.environment.JVMFLAGS);
-  const flag = [
+  const isOmitted = sources.environment.ZK_SERVER_HEAP === 'omit';
+  const flags = [
     ...(native && !isProblem(native) ? split(native.displayName, native.text) : []),
     ...split('SERVER_JVMFLAGS', sources.environment.SERVER_JVMFLAGS),
     ...jvmFlags,
-  ].findLast(({ text }) => isMaxHeapFlag(text) || text.startsWith('-XX:MaxHeapSize='));
+  ];
+  const flag =
+    flags.findLast(({ text }) => isMaxHeapFlag(text) || text.startsWith('-XX:MaxHeapSize=')) ??
+    flags.findLast(({ text }) => isOmitted && text.startsWith('-XX:MaxRAMPercentage='));
   const hasBoth = [isMaxHeapFlag, isInitialHeapFlag].every((isFlag) =>
     jvmFlags.some(({ text }) => isFlag(text)),
   );

@@ -37,9 +37,9 @@ export function stripFileSuffix(dialect: Dialect, name: string): string | undefi
   return isFileForm && Object.hasOwn(dialect.variables, base) ? base : undefined;
 }
 
-/** True unless the value is blank, a Kubernetes service link, or inherited from the image's Dockerfile. */
-export function isSetByUser({ dockerfileValue }: VariableDefinition, text = ''): boolean {
-  return hasValue(text) && text.trim() !== dockerfileValue;
+/** True unless the value is blank, a Kubernetes service link, a keyword for no value, or inherited from the image's Dockerfile. */
+export function isSetByUser({ dockerfileValue, unsetKeyword }: VariableDefinition, text = ''): boolean {
+  return hasValue(text) && text.trim() !== dockerfileValue && text !== unsetKeyword;
 }
 
 export function hasValue(text: string): boolean {

@@ -26,7 +26,7 @@ const settingVariables: VariableTable = {
   ZOO_LOG_DIR: setting('logDir', dockerfileDefault('/logs')),
   ZOO_USER: setting('user', { dockerfileValue: 'zookeeper' }),
   ZOO_MY_ID: setting('myId'),
-  ZK_SERVER_HEAP: setting('heapSize', { convert: parseMebibytes }),
+  ZK_SERVER_HEAP: setting('heapSize', { convert: parseMebibytes, unsetKeyword: 'omit' }),
   ZOO_LOG4J_PROP: setting('logLevel', { convert: parseLogLevel, example: 'INFO,CONSOLE' }),
 };
 

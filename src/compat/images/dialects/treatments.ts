@@ -54,6 +54,8 @@ type Treatment =
 interface Defaults {
   /** The value of ENV in the image's Dockerfile. Derived images inherit it, so it does not count as set by the user. */
   readonly dockerfileValue?: string;
+  /** A keyword that sets no value, so that the variable is treated as unset. */
+  readonly unsetKeyword?: string;
   /** The image's value for an unset variable, if zk-bootstrap keeps it. Otherwise zk-bootstrap's own default applies. */
   readonly default?: string;
 }
