@@ -167,6 +167,7 @@ export const exampleTests: Readonly<Record<string, Readonly<Record<string, reado
   'docs/undelete.md': {
     'Undo a delete': [undelete, undelete],
     'Use a backup': [clientSide],
+    'On a server with little memory': [clientSide, clientSide, clientSide, clientSide],
     'Get an overwritten value back': [znodeProcedures, znodeProcedures],
     'End an ACL lockout': [znodeProcedures],
   },

@@ -104,7 +104,11 @@ export class Deployment implements AsyncDisposable {
     const advice: string[] = [];
     const problems: Problem[] = [];
     const context: Context = {
-      memory: new MemoryGuard(`${this.#directory.path}/cgroup`),
+      memory: new MemoryGuard(`${this.#directory.path}/cgroup`, {
+        name: 'zk-0',
+        namespace: 'zookeeper',
+        clientPort: 2181,
+      }),
       print: (text) => {
         stdout += text;
       },

@@ -9,7 +9,7 @@ import { findMaxBuffer } from '../max-buffer.ts';
 import { duSpec } from '../options.ts';
 import { hasProblemId, rejection, znodeNotFound } from '../problems.ts';
 import { type ReadFiles, withDataFiles } from '../read-data.ts';
-import { keepHeapSmall, MemoryGuard } from '../undelete/memory.ts';
+import { keepHeapSmall, MemoryGuard, readLocalPod } from '../undelete/memory.ts';
 import { measure } from './measure.ts';
 import { formatAsJson, formatAsText, type Report } from './report.ts';
 
@@ -22,7 +22,7 @@ export async function printUsage({ options, args: [file] }: Invocation, target: 
   if (settings.invalid.has('maxBuffer')) throw rejection(settings.problems);
   const selection = { path, depth, maxSubtrees: json ? maxSubtrees.json : maxSubtrees.text };
   keepHeapSmall();
-  const memory = new MemoryGuard();
+  const memory = new MemoryGuard(undefined, readLocalPod(settings));
   const read: ReadFiles<Report> = async (subject, data, _provenance, manifest) => {
     const { state, usage } = measure(subject, data, selection, memory);
     const maxBuffer = findMaxBuffer(settings, manifest);

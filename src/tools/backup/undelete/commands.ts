@@ -19,7 +19,7 @@ import { UndeleteTransactions } from './authorship.ts';
 import type { Row } from './columns.ts';
 import { checkServerEnsemble, findServer, readCredentials } from './connect.ts';
 import { findIncidents, groupIncidents } from './incidents.ts';
-import { keepHeapSmall, MemoryGuard } from './memory.ts';
+import { keepHeapSmall, MemoryGuard, readLocalPod } from './memory.ts';
 import { deletesSpec, type UndeleteOptions, undeleteSpec } from './options.ts';
 import { isIncomplete } from './plan.ts';
 import {
@@ -54,10 +54,10 @@ export interface Context {
   warn(problems: readonly Problem[]): void;
 }
 
-function systemContext(): Context {
+function systemContext({ settings }: LocalTarget): Context {
   keepHeapSmall();
   return {
-    memory: new MemoryGuard(),
+    memory: new MemoryGuard(undefined, readLocalPod(settings)),
     print: writeStdout,
     advise: (text) => logInfo(name, text),
     warn: (problems) => logProblems(name, problems),
@@ -67,7 +67,7 @@ function systemContext(): Context {
 export async function listDeletes(
   { options, flags, args }: Invocation,
   target: LocalTarget,
-  { memory, print, advise, warn }: Context = systemContext(),
+  { memory, print, advise, warn }: Context = systemContext(target),
 ): Promise<void> {
   const { path = '/', since, until, json } = parseOptionValues(deletesSpec.options, options);
   for (const message of adviseOnPeriod({ since, until })) advise(message);
@@ -93,7 +93,7 @@ export async function listDeletes(
 export async function undelete(
   { options: raw, args: [file] }: Invocation,
   target: LocalTarget,
-  { memory, print, advise, warn }: Context = systemContext(),
+  { memory, print, advise, warn }: Context = systemContext(target),
 ): Promise<number> {
   const { settings } = target;
   const options = parseOptionValues(undeleteSpec.options, raw);

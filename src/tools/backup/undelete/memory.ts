@@ -1,11 +1,14 @@
 // Stops a command before it exhausts its container's memory. The kernel would then kill the largest process, the server.
 import { readFileSync } from 'node:fs';
+import { hostname } from 'node:os';
 import { ignoreErrors } from '../../../base/files.ts';
 import { readMemoryCeiling } from '../../../base/memory-limit.ts';
 import type { Problem } from '../../../base/problem.ts';
+import { readNamespace } from '../../../kubernetes.ts';
+import type { Settings } from '../../../settings/resolve.ts';
 import type { Scanner } from '../../../zookeeper/data/scanner.ts';
 import { rejection } from '../problems.ts';
-import { notEnoughMemory } from './problems.ts';
+import { type LocalPod, notEnoughMemory } from './problems.ts';
 
 /** Covers what this process and the server allocate between two checks. */
 const marginBytes = 16 * 1024 ** 2;
@@ -28,14 +31,21 @@ function readMountedCgroupLimit(cgroups: string): number | undefined {
   return readMemoryCeiling(cgroups, '');
 }
 
+export function readLocalPod({ values }: Settings): LocalPod {
+  // The host name has a domain if the pod sets setHostnameAsFQDN.
+  return { name: hostname().replace(/\..*/, ''), namespace: readNamespace(), clientPort: values.clientPort };
+}
+
 export class MemoryGuard {
+  readonly #pod: LocalPod | undefined;
   readonly #cgroups: string;
   readonly #limit: number | undefined;
   /** A budget is the total memory that this process may occupy. */
   readonly #budgetAtStart: number;
   #nextPollMs = 0;
 
-  constructor(cgroups = '/sys/fs/cgroup') {
+  constructor(cgroups = '/sys/fs/cgroup', pod?: LocalPod) {
+    this.#pod = pod;
     this.#cgroups = cgroups;
     this.#limit = readMountedCgroupLimit(cgroups);
     // This process has allocated little so far, so the free memory is its whole budget.
@@ -61,7 +71,7 @@ export class MemoryGuard {
     // - `budgetNow` counts Node's code twice: as resident memory, and as page cache, which counts as free.
     const budget = Math.min(this.#budgetAtStart, budgetNow);
     const needed = resident + bytes + marginBytes;
-    return needed > budget ? notEnoughMemory(needed, Math.max(0, budget), this.#limit) : undefined;
+    return needed > budget ? notEnoughMemory(needed, Math.max(0, budget), this.#limit, this.#pod) : undefined;
   }
 
   /** Checks the current usage, unless that has just been done. It is cheap enough to call for every record. */

@@ -1,6 +1,8 @@
 // Defines the problems that `zk-backup deletes` and `zk-backup undelete` report.
 import { formatSize } from '../../../base/format.ts';
 import type { Problem } from '../../../base/problem.ts';
+import { quoteForShell } from '../../../base/shell.ts';
+import { kubectl } from '../../../server/served-record.ts';
 import { zxidText } from '../../../zookeeper/data/zxid.ts';
 import { formatPath } from '../format.ts';
 import type { Row } from './columns.ts';
@@ -184,7 +186,22 @@ export function valueTooLarge(paths: readonly string[], neededBytes: number, lim
   };
 }
 
-export function notEnoughMemory(neededBytes: number, freeBytes: number, limit: number): Problem {
+/** Describes the server's pod for a fix. Outside a pod, that fix is not shown. */
+export interface LocalPod {
+  readonly name: string;
+  readonly namespace: string | undefined;
+  readonly clientPort: number;
+}
+
+/** Not 2181, on which the workstation may have its own ZooKeeper. */
+const forwardedPort = 12181;
+
+export function notEnoughMemory(
+  neededBytes: number,
+  freeBytes: number,
+  limit: number,
+  pod?: LocalPod,
+): Problem {
   const subject = `the memory limit of ${formatSize(limit)}`;
   return {
     id: 'undelete-memory-insufficient',
@@ -192,7 +209,13 @@ export function notEnoughMemory(neededBytes: number, freeBytes: number, limit: n
     subject,
     message: `this command needs at least ${formatSize(neededBytes)}, but only ${formatSize(freeBytes)} are left under ${subject}; nothing was written`,
     fix: 'save the files with zk-backup --all > NEW_FILE, and run this command on another machine or in a separate pod, with that file as its argument and, for an undelete, --host=HOST:PORT',
+    ...(pod && { inPod: { fix: adviseWorkstation(pod) } }),
   };
+}
+
+function adviseWorkstation(pod: LocalPod): string {
+  const name = quoteForShell(pod.name);
+  return `on your workstation, run ${kubectl(pod)} exec ${name} -- zk-backup --all > NEW_FILE, and rerun this command there with NEW_FILE as its argument; for an undelete, keep ${kubectl(pod)} port-forward ${name} ${forwardedPort}:${pod.clientPort} running, and add --host=127.0.0.1:${forwardedPort}`;
 }
 
 type EnsembleIds = Readonly<Record<'source' | 'target', string | undefined>>;
