@@ -74,6 +74,23 @@ metadata:
     helm.sh/resource-policy: keep
 automountServiceAccountToken: false # each pod spec controls its own token mount
 ---
+# Source: zk-bootstrap/templates/connect-strings.yaml
+# The connect string of each port that is open to clients. Applications read it; the servers do not.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: myzk-zookeeper-connect
+  labels:
+    app: zookeeper
+    app.kubernetes.io/instance: myzk
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/name: zookeeper
+    app.kubernetes.io/version: 0.1.0
+    helm.sh/chart: zk-bootstrap-0.1.0
+    release: myzk
+data:
+  plaintext: "myzk-zookeeper.default:2181"
+---
 # Source: zk-bootstrap/templates/served-record.yaml
 # The servers record here that the ensemble has served, after which empty volumes wait instead of bootstrapping.
 # The chart sets no data, so that upgrades and rollbacks keep the record.

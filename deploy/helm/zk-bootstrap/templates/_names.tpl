@@ -107,12 +107,14 @@ name of the headless Service. */}}
 {{- include "zk.addresses" (list . "" .Values.clientPort) -}}
 {{- end -}}
 
-{{/* The connect string for clients in the cluster: the Service of each pod if those exist, or else the shared Service. */}}
+{{/* The connect string for clients in the cluster: the Service of each pod if those exist, or else the shared Service.
+Takes (list ROOT PORT), where PORT is an entry of zk.clientPorts. */}}
 {{- define "zk.connectString" -}}
-{{- $name := include "zk.fullname" . -}}
-{{- $suffix := printf ".%s:%d" .Release.Namespace (int (include "zk.clientPorts" . | fromYamlArray | first).servicePort) -}}
-{{- if .Values.podServices.enabled -}}
-{{- range $ordinal := until (include "zk.replicas" . | int) }}{{ if $ordinal }},{{ end }}{{ $name }}-{{ $ordinal }}-client{{ $suffix }}{{ end -}}
+{{- $root := first . -}}
+{{- $name := include "zk.fullname" $root -}}
+{{- $suffix := printf ".%s:%d" $root.Release.Namespace (int (last .).servicePort) -}}
+{{- if $root.Values.podServices.enabled -}}
+{{- range $ordinal := until (include "zk.replicas" $root | int) }}{{ if $ordinal }},{{ end }}{{ $name }}-{{ $ordinal }}-client{{ $suffix }}{{ end -}}
 {{- else -}}
 {{- $name }}{{ $suffix -}}
 {{- end -}}
