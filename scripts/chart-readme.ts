@@ -72,6 +72,7 @@ const sections: Readonly<Record<string, readonly string[]>> = {
   'Names, labels, additions': [
     'nameOverride',
     'fullnameOverride',
+    'clusterDomain',
     'commonLabels',
     'commonAnnotations',
     'podLabels',

@@ -254,7 +254,7 @@ const invalidValues: readonly (readonly [label: string, values: object, messages
     },
     [
       'tls.client.enabled is not a value of this chart',
-      'fix: set tls.client.secretName; without it there is none',
+      'fix: set tls.client.secretName or tls.certManager.issue instead',
       'fix: use tls.quorum.secretName instead',
       'auth.quorum.enabled is not a value of this chart',
       'fix: use auth.users for the users, and auth.require to refuse others',

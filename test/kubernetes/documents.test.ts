@@ -33,6 +33,14 @@ function hasClusterCommand(block: Block): boolean {
   return ['sh', 'console'].includes(block.language) && /\b(?:kubectl|helm) /.test(extractCommands(block));
 }
 
+/** Returns the functions and literal variables that a section defines before `block`, because its steps share one shell. */
+function listDefinitions(blocks: readonly Block[], block: Block): readonly string[] {
+  return blocks
+    .slice(0, blocks.indexOf(block))
+    .filter(({ heading, language }) => heading === block.heading && language === 'sh')
+    .flatMap(({ code }) => code.match(/^\w+=[\w-]+(?: \w+=[\w-]+)*$|^\w+\(\) \{$.*?^\}$/gms) ?? []);
+}
+
 describe.each(pages)('$page', ({ blocks }) => {
   it('contains only valid kubectl and helm commands', async () => {
     using directory = temporaryDirectory();
@@ -45,7 +53,10 @@ describe.each(pages)('$page', ({ blocks }) => {
       // Each section shows its values before the commands that use them.
       if (block.language === 'yaml' && !block.code.includes('kind: Kustomization'))
         shell.write('values.yaml', block.code);
-      if (hasClusterCommand(block)) errors.push(await shell.validate(extractCommands(block)));
+      if (hasClusterCommand(block))
+        errors.push(
+          await shell.validate([...listDefinitions(blocks, block), extractCommands(block)].join('\n')),
+        );
     }
     expect(errors.filter(Boolean)).toEqual([]);
   });

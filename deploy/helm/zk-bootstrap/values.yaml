@@ -245,6 +245,26 @@ podServices:
   sourceRanges: []
 
 tls:
+  certManager:
+    # Request certificates from cert-manager, which enables that kind of TLS. A secretName or volume still decides what
+    # is mounted. One of client, quorum, both.
+    issue: ""
+    client:
+      # Your own issuer, instead of a CA that the chart creates. Changing it replaces the CA; see
+      # docs/tls.md#rotate-a-ca-with-cert-manager.
+      issuerRef: {}
+      # Another number replaces the CA and cuts off its clients, unless you follow
+      # docs/tls.md#rotate-a-ca-with-cert-manager.
+      caGeneration: 1
+      # DNS names in addition to those of the pods and Services.
+      dnsNames: []
+      # IP addresses in addition to 127.0.0.1.
+      ipAddresses: []
+    quorum:
+      # Another number replaces the CA and cuts off peers, unless you follow docs/tls.md#rotate-a-ca-with-cert-manager.
+      caGeneration: 1
+      # DNS names in addition to those of the pods.
+      dnsNames: []
   client:
     # Secret with tls.crt, tls.key and ca.crt. Enables client TLS and binds clientPort to loopback.
     secretName: ""
@@ -435,6 +455,8 @@ diagnosticMode: false
 nameOverride: ""
 # Replaces RELEASE-zookeeper.
 fullnameOverride: ""
+# The cluster's DNS domain, for the names in the certificates of tls.certManager.
+clusterDomain: cluster.local
 
 global:
   # Replaces the registry in image.repository.

@@ -95,6 +95,16 @@ podServices:
   nodePorts: []
   sourceRanges: []
 tls:
+  certManager:
+    issue: ""
+    client:
+      issuerRef: {}
+      caGeneration: 1
+      dnsNames: []
+      ipAddresses: []
+    quorum:
+      caGeneration: 1
+      dnsNames: []
   client:
     secretName: ""
     volume: {}
@@ -187,6 +197,7 @@ extraObjects: []
 diagnosticMode: false
 nameOverride: ""
 fullnameOverride: ""
+clusterDomain: cluster.local
 global:
   imageRegistry: ""
   imagePullSecrets: []

@@ -41,6 +41,7 @@ because a parent chart reads the original. It also sets .resolved:
   {{- $schemaProblems := include "zk.validateValues" . -}}
   {{- include "zk.addCommonDefaults" . -}}
   {{- $_ := set .resolved "supplied" (deepCopy .Values) -}}
+  {{- include "zk.mountIssuedSecrets" . -}}
 
   {{- /* 3. Add what depends on migrateFrom. */ -}}
   {{- include "zk.applyOtherDefaults" (list . $translation) -}}

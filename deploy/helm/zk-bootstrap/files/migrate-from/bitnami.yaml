@@ -174,8 +174,7 @@ superseded:
   - livenessProbe
   - readinessProbe
   - startupProbe
-  # The servers read the cluster domain from their pods, and reach each other without the client Service.
-  - clusterDomain
+  # The servers reach each other without the client Service.
   - service.ports.follower
   - service.ports.election
   - service.followerPort
