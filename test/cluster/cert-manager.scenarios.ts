@@ -1,11 +1,9 @@
 // Has cert-manager issue the certificates in docs/tls.md, and renew them while a client writes.
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { expect } from 'vitest';
 import { readSectionCode } from '../support/documents/blocks.ts';
 import { chart } from '../support/kubernetes/manifests.ts';
 import { until } from '../support/process/poll.ts';
-import { checkout, type Namespace } from './namespace.ts';
+import { applyCertificatesFile, readServedExpiry, renew } from './certificates.ts';
 import { Release } from './release.ts';
 import { scenario, secondsSince } from './scenario.ts';
 
@@ -13,38 +11,12 @@ const guide = 'docs/tls.md';
 const pods = ['zk-0', 'zk-1', 'zk-2'];
 const certificateByPort = { 2281: 'zk-tls', 3888: 'zk-quorum-tls' };
 
-async function issueCertificates(namespace: Namespace): Promise<void> {
-  const file = 'deploy/kubernetes/cert-manager/certificates.yaml';
-  const manifests = readFileSync(join(checkout, file), 'utf8');
-  namespace.write('certificates.yaml', manifests.replaceAll(/(?<=\w\.)zookeeper\b/g, namespace.name));
-  const [commands = ''] = readSectionCode(guide, 'Create the Secrets', 'console');
-  await namespace.runShell(commands.replaceAll(/^\$ /gm, '').replace(file, 'certificates.yaml'));
-}
-
-/** Starts a renewal as `cmctl renew` does, and returns the new certificate's expiry time. */
-async function renew(namespace: Namespace, name: string): Promise<number> {
-  const readExpiry = async () =>
-    Date.parse(await namespace.kubectl('get', `certificate/${name}`, '-o=jsonpath={.status.notAfter}'));
-  const previous = await readExpiry();
-  const value = { type: 'Issuing', status: 'True', reason: 'ManuallyTriggered' };
-  const patch = JSON.stringify([{ op: 'add', path: '/status/conditions/-', value }]);
-  await namespace.kubectl('patch', `certificate/${name}`, '--subresource=status', '--type=json', '-p', patch);
-  await until(`cert-manager to renew ${name}`, async () => (await readExpiry()) > previous, 120_000);
-  return await readExpiry();
-}
-
-async function readServedExpiry(namespace: Namespace, pod: string, port: string): Promise<number> {
-  const output = await namespace.kubectl('exec', pod, '--', 'zk-ok', '--certificates', '--json');
-  const certificates: readonly { where: string; until: string }[] = JSON.parse(output).certificates;
-  return Date.parse(certificates.find(({ where }) => where === `port ${port}`)?.until ?? '');
-}
-
 scenario(
   'cert-manager-renewal',
   async () => {
     const release = await Release.create('cert-manager');
     const { namespace } = release;
-    await issueCertificates(namespace);
+    await applyCertificatesFile(namespace);
     namespace.write('tls.yaml', readSectionCode(guide, 'Enable TLS on a new ensemble', 'yaml')[0] ?? '');
     // The writer's library has no TLS.
     await release.runAndSettle(

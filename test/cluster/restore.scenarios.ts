@@ -30,7 +30,7 @@ scenario('forgotten-restore', async () => {
 /** Counts the znodes that the writer has created. */
 async function countWrites(release: Release, pod: string): Promise<number> {
   const output = await release.runShell(
-    `kubectl exec ${pod} -- zkCli.sh -server 127.0.0.1:2181 getAllChildrenNumber /t-1`,
+    `kubectl exec ${pod} -- zkCli.sh -server 127.0.0.1:2181 getAllChildrenNumber /client-1`,
   );
   return Number(/^\d+$/m.exec(output)?.[0]);
 }

@@ -1,5 +1,6 @@
 // Runs this directory's scripts in the cluster, in an idle pod with the image under test.
 import { build } from 'esbuild';
+import type { Manifest } from '../support/kubernetes/manifests.ts';
 import { checkout, image, type Namespace } from './namespace.ts';
 
 /** Bundles a script of this directory. */
@@ -18,12 +19,20 @@ export async function bundle(script: string): Promise<string> {
   return outputFiles[0]?.text ?? '';
 }
 
+export interface PodOptions {
+  readonly env?: readonly Manifest[];
+  /** Additional volumes. Each is mounted at /VOLUME_NAME. */
+  readonly volumes?: readonly Manifest[];
+}
+
 /** Starts a pod with the label `script=NAME` and the files in /NAME, and waits until it is ready. */
 export async function startScriptPod(
   namespace: Namespace,
   name: string,
   files: Readonly<Record<string, string>>,
+  { env = [], volumes: extraVolumes = [] }: PodOptions = {},
 ): Promise<void> {
+  const volumes = [{ name, configMap: { name } }, ...extraVolumes];
   await namespace.apply(
     { apiVersion: 'v1', kind: 'ConfigMap', metadata: { name }, data: files },
     {
@@ -40,10 +49,11 @@ export async function startScriptPod(
             imagePullPolicy: 'IfNotPresent',
             command: ['bash', '-c', 'trap "exit 0" TERM; sleep infinity & wait'],
             securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: ['ALL'] } },
-            volumeMounts: [{ name, mountPath: `/${name}` }],
+            env,
+            volumeMounts: volumes.map((volume) => ({ name: volume.name, mountPath: `/${volume.name}` })),
           },
         ],
-        volumes: [{ name, configMap: { name } }],
+        volumes,
       },
     },
   );

@@ -5,25 +5,31 @@ import { expect } from 'vitest';
 import type { ClientReport } from './client.ts';
 import { type Namespace, nodePath } from './namespace.ts';
 import type { Measurements } from './report.ts';
-import { bundle, startScriptPod } from './script-pod.ts';
-
-const name = 'client';
+import { bundle, type PodOptions, startScriptPod } from './script-pod.ts';
 
 export class Traffic {
   readonly #namespace: Namespace;
+  readonly #pod: string;
   #count = 0;
 
-  private constructor(namespace: Namespace) {
+  private constructor(namespace: Namespace, pod: string) {
     this.#namespace = namespace;
+    this.#pod = pod;
   }
 
   /** Bundles client.ts, starts the client pod and waits until it is ready. */
   static async create(namespace: Namespace): Promise<Traffic> {
-    await startScriptPod(namespace, name, {
+    await startScriptPod(namespace, 'client', {
       'client.mjs': await bundle('client.ts'),
       'session-client.mjs': await bundle('session-client.ts'),
     });
-    return new Traffic(namespace);
+    return new Traffic(namespace, 'client');
+  }
+
+  /** Starts the pod tls-client, whose `measureDuring` connects with TLS. tls-client.ts names the volumes that it needs. */
+  static async createWithTls(namespace: Namespace, options: PodOptions): Promise<Traffic> {
+    await startScriptPod(namespace, 'tls-client', { 'client.mjs': await bundle('tls-client.ts') }, options);
+    return new Traffic(namespace, 'tls-client');
   }
 
   /** Writes about that much data below /large, through the HOST:PORT `service`. */
@@ -37,7 +43,7 @@ export class Traffic {
 
   async #runScript(script: string, service: string, amount: number): Promise<void> {
     const node = [nodePath, '--input-type=module', '-', service, String(amount)];
-    await execa('kubectl', ['-n', this.#namespace.name, 'exec', '-i', name, '--', ...node], {
+    await execa('kubectl', ['-n', this.#namespace.name, 'exec', '-i', this.#pod, '--', ...node], {
       input: await bundle(script),
     });
   }
@@ -82,8 +88,8 @@ export class Traffic {
     action: () => Promise<void>,
   ): Promise<ClientReport> {
     this.#count += 1;
-    const node = [nodePath, `/client/${script}`, service, `/t-${this.#count}`];
-    const client = execa('kubectl', ['-n', this.#namespace.name, 'exec', '-i', name, '--', ...node], {
+    const node = [nodePath, `/${this.#pod}/${script}`, service, `/${this.#pod}-${this.#count}`];
+    const client = execa('kubectl', ['-n', this.#namespace.name, 'exec', '-i', this.#pod, '--', ...node], {
       buffer: { stdout: false },
     });
     const lines = createInterface(client.stdout)[Symbol.asyncIterator]();

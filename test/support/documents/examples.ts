@@ -23,6 +23,7 @@ const clientSide = 'test/kubernetes/documents.test.ts';
 const plain = 'test/cluster/plain.scenarios.ts';
 const readme = 'test/cluster/readme.scenarios.ts';
 const chart = 'test/cluster/chart.scenarios.ts';
+const issued = 'test/cluster/issued-release.ts';
 const scaling = 'test/cluster/scaling.scenarios.ts';
 const lifecycle = 'test/cluster/release.ts';
 const backupJob = 'test/cluster/backup.scenarios.ts';
@@ -158,10 +159,10 @@ export const exampleTests: Readonly<Record<string, Readonly<Record<string, reado
   'docs/tls.md': {
     'Create the Secrets': [clientSide, chart],
     'Enable TLS on a new ensemble': [chart],
-    'Enable TLS on a running ensemble': [clientSide],
+    'Enable TLS on a running ensemble': ['test/cluster/cert-manager-issued.scenarios.ts'],
     'Check certificates': [composeWithTls],
-    'Rotate a CA': [clientSide, clientSide, clientSide, clientSide],
-    'Rotate a CA with cert-manager': [clientSide],
+    'Rotate a CA': [issued, issued, issued, clientSide],
+    'Rotate a CA with cert-manager': [issued, issued, issued],
     Passwords: [clientSide],
   },
   'docs/undelete.md': {
