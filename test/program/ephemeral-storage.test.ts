@@ -135,7 +135,7 @@ describe.runIf(process.getuid?.() === 0)('in a container', () => {
     ['logs-not-persistent', 'mountEmptyDir'],
   ] as const)('%s in a pod', (id, mountLogs) => {
     const steps =
-      /stop the \w+|zk-backup verify|OnDelete|Recreate|ZK_\w+|one pod at a time|restore|docs\/migrating\S+\w/g;
+      /stop the \w+|zk-backup verify|OnDelete|Recreate|ZK_\w+|one pod at a time|restore|docs\/logs-\S+\w/g;
     const link = 'docs/logs-without-a-volume.md#move-the-logs-in-a-pod';
     const backUp = ['stop the clients', 'zk-backup verify'];
     const restore = ['ZK_DATA_LOG_DIR', 'ZK_HOLD_ON_VOLUME_ERROR', 'restore', link];
