@@ -69,6 +69,8 @@ export async function frozenServer(): Promise<AsyncDisposable & { readonly port:
   const port = Number(String((await once(frozen.stdout, 'data'))[0]));
   frozen.kill('SIGSTOP');
   const waiting = Array.from({ length: 8 }, () => connect(port, '127.0.0.1').on('error', () => {}));
+  // The queue is full only once these connections have been attempted.
+  await Promise.any(waiting.map((socket) => once(socket, 'connect')));
   return {
     port,
     async [Symbol.asyncDispose]() {
