@@ -90,3 +90,16 @@ describe('sendCommand', () => {
     });
   });
 });
+
+it('accepts a complete reply that waited in the socket while this process had no CPU time', async () => {
+  const timeoutMs = 1000;
+  await using server = await fakeServer((socket) =>
+    socket.once('data', () => {
+      socket.write('imok');
+      socket.destroy();
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, timeoutMs);
+    }),
+  );
+  const reply = await sendCommand({ host: '127.0.0.1', port: server.port, word: 'ruok', timeoutMs });
+  expect(reply).toEqual({ kind: 'answer', text: 'imok' });
+});
