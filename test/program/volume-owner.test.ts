@@ -186,7 +186,7 @@ describe.runIf(process.getuid?.() === 0)("with another user's file on the volume
     chmodSync(volume.dataDir, 0o1777);
     const { stderr } = await volume.startWithoutRoot();
     const targets = extract(findFix(stderr, notWritable), /chown -R \S+ (.*?);/).split(' ');
-    expect(targets).toEqual([volume.logDir, volume.path]);
+    expect(targets).toEqual([volume.path, volume.logDir]);
   });
 
   it.each([
