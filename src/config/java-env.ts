@@ -27,6 +27,8 @@ export interface JvmLaunch {
   readonly clientFlags: readonly string[];
   /** The -Xmx flag for clients, if the memory limit leaves too little for their default heap. */
   readonly clientHeapFlag?: string | undefined;
+  /** True if the user's flags may make a JVM occupy its whole initial heap when it starts. */
+  readonly touchesHeap?: boolean;
   /**
    * A dummy path whose name encodes this server's voters and ensemble ID. It is a way to publish them: a peer sends the
    * four-letter command `envi`, which prints the class path.
@@ -104,6 +106,10 @@ function launchCommands(launch: JvmLaunch): readonly string[] {
   const { clientHeapFlag, omittableHeapFlags } = launch;
   return [
     ...(clientHeapFlag === undefined ? [] : limitClientHeap(clientHeapFlag)),
+    // Before ZooKeeper 3.10, `zkServer.sh status` starts a client with the server's flags, and so with its initial heap.
+    ...(launch.touchesHeap
+      ? [`[ "\${1:-}" != status ] || JVMFLAGS="\${JVMFLAGS:-} -XX:-AlwaysPreTouch"`]
+      : []),
     // Clients such as zkCli.sh share the server's log configuration, so limit them to warnings.
     prepend('CLIENT_JVMFLAGS', [`-D${thresholdProperty}=WARN`, ...clientFlags].join(' '), ' '),
     ...(jmx.JMXPORT ? [assignIfUnset('JMXPORT', jmx.JMXPORT)] : []),

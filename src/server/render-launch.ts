@@ -76,6 +76,7 @@ export function renderLaunch(
     invalidServerHeap: isValidServerHeap ? undefined : ZK_SERVER_HEAP,
     clientFlags: clientMaxBufferFlags(server.settings, server.certainJvmFlags),
     clientHeapFlag: chooseClientHeapFlag(heap.expected, server),
+    touchesHeap: server.allJvmFlags.some(({ flag }) => flag === '-XX:+AlwaysPreTouch'),
     classPathEntry: undefined,
     jmx: { JMXPORT, JMXHOSTNAME, ...server.jmx },
     // The guard is the Java add-on against data loss (docs/guard.md).

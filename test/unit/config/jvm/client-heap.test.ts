@@ -69,3 +69,16 @@ it.each([
   const confFiles = userFiles({ 'java.env': text });
   expect(listClientHeapFlags({}, { ...limit(512), confFiles })).toEqual(flags);
 });
+
+it.each([
+  ['status', '-XX:-AlwaysPreTouch'],
+  ['start-foreground', '-XX:+AlwaysPreTouch'],
+])('runs zkServer.sh %s with %s', (action, flag) => {
+  const files = renderFiles({ ZK_REPLICAS: '1', ZK_JVM_FLAGS: '-XX:+AlwaysPreTouch' }, buildHost('zk-0'));
+  const script = `${files.get('/opt/zookeeper/conf/java.env')}printf %s "$SERVER_JVMFLAGS \${JVMFLAGS:-}"`;
+  const { stdout } = spawnSync('/bin/sh', ['-euc', script, 'zkServer.sh', action], {
+    env: {},
+    encoding: 'utf8',
+  });
+  expect(stdout.split(' ').findLast((word) => word.endsWith('AlwaysPreTouch'))).toBe(flag);
+});
