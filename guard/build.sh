@@ -15,11 +15,13 @@ compile() {
     -d "$classes" "$@" "$source"/src/zkbootstrap/*.java "$source"/src/org/apache/zookeeper/server/*.java
 }
 omit() { echo "built the server guard without the $1, because of the errors above" >&2; }
-optional=$source/optional
-# The quorum authentication hook extends the classes of the lost majority check.
-compile -cp "$1" "$optional"/zkbootstrap/*.java ||
-  { compile -cp "$1" -sourcepath "$optional" "$optional/zkbootstrap/ObservingPeer.java" && omit 'quorum authentication hook'; } ||
-  { compile -cp "$1" && omit 'quorum authentication hook and the lost majority check'; }
+jars=$1
+compile_with() { compile -cp "$jars" -sourcepath "$source/optional" "$source/optional/zkbootstrap/$1.java"; }
+# Each of these peers extends the next one.
+compile_with AuthenticatingPeer ||
+  { compile_with ResolvingPeer && omit 'quorum authentication hook'; } ||
+  { compile_with ObservingPeer && omit 'quorum authentication hook and the protection against slow DNS'; } ||
+  { compile -cp "$jars" && omit 'quorum authentication hook, the protection against slow DNS and the lost majority check'; }
 mkdir -p "$2/bin"
 "${tools}jar" --create --no-manifest --file "$2/zk-bootstrap-guard.jar" -C "$classes" .
 install -m 755 "$source/bin/java" "$2/bin/java"

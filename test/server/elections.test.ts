@@ -6,7 +6,14 @@ import { supportsGuard } from '../../src/zookeeper/guard.ts';
 import { create } from '../support/client/clients.ts';
 import { holdsThroughout, until } from '../support/process/poll.ts';
 import { quickJvmFlags } from '../support/process/quick-start.ts';
-import { shell, untilElected, untilRoles } from '../support/server/elections.ts';
+import {
+  listConnections,
+  shell,
+  untilConnected,
+  untilElected,
+  untilNoLookups,
+  untilRoles,
+} from '../support/server/elections.ts';
 import { NamedServers } from '../support/server/named-servers.ts';
 import { type NamespacedServer, NamespacedServers } from '../support/server/namespaced-servers.ts';
 import { type Pod, Pods } from '../support/server/pods.ts';
@@ -18,8 +25,6 @@ import { issueEnsembleCertificate } from '../support/tls/ensemble-certificate.ts
 const isRoot = process.getuid?.() === 0;
 /** Without the JVM's cache, each of the guard's lookups reaches the DNS server. */
 const withoutJvmCache = { ZK_JVM_FLAGS: `${quickJvmFlags} -Dsun.net.inetaddr.ttl=0` };
-/** Longer than two of the guard's intervals. */
-const quietMs = 2_500;
 /** Longer than the JVM caches an address. */
 const jvmCacheMs = 7_000;
 const withinAMinute = { timeout: 60_000, interval: 250 };
@@ -29,18 +34,11 @@ async function setSysctls(server: NamespacedServer, values: Readonly<Record<stri
   await shell(server, writes.join('\n'));
 }
 
-/** Returns a line of `ss` for each of the server's election connections. */
-async function listConnections(server: NamespacedServer): Promise<readonly string[]> {
-  const table = await shell(server, 'ss -HOtnoi state established sport = :3888 or dport = :3888');
-  return table.split('\n').filter(Boolean);
-}
-
 /** Starts three servers, and waits until each has an election connection to both peers. */
 async function startConnected({ servers }: NamespacedServers, overrides: Environment = {}) {
   for (const server of servers) server.start(overrides);
   const roles = await untilRoles(servers);
-  for (const server of servers)
-    await until('two election connections', async () => (await listConnections(server)).length === 2);
+  await untilConnected(servers);
   return roles;
 }
 
@@ -128,7 +126,7 @@ describe.skipIf(!isRoot)('the name of a peer that has connected (needs root)', (
     await replaced.kill();
     const { leader, followers } = await untilRoles(peers);
     // The server keeps its address here, so an answer that the JVM still had would end the lookups before they begin.
-    await expectNoLookups({ nameServer: dns }, replaced.host, jvmCacheMs);
+    await untilNoLookups(dns, replaced.host, jvmCacheMs);
     // ZooKeeper's own lookup, when the peer connects, gets the first answer.
     const previous = { address: ensemble.gateway };
     for (const { address } of peers) dns.setCached(address, replaced.host, [previous, 'unknown', previous]);
@@ -163,27 +161,13 @@ describe.skipIf(!isRoot)('the name of a peer that has connected (needs root)', (
     return untilRoles(ensemble.servers, ensemble.ports.client);
   }
 
-  function expectNoLookups(
-    { nameServer }: Pick<NamedServers, 'nameServer'>,
-    name: string,
-    durationMs = quietMs,
-  ) {
-    const countQueries = () => nameServer.queries.filter((query) => query.name === name).length;
-    let [count, sinceMs] = [countQueries(), Date.now()];
-    const isQuiet = () => {
-      if (countQueries() !== count) [count, sinceMs] = [countQueries(), Date.now()];
-      return Date.now() - sinceMs > durationMs;
-    };
-    return until(`the lookups of ${name} to end`, isQuiet, 20_000);
-  }
-
   it('delays neither an election nor a shutdown while DNS does not answer, and is not resolved after the peer has left', async () => {
     await using ensemble = await NamedServers.create(current, 3);
     await startBehindProxy(ensemble);
     // After its restart, server 3 follows, and wins the next election.
     const next = ensemble.server(3);
     await next.kill();
-    await expectNoLookups(ensemble, next.name);
+    await untilNoLookups(ensemble.nameServer, next.name);
     await untilElected(ensemble.servers.slice(0, 2), ensemble.ports.client);
     next.start(withoutJvmCache);
     const roles = await untilRoles(ensemble.servers, ensemble.ports.client);
@@ -203,7 +187,7 @@ describe.skipIf(!isRoot)('the name of a peer that has connected (needs root)', (
       await using ensemble = await NamedServers.create(current, 3);
       await startBehindProxy(ensemble);
       for (const id of [1, 2]) await ensemble.server(id).untilPrinted('Server 3 is connected from', 120_000);
-      await expectNoLookups(ensemble, ensemble.server(3).name);
+      await untilNoLookups(ensemble.nameServer, ensemble.server(3).name);
     });
 });
 
@@ -232,7 +216,34 @@ describe("the guard's election threads", () => {
     expect(listThreads(server)).toEqual([majorityCheck]);
   });
 
-  it.each(['createCnxnManager', 'pollRecvQueue', 'quitLeading'])(
+  it.each([
+    ['configFromString', 'member list copy'],
+    ['recreateSocketAddresses', 'background lookup'],
+    ['initiateConnection', 'background lookup'],
+    ['makeFollower', "connected leader's address"],
+    ['findLeader', "connected leader's address"],
+    ['makeLeader', "leader's own address"],
+  ])('keep running if ZooKeeper lacks %s, which omits the %s', async (name, part) => {
+    await using pods = await Pods.create(1, { ZK_MEMBERSHIP: 'dynamic' }, current);
+    const server = pods.pod(1);
+    server.start(await renameInQuorumClasses(server, current, name));
+    await expectOneWarning(server, new RegExp(`without the ${part}.*${name}`));
+    expect(listThreads(server)).toEqual(expect.arrayContaining([keepAlive, majorityCheck, nameRefresh]));
+  });
+
+  it('omit both parts that need their own manager if ZooKeeper lacks createCnxnManager', async () => {
+    await using pods = await Pods.create(1, { ZK_MEMBERSHIP: 'dynamic' }, current);
+    const server = pods.pod(1);
+    server.start(await renameInQuorumClasses(server, current, 'createCnxnManager'));
+    await server.untilServing();
+    expect(server.output.match(/(?<=Running without the )[^,]+(?=.*createCnxnManager)/g)).toEqual([
+      'lost majority check',
+      'background lookup',
+    ]);
+    expect(listThreads(server)).toEqual([keepAlive, nameRefresh]);
+  });
+
+  it.each(['pollRecvQueue', 'quitLeading'])(
     'omit only the lost majority check if ZooKeeper lacks %s',
     async (name) => {
       await using pods = await Pods.create(1, { ZK_MEMBERSHIP: 'dynamic' }, current);

@@ -7,7 +7,8 @@ import { renameInQuorumClasses } from '../support/server/renamed-classes.ts';
 import { current } from '../support/server/zookeeper-jars.ts';
 
 it.each([
-  ['getVotingView', ['GuardedPeer', 'ObservingPeer']],
+  ['getVotingView', ['GuardedPeer', 'ObservingPeer', 'ResolvingPeer']],
+  ['findLeader', ['GuardedPeer', 'ObservingPeer']],
   ['pollRecvQueue', ['GuardedPeer']],
 ])('builds the guard if ZooKeeper lacks %s, with the peers %j', async (name, peers) => {
   await using pods = await Pods.create(1, {}, current);

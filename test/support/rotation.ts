@@ -39,7 +39,7 @@ export const rotation: readonly (readonly string[])[] = [
     ...files('server', 'probe-full-volume class-archive snapshot-acls'),
     ...files('container', 'third-party-charts local'),
   ],
-  [...files('server', 'tls-directories peer-ports'), ...files('container', 'drop-in')],
+  [...files('server', 'tls-directories peer-ports dns-outage'), ...files('container', 'drop-in')],
   [...files('server', 'tls-peers certificate-renewal'), ...files('container', 'migration')],
   [...files('server', 'installed'), ...files('monitoring', 'live'), ...files('container', 'download')],
   [

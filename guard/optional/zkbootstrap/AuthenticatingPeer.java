@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * <p>Invariant: only the connecting thread sees the peer in the view, so no election or quorum counts it. Incoming connections
  * are authenticated by ZooKeeper alone.
  */
-final class AuthenticatingPeer extends ObservingPeer {
+final class AuthenticatingPeer extends ResolvingPeer {
   private static final ThreadLocal<Map<Long, QuorumServer>> VIEW_WHILE_CONNECTING = new ThreadLocal<>();
 
   AuthenticatingPeer(File dataLogDir) throws SaslException {
@@ -66,7 +66,7 @@ final class AuthenticatingPeer extends ObservingPeer {
     return view;
   }
 
-  private final class AuthenticatingManager extends ObservingManager {
+  private final class AuthenticatingManager extends ResolvingManager {
     AuthenticatingManager(QuorumCnxManager original) throws ReflectiveOperationException {
       super(AuthenticatingPeer.this, original, quorumCnxnThreadsSize);
     }

@@ -31,4 +31,9 @@ final class ElectionConnections {
     }
     return connections;
   }
+
+  /** Returns the socket of the connection to a server, or null. */
+  Socket find(long id) throws ReflectiveOperationException {
+    return list().entrySet().stream().filter(entry -> entry.getValue() == id).map(Map.Entry::getKey).findAny().orElse(null);
+  }
 }

@@ -1,9 +1,9 @@
 package zkbootstrap;
 
 import java.io.IOException;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import javax.security.sasl.SaslException;
-import org.apache.zookeeper.server.quorum.QuorumPeer;
 import org.apache.zookeeper.server.quorum.QuorumPeerConfig;
 import org.slf4j.LoggerFactory;
 
@@ -29,19 +29,23 @@ final class ElectionHook {
   private ElectionHook() {}
 
   static GuardedPeer createPeer(QuorumPeerConfig config) throws SaslException {
-    try {
-      return GuardedPeer.createSubclass("zkbootstrap.ObservingPeer", config.getDataLogDir());
-    } catch (ReflectiveOperationException | LinkageError | RuntimeException error) {
-      warnDisabled(LOST_MAJORITY_CHECK, error);
-      return new GuardedPeer(config.getDataLogDir());
+    Optional<GuardedPeer> peer = createSubclass("zkbootstrap.ResolvingPeer", "protection against slow DNS", config);
+    if (!peer.isPresent()) {
+      peer = createSubclass("zkbootstrap.ObservingPeer", LOST_MAJORITY_CHECK, config);
     }
+    return peer.isPresent() ? peer.get() : new GuardedPeer(config.getDataLogDir());
+  }
+
+  private static Optional<GuardedPeer> createSubclass(String className, String part, QuorumPeerConfig config) {
+    return new OptionalPart(part).get(() -> GuardedPeer.createSubclass(className, config.getDataLogDir()));
   }
 
   /** Requires a parsed zoo.cfg, whose tcpKeepAlive becomes a system property. */
-  static void install(QuorumPeer peer) {
+  static void install(GuardedPeer peer) {
     try {
       ElectionConnections connections = new ElectionConnections(peer);
-      start("peer name refresh", () -> new PeerNameRefresh(peer, connections));
+      peer.nameRefresh = new PeerNameRefresh(peer, connections);
+      start("peer name refresh", () -> peer.nameRefresh);
       if (Boolean.parseBoolean(System.getProperty("zookeeper.tcpKeepAlive", "true"))) {
         start("election keepalive", () -> new ElectionKeepAlive(peer, connections));
       }

@@ -7,6 +7,9 @@ import org.apache.zookeeper.server.quorum.QuorumPeer;
 
 /** An ensemble member with a {@link GuardedDatabase}. */
 class GuardedPeer extends QuorumPeer {
+  /** Null if the refresh does not fit this ZooKeeper build. */
+  volatile PeerNameRefresh nameRefresh;
+
   private final File dataLogDir;
 
   GuardedPeer(File dataLogDir) throws SaslException {
@@ -15,11 +18,7 @@ class GuardedPeer extends QuorumPeer {
 
   /** Loads the class by name, so that a ZooKeeper build that it does not fit fails here, and not in a class that links to it. */
   static GuardedPeer createSubclass(String name, File dataLogDir) throws ReflectiveOperationException {
-    Class<?> subclass = Class.forName(name);
-    for (Class<?> type = subclass; type != GuardedPeer.class; type = type.getSuperclass()) {
-      Overrides.require(type);
-    }
-    return (GuardedPeer) subclass.getDeclaredConstructor(File.class).newInstance(dataLogDir);
+    return (GuardedPeer) Class.forName(name).getDeclaredConstructor(File.class).newInstance(dataLogDir);
   }
 
   @Override

@@ -100,7 +100,7 @@ public final class GuardedQuorumPeerMain extends QuorumPeerMain {
 
   @Override
   protected QuorumPeer getQuorumPeer() throws SaslException {
-    QuorumPeer peer = QuorumAuthenticationHook.createPeer(config);
+    GuardedPeer peer = QuorumAuthenticationHook.createPeer(config);
     ElectionHook.install(peer);
     return peer;
   }

@@ -1,16 +1,20 @@
 package zkbootstrap;
 
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.UnknownHostException;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import org.apache.zookeeper.server.quorum.QuorumPeer;
+import org.apache.zookeeper.server.quorum.QuorumPeer.QuorumServer;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -30,10 +34,37 @@ final class PeerNameRefresh implements ElectionHook.Task {
   private final ElectionConnections connections;
   private final Map<Socket, Long> startNanos = new HashMap<>();
   private final Set<Socket> finished = new HashSet<>();
+  /** For each connection, the latest answer for each of its member's names. */
+  private final Map<Socket, Map<String, InetAddress>> answers = new ConcurrentHashMap<>();
+  private final Set<Socket> toRepeat = ConcurrentHashMap.newKeySet();
 
   PeerNameRefresh(QuorumPeer peer, ElectionConnections connections) {
     this.peer = peer;
     this.connections = connections;
+  }
+
+  /**
+   * Returns the member with the address of its election connection, or null unless that is also the latest answer for its name.
+   * The name is then resolved again in the background, because a connection through a proxy can outlive the proxy's address.
+   */
+  QuorumServer findConnected(long id) throws ReflectiveOperationException {
+    QuorumServer member = peer.getView().get(id);
+    Socket socket = connections.find(id);
+    if (member == null || socket == null) {
+      return null;
+    }
+    for (InetSocketAddress known : member.addr.getAllAddresses()) {
+      InetAddress latest = answers.getOrDefault(socket, Collections.emptyMap()).getOrDefault(known.getHostString(), known.getAddress());
+      if (latest != null && latest.equals(socket.getInetAddress())) {
+        toRepeat.add(socket);
+        // Only the known address has the scope of an IPv6 literal.
+        InetSocketAddress address = latest.equals(known.getAddress()) ? known : new InetSocketAddress(latest, known.getPort());
+        QuorumServer connected = new QuorumServer(id, address);
+        connected.hostname = member.hostname;
+        return connected;
+      }
+    }
+    return null;
   }
 
   @Override
@@ -41,8 +72,13 @@ final class PeerNameRefresh implements ElectionHook.Task {
     Map<Socket, Long> current = connections.list();
     startNanos.keySet().retainAll(current.keySet());
     finished.retainAll(current.keySet());
+    answers.keySet().retainAll(current.keySet());
+    toRepeat.retainAll(current.keySet());
     current.forEach(
         (socket, id) -> {
+          if (toRepeat.remove(socket) && finished.remove(socket)) {
+            startNanos.remove(socket);
+          }
           // A slow lookup can outlast another connection in the list.
           if (!finished.contains(socket) && !socket.isClosed()) {
             refresh(socket, id);
@@ -51,7 +87,7 @@ final class PeerNameRefresh implements ElectionHook.Task {
   }
 
   private void refresh(Socket socket, long id) {
-    QuorumPeer.QuorumServer member = peer.getView().get(id);
+    QuorumServer member = peer.getView().get(id);
     // A joining server connects before it is a member. Its time starts when the configuration names it.
     if (member == null) {
       return;
@@ -60,7 +96,7 @@ final class PeerNameRefresh implements ElectionHook.Task {
     // A follower dials all addresses of its leader at once, so one current name is enough.
     List<String> names = member.addr.getAllHostStrings();
     InetAddress address = socket.getInetAddress();
-    if (names.stream().anyMatch(name -> resolvesTo(name, address))) {
+    if (names.stream().anyMatch(name -> resolvesToPeer(name, socket))) {
       finished.add(socket);
     } else if (System.nanoTime() - startNanos.get(socket) >= TimeUnit.SECONDS.toNanos(LIMIT_SECONDS)) {
       finished.add(socket);
@@ -74,9 +110,12 @@ final class PeerNameRefresh implements ElectionHook.Task {
     }
   }
 
-  private static boolean resolvesTo(String name, InetAddress address) {
+  private boolean resolvesToPeer(String name, Socket socket) {
     try {
-      return InetAddress.getByName(inOtherCase(name)).equals(address);
+      // TLS verifies the certificate against the name in the address, so that name keeps the member's spelling.
+      InetAddress answer = InetAddress.getByAddress(name, InetAddress.getByName(inOtherCase(name)).getAddress());
+      answers.computeIfAbsent(socket, unused -> new ConcurrentHashMap<>()).put(name, answer);
+      return answer.equals(socket.getInetAddress());
     } catch (UnknownHostException notPublishedYet) {
       return false;
     }

@@ -12,12 +12,15 @@ import org.slf4j.LoggerFactory;
  * <p>Invariant: a ZooKeeper build that this hook does not fit still runs the rest of the guard.
  */
 final class QuorumAuthenticationHook {
+  private static final String PEER_CLASS = "zkbootstrap.AuthenticatingPeer";
+
   private QuorumAuthenticationHook() {}
 
   static GuardedPeer createPeer(QuorumPeerConfig config) throws SaslException {
     try {
       if ((Boolean) readField(config, "quorumLearnerRequireSasl")) {
-        return GuardedPeer.createSubclass("zkbootstrap.AuthenticatingPeer", config.getDataLogDir());
+        Overrides.require(Class.forName(PEER_CLASS));
+        return GuardedPeer.createSubclass(PEER_CLASS, config.getDataLogDir());
       }
     } catch (ReflectiveOperationException | LinkageError | RuntimeException error) {
       warnDisabled(error);

@@ -2,6 +2,7 @@
 import { expect } from 'vitest';
 import { sendCommand } from '../../../src/zookeeper/four-letter.ts';
 import { until } from '../process/poll.ts';
+import type { NameServer } from './name-server.ts';
 import type { NamespacedServer } from './namespaced-servers.ts';
 import { queryTimeouts } from './server-process.ts';
 
@@ -33,4 +34,30 @@ export async function untilRoles<T extends { readonly address: string }>(
 ) {
   const index = await untilElected(servers, port);
   return { leader: servers[index] as T, followers: servers.toSpliced(index, 1) };
+}
+
+/** Returns a line of `ss` for each of the server's election connections. */
+export async function listConnections(server: NamespacedServer): Promise<readonly string[]> {
+  const table = await shell(server, 'ss -HOtnoi state established sport = :3888 or dport = :3888');
+  return table.split('\n').filter(Boolean);
+}
+
+/** Waits until each of these servers has an election connection to each of the others. */
+export async function untilConnected(servers: readonly NamespacedServer[]): Promise<void> {
+  for (const server of servers)
+    await until(
+      `the election connections of ${server.name}`,
+      async () => (await listConnections(server)).length === servers.length - 1,
+    );
+}
+
+/** Waits until a name has not been queried for `durationMs`. The default is longer than two of the guard's intervals. */
+export function untilNoLookups(nameServer: NameServer, name: string, durationMs = 2_500) {
+  const countQueries = () => nameServer.queries.filter((query) => query.name === name).length;
+  let [count, sinceMs] = [countQueries(), Date.now()];
+  const isQuiet = () => {
+    if (countQueries() !== count) [count, sinceMs] = [countQueries(), Date.now()];
+    return Date.now() - sinceMs > durationMs;
+  };
+  return until(`the lookups of ${name} to end`, isQuiet, 20_000);
 }

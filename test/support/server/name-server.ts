@@ -12,6 +12,9 @@ export type Answer =
   | 'unknown'
   | 'silence';
 
+/** A fault of the whole server: it answers late, drops every query, or refuses it. */
+export type Fault = { readonly delayMs: number } | 'silence' | 'refusal';
+
 export interface Query {
   readonly client: string;
   readonly name: string;
@@ -29,13 +32,17 @@ export interface NameServer extends AsyncDisposable {
   setCached(client: string, name: string, answers: readonly Answer[]): void;
   /** Sets the answer for the reverse lookup of an address. */
   setReverse(address: string, answer: Answer): void;
+  /** Applies a fault to every later query, or ends it. */
+  setFault(fault: Fault | undefined): void;
 }
+
+type Reply = Exclude<Answer, 'silence'> | 'refused';
 
 const typeA = 1;
 const typeSoa = 6;
 const typePtr = 12;
 const typeAaaa = 28;
-const flags = { answer: 0x8180, unknown: 0x8183 };
+const flags = { answer: 0x8180, unknown: 0x8183, refused: 0x8185 };
 
 /** Starts a DNS server on a local address. Port 0 selects a free port. */
 export async function startNameServer(address: string, port = 53): Promise<NameServer> {
@@ -43,6 +50,7 @@ export async function startNameServer(address: string, port = 53): Promise<NameS
   const answers = new Map<string, Answer>();
   const cached = new Map<string, Answer[]>();
   const queries: Query[] = [];
+  let fault: Fault | undefined;
   socket.on('message', (message, from: RemoteInfo) => {
     const { name, type, end } = readQuestion(message);
     const outdated = type === typeA ? cached.get(`${from.address} ${name}`)?.shift() : undefined;
@@ -50,10 +58,12 @@ export async function startNameServer(address: string, port = 53): Promise<NameS
     const hasCachedFailures = typeof known === 'object' && 'address' in known && known.hasCachedFailures;
     const answer = hasCachedFailures && type !== typeA && type !== typeAaaa ? 'unknown' : known;
     if (type === typeA) queries.push({ client: from.address, name, answer });
-    if (answer === 'silence') return;
-    const send = (response = answer) =>
+    if (answer === 'silence' || fault === 'silence') return;
+    const send = (response: Reply = answer) =>
       socket.send(buildResponse(message.subarray(0, end), type, response), from.port, from.address);
-    if (typeof answer === 'object' && 'unknownAfterMs' in answer)
+    if (fault === 'refusal') send('refused');
+    else if (fault) delay(send, fault.delayMs);
+    else if (typeof answer === 'object' && 'unknownAfterMs' in answer)
       delay(() => send('unknown'), answer.unknownAfterMs);
     else if (typeof answer === 'object' && 'name' in answer && answer.afterMs) delay(send, answer.afterMs);
     else send();
@@ -76,6 +86,9 @@ export async function startNameServer(address: string, port = 53): Promise<NameS
     setCached: (client, name, outdated) => void cached.set(`${client} ${name}`, [...outdated]),
     setReverse: (address, answer) =>
       void answers.set(`${address.split('.').reverse().join('.')}.in-addr.arpa`, answer),
+    setFault: (next) => {
+      fault = next;
+    },
     async [Symbol.asyncDispose]() {
       for (const timer of timers) clearTimeout(timer);
       socket.close();
@@ -95,10 +108,10 @@ function readQuestion(message: Buffer) {
   return { name: labels.join('.').toLowerCase(), type: message.readUInt16BE(offset + 1), end: offset + 5 };
 }
 
-function buildResponse(question: Buffer, type: number, answer: Exclude<Answer, 'silence'>): Buffer {
-  const data = answer === 'unknown' ? undefined : encodeRecordData(type, answer);
+function buildResponse(question: Buffer, type: number, answer: Reply): Buffer {
+  const data = typeof answer === 'string' ? undefined : encodeRecordData(type, answer);
   const header = Buffer.from(question);
-  header.writeUInt16BE(answer === 'unknown' ? flags.unknown : flags.answer, 2);
+  header.writeUInt16BE(flags[typeof answer === 'string' ? answer : 'answer'], 2);
   header.writeUInt16BE(1, 4);
   header.writeUInt16BE(data === undefined ? 0 : 1, 6);
   header.writeUInt32BE(0, 8);

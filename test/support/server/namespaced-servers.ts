@@ -47,7 +47,8 @@ function killIfRunning(pid: number): void {
 export class NamespacedServer extends ServerProcess {
   readonly id: number;
   readonly host: string;
-  readonly address: string;
+  /** Changed by `moveTo`. */
+  address: string;
   /** Assigned by `enableIpv6`. */
   readonly ipv6Address: string;
   readonly directory: string;
@@ -148,6 +149,13 @@ export class NamespacedServer extends ServerProcess {
       timeout: timeoutMs,
       killSignal: 'SIGKILL',
     });
+  }
+
+  /** Replaces the server's address, as a new pod's would be. DNS is not updated. */
+  moveTo(lastOctet: number): void {
+    ip('-n', this.#namespace, 'addr', 'del', `${this.address}/24`, 'dev', 'eth0');
+    this.address = `${network}.${lastOctet}`;
+    ip('-n', this.#namespace, 'addr', 'add', `${this.address}/24`, 'dev', 'eth0');
   }
 
   /** Creates a one-way partition: this server still receives packets from the peer, but cannot reach it. */
