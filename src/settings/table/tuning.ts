@@ -61,7 +61,7 @@ export const timingSettings = {
   negativeNameTtl: {
     env: 'ZK_NEGATIVE_NAME_TTL',
     description:
-      'How long the JVM caches failed DNS lookups; with 0, a slow DNS server can keep an election from ending; off keeps the JDK default of 10',
+      'How long the JVM caches failed DNS lookups; with 0 and without the guard, a slow DNS server can keep an election from ending; off keeps the JDK default of 10',
     parser: keywordOr(['off'], wholeNumber(0, maxJavaInt)),
     unit: 'seconds',
     // With 1, two absent servers suffice: one cached failure expires during the other's slow lookup.
