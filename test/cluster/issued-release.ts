@@ -145,6 +145,8 @@ export class IssuedRelease {
       await run(replace);
       await this.untilServed(kind, Date.parse(await readCertificate('.status.notAfter')));
     });
+    // A new client must be able to write while the servers and the application have certificates from different CAs.
+    await this.measureDuring(async () => {});
     if (kind === 'client') {
       await this.issueClientCertificate(await readCertificate('.spec.issuerRef.name'));
       await untilApplicationHas('/identity/ca.crt');

@@ -1,5 +1,5 @@
 // Runs client.ts over TLS, with the certificate in /identity. Node.js verifies each server's host name. During a CA
-// rotation, /rotation/ca.crt replaces the client's own CA.
+// rotation, the client also trusts /rotation/ca.crt.
 import { existsSync, readFileSync } from 'node:fs';
 import net from 'node:net';
 import { connect } from 'node:tls';
@@ -9,7 +9,7 @@ Object.assign(net, {
   connect: (server: { readonly host: string; readonly port: number }) =>
     connect({
       ...server,
-      ca: readFileSync(existsSync('/rotation/ca.crt') ? '/rotation/ca.crt' : '/identity/ca.crt'),
+      ca: ['/identity/ca.crt', '/rotation/ca.crt'].filter(existsSync).map((file) => readFileSync(file)),
       cert: readFileSync('/identity/tls.crt'),
       key: readFileSync('/identity/tls.key'),
     }),
