@@ -72,11 +72,12 @@ async function loseLeader(servers: readonly NamespacedServer[]): Promise<readonl
 
 describe.skipIf(!isRoot)('an election while DNS does not answer (needs root)', () => {
   it.each(releaseMatrix('3.6', '3.10').filter(supportsGuard))(
-    'ends on ZooKeeper %s, also without the lost majority check',
+    'ends on ZooKeeper %s with reconfiguration enabled, and without the lost majority check',
     async (release) => {
       await using ensemble = await NamespacedServers.create(release);
       await using dns = await ensemble.startNameServer();
-      await start(ensemble.servers, () => ({ ZK_EXTRA_CONFIG: 'leader.maxTimeToWaitForEpoch=-1' }));
+      const ZK_EXTRA_CONFIG = 'reconfigEnabled=true\nleader.maxTimeToWaitForEpoch=-1';
+      await start(ensemble.servers, () => ({ ZK_EXTRA_CONFIG }));
       await untilConnected(ensemble.servers);
       dns.setFault('silence');
       for (const { output } of await loseLeader(ensemble.servers))
@@ -133,7 +134,12 @@ describe.skipIf(!isRoot)('an election while DNS does not answer (needs root)', (
     observer.start({ ...patient, ...settings(observer) });
     await untilConnected(ensemble.servers);
     dns.setFault('silence');
-    await loseLeader(ensemble.servers);
+    // Voters that are still looking name their previous leader to an observer, which would then resolve that leader's name.
+    await observer.freeze();
+    const voters = await loseLeader(ensemble.servers.slice(0, 3));
+    observer.thaw();
+    await untilElected([...voters, observer]);
+    await untilRead(clientAddress(observer), '/after-3', 'value');
   });
 
   it('ends after a reconfiguration has closed the election connections', async () => {
@@ -218,12 +224,11 @@ describe.skipIf(!isRoot)('a winner with a new address (needs root)', () => {
   it('is followed if its election connection has outlived the address that accepts followers', async () => {
     await using ensemble = await NamespacedServers.create(current);
     await using dns = await ensemble.startNameServer();
-    const settings = { ...patient, ZK_EXTRA_CONFIG: 'quorumListenOnAllIPs=true' };
     const [peers, winner] = [ensemble.servers.slice(0, 2), ensemble.server(3)];
-    await start(ensemble.servers, () => settings);
+    await start(ensemble.servers);
     await winner.kill();
     const { leader, followers } = await untilRoles(peers);
-    winner.start(settings);
+    winner.start(patient);
     await untilElected(ensemble.servers);
     await untilConnected(ensemble.servers);
     await untilNoLookups(dns, winner.host);

@@ -31,7 +31,11 @@ class ResolvingPeer extends ObservingPeer {
 
   ResolvingPeer(File dataLogDir) throws SaslException {
     super(dataLogDir);
-    listCopy.check(() -> Overrides.require(ResolvingPeer.class, "configFromString"));
+    listCopy.check(
+        () -> {
+          Overrides.require(ResolvingPeer.class, "configFromString", "processReconfig");
+          getClass().getMethod("initConfigInZKDatabase");
+        });
     backgroundLookup.check(
         () -> {
           Overrides.require(ResolvingPeer.class, "createCnxnManager", "recreateSocketAddresses");
@@ -71,6 +75,16 @@ class ResolvingPeer extends ObservingPeer {
       }
     }
     return super.configFromString(text);
+  }
+
+  /** Every election ends with this call. ZooKeeper ignores a list that is not newer, but since 3.10 it first resolves every name in it. */
+  @Override
+  public boolean processReconfig(QuorumVerifier members, Long suggestedLeaderId, Long zxid, boolean restartsElection) {
+    if (listCopy.isEnabled() && isReconfigEnabled() && members.getVersion() <= getQuorumVerifier().getVersion()) {
+      initConfigInZKDatabase();
+      return false;
+    }
+    return super.processReconfig(members, suggestedLeaderId, zxid, restartsElection);
   }
 
   @Override
