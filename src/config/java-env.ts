@@ -147,7 +147,7 @@ const sharedFlags = ['JVMFLAGS', 'JAVA_TOOL_OPTIONS', 'JDK_JAVA_OPTIONS', '_JAVA
 function limitClientHeap(flag: string): readonly string[] {
   return [
     `case " \${CLIENT_JVMFLAGS:-} ${sharedFlags}" in`,
-    '  *-Xm[nsx]* | *HeapSize=* | *NewSize=* | *OldSize=* | *-XX:Flags=* | *-XX:VMOptionsFile=* | *[[:space:]]@*) ;;',
+    '  *-Xm[nsx]* | *HeapSize=* | *RegionSize=* | *NewSize=* | *OldSize=* | *-XX:Flags=* | *-XX:VMOptionsFile=* | *[[:space:]]@*) ;;',
     `  *) [ -n "\${ZK_CLIENT_HEAP:-}" ] || ${prepend('CLIENT_JVMFLAGS', flag, ' ')} ;;`,
     'esac',
   ];

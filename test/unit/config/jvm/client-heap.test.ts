@@ -47,6 +47,7 @@ it.each<Variables>([
   { CLIENT_JVMFLAGS: '-XX:InitialHeapSize=128m' },
   { CLIENT_JVMFLAGS: '-Da=b @/flags' },
   { JAVA_TOOL_OPTIONS: '-XX:NewSize=64m' },
+  { JVMFLAGS: '-XX:G1HeapRegionSize=32M' },
   { JDK_JAVA_OPTIONS: '-XX:VMOptionsFile=/flags' },
   { _JAVA_OPTIONS: '-XX:Flags=/flags' },
 ])('adds no heap with %j', (variables) => {
