@@ -6,6 +6,7 @@ import {
   closeSync,
   existsSync,
   mkdirSync,
+  mkdtempDisposableSync,
   openSync,
   statSync,
   writeFileSync,
@@ -37,7 +38,7 @@ mkdirSync(join(toolkit.path, 'dist/guard/bin'), { recursive: true });
 writeFileSync(join(toolkit.path, 'dist/guard/bin/java'), '#!/bin/sh\n', { mode: 0o755 });
 
 /** Creates a standalone server's volume, and the named file if the volume lacks it. Only that file has another owner. */
-async function createVolume(name: string, access: 'readable' | 'private' = 'readable') {
+async function createVolume(name: string, access: 'readable' | 'private' = 'readable', settings = {}) {
   const directory = temporaryDirectory();
   onTestFinished(() => directory[Symbol.dispose]());
   unpackRecording('7f9e93b8', 'start-failed', directory.path);
@@ -53,6 +54,7 @@ async function createVolume(name: string, access: 'readable' | 'private' = 'read
     ZK_STRICT: 'true',
     ZK_VERSION: '3.9.7',
     NODE_COMPILE_CACHE: undefined,
+    ...settings,
   };
   execFileSync('chown', ['-R', environment.ZK_USER, directory.path]);
   chmodSync(directory.path, 0o755);
@@ -179,6 +181,19 @@ describe.runIf(process.getuid?.() === 0)("with another user's file on the volume
     execFileSync('sh', ['-c', commands[0] ?? '']);
     const fixed = await volume.startWithoutRoot();
     expect([fixed.status, printedIds(fixed.stderr)], fixed.stderr).toEqual([0, []]);
+  });
+
+  it("prints one command that is enough if the log directory is missing on root's volume", async () => {
+    // Only a file system other than the root's is treated as a volume.
+    using mount = mkdtempDisposableSync('/dev/shm/zk-bootstrap-');
+    chmodSync(mount.path, 0o755);
+    const volume = await createVolume(lock, 'readable', { ZK_DATA_LOG_DIR: join(mount.path, 'log') });
+    execFileSync('sh', ['-c', 'rm -r log data && mkdir data'], { cwd: dirname(volume.dataDir) });
+    const { stderr } = await volume.startWithoutRoot();
+    execFileSync('sh', ['-c', extract(stderr, /as root, run: (.*)/)]);
+    const fixed = await volume.startWithoutRoot();
+    expect([fixed.status, printedIds(fixed.stderr)], fixed.stderr).toEqual([0, []]);
+    expect(statSync(mount.path).uid).toBe(0);
   });
 
   it('prints no recursive chown of a data directory that all users share', async () => {
