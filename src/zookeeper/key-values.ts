@@ -86,7 +86,7 @@ export const keyValues: readonly ValueRow[] = [
     kerberos.removeRealmFromPrincipal leader.nodelay requireKerberosConfig
   `,
     isIgnored: true,
-    pattern: /^(?:true|(?i:false))$/,
+    pattern: /^(?:true|[Ff][Aa][Ll][Ss][Ee])$/,
     expected: 'true in lowercase, or false',
   },
   {
@@ -94,7 +94,7 @@ export const keyValues: readonly ValueRow[] = [
     keys: 'admin.enableServer',
     isIgnored: true,
     isOnUnlessFalse: true,
-    pattern: /^(?:false|(?i:true))$/,
+    pattern: /^(?:false|[Tt][Rr][Uu][Ee])$/,
     expected: 'false in lowercase, or true',
   },
   {
