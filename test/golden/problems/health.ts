@@ -4,7 +4,8 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Reason } from '../../../src/base/problem-ids.ts';
 import { type CheckLevel, evaluateReply } from '../../../src/health/check.ts';
-import { failWhileSettling } from '../../../src/health/ensemble/conclusion.ts';
+import { failWhilePending, failWhileSettling } from '../../../src/health/ensemble/conclusion.ts';
+import { compareWithDesired } from '../../../src/health/ensemble/desired.ts';
 import { readTopology } from '../../../src/health/ensemble/discover.ts';
 import { checkLeaderInitLimit } from '../../../src/health/ensemble/init-limit.ts';
 import { membersFromConfiguration } from '../../../src/health/ensemble/members.ts';
@@ -78,6 +79,7 @@ export interface ReasonCase {
   readonly texts: () => readonly string[];
 }
 
+const serving = { isHealthy: true, text: 'ok: 2 of 2 serve, zk-0 leads' };
 const answer = (text: string): Reply => ({ kind: 'answer', text });
 const mntrReply = (entries: string) => answer(`zk_version\t3.9.5\n${entries}\n`);
 const evaluateAll = (...cases: readonly (readonly [CheckLevel, Reply])[]) =>
@@ -91,6 +93,20 @@ export const healthReasons: readonly ReasonCase[] = [
         (address) =>
           describePresence({ host: 'zk-1', serverPort: 2888, electionPort: 3888 }, 'leader', address).text,
       ),
+  },
+  {
+    id: 'members-differ',
+    texts: () => {
+      const members = memberStates('leader follower', [{ role: 'participant' }, { role: 'participant' }]).map(
+        ({ member }) => member,
+      );
+      const roles = new Map([1, 2, 3].map((id) => [id, 'participant' as const]));
+      return [compareWithDesired(serving, members, { roles, isOwn: () => true }, true).text];
+    },
+  },
+  {
+    id: 'request-pending',
+    texts: () => [failWhilePending(serving, 'a restore is pending on this server').text],
   },
   {
     id: 'replicas-differ',
