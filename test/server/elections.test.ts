@@ -218,7 +218,6 @@ describe("the guard's election threads", () => {
 
   it.each([
     ['configFromString', 'member list copy'],
-    ['recreateSocketAddresses', 'background lookup'],
     ['initiateConnection', 'background lookup'],
     ['makeFollower', "connected leader's address"],
     ['findLeader', "connected leader's address"],
@@ -231,16 +230,23 @@ describe("the guard's election threads", () => {
     expect(listThreads(server)).toEqual(expect.arrayContaining([keepAlive, majorityCheck, nameRefresh]));
   });
 
-  it('omit both parts that need their own manager if ZooKeeper lacks createCnxnManager', async () => {
+  it.each([
+    ['createCnxnManager', ['lost majority check', 'background lookup'], [keepAlive, nameRefresh]],
+    [
+      'recreateSocketAddresses',
+      ['background lookup', "leader's own address"],
+      [keepAlive, majorityCheck, nameRefresh],
+    ],
+  ])('omit both parts that need %s if ZooKeeper lacks it', async (name, parts, threads) => {
     await using pods = await Pods.create(1, { ZK_MEMBERSHIP: 'dynamic' }, current);
     const server = pods.pod(1);
-    server.start(await renameInQuorumClasses(server, current, 'createCnxnManager'));
+    server.start(await renameInQuorumClasses(server, current, name));
     await server.untilServing();
-    expect(server.output.match(/(?<=Running without the )[^,]+(?=.*createCnxnManager)/g)).toEqual([
-      'lost majority check',
-      'background lookup',
-    ]);
-    expect(listThreads(server)).toEqual([keepAlive, nameRefresh]);
+    expect(server.output.match(new RegExp(`(?<=Running without the )[^,]+(?=.*${name})`, 'g'))).toEqual(
+      parts,
+    );
+    expect(server.output).not.toContain("Couldn't bind");
+    expect(listThreads(server)).toEqual(threads);
   });
 
   it.each(['pollRecvQueue', 'quitLeading'])(

@@ -28,10 +28,11 @@ public final class GuardedLeader extends Leader {
       own.recreateSocketAddresses();
       return new GuardedLeader(peer, log);
     }
-    Leader leader = new GuardedLeader(peer, log);
     // If the name has moved to another address of this machine, the followers will call that one, so the next term must bind it.
     Thread lookup = new Thread(own::recreateSocketAddresses, "own name lookup");
     lookup.setDaemon(true);
+    // The constructor binds the port, so a linkage error after it would keep ZooKeeper's own leader from binding.
+    Leader leader = new GuardedLeader(peer, log);
     lookup.start();
     return leader;
   }
